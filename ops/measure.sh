@@ -61,7 +61,7 @@ lead() { # endpoints
 machine() {
   printf '%s cores of %s, %s GB, Linux %s, %s, JDK %s' \
     "$(nproc)" \
-    "$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1)" \
+    "$(sed -n '/^model name/{s/^[^:]*: //p;q}' /proc/cpuinfo)" \
     "$(awk '/^MemTotal/ { printf "%.0f", $2 / 1048576 }' /proc/meminfo)" \
     "$(uname -r)" \
     "$(df --output=fstype -- "$1" | tail -n 1)" \
