@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.List;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -15,13 +15,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class KeyTrust extends X509ExtendedTrustManager {
 
   private final Path file;
-  private final List<PublicKey> members;
-  private final List<SecretKeys> applications;
+  private final Predicate<PublicKey> members;
+  private final Predicate<PublicKey> applications;
 
   /// @param file the origin of the keys, for error messages
-  /// @param applications their public keys are computed when one connects, which saves the time at
-  ///   the start of a member
-  KeyTrust(Path file, List<PublicKey> members, List<SecretKeys> applications) {
+  KeyTrust(Path file, Predicate<PublicKey> members, Predicate<PublicKey> applications) {
     this.file = file;
     this.members = members;
     this.applications = applications;
@@ -30,10 +28,7 @@ final class KeyTrust extends X509ExtendedTrustManager {
   private void check(X509Certificate[] chain) throws CertificateException {
     var key = chain[0].getPublicKey();
     boolean isApplication = CommonName.of(chain[0]).equals(LiveTls.APPLICATION);
-    boolean isKnown =
-        isApplication
-            ? applications.stream().anyMatch(known -> known.pair().getPublic().equals(key))
-            : members.contains(key);
+    boolean isKnown = (isApplication ? applications : members).test(key);
     if (!isKnown) {
       throw new CertificateException("the other side does not have the secret of " + file);
     }

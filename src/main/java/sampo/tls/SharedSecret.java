@@ -1,7 +1,5 @@
 package sampo.tls;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -9,12 +7,12 @@ import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.jspecify.annotations.Nullable;
-import sampo.text.SavedText;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// TLS between processes that share a secret, without certificates from a CA
 /// (`--peer-secret-file`).
@@ -36,18 +34,13 @@ import sampo.text.SavedText;
 /// must be long and random; nothing slows such an attack down.
 public final class SharedSecret {
 
-  /// The least length of a secret: 128 random bits, written in hexadecimal.
-  private static final int MIN_CHARACTERS = 32;
+  private static final Logger LOGGER = LoggerFactory.getLogger(SharedSecret.class);
 
   private static final String PEERS = "sampo peers 1";
   private static final String APPLICATIONS = "sampo applications 1";
 
   /// The common name in the certificates of members.
   private static final String PEER_NAME = "peer";
-
-  /// The begin of a line with the secret of applications. Two numbers in hexadecimal follow: the
-  /// private key of applications, and the public key of members.
-  private static final String PREFIX = "application:";
 
   private static final HexFormat HEX = HexFormat.of();
 
@@ -58,20 +51,30 @@ public final class SharedSecret {
   /// @param own the keys of this process
   /// @param name the common name in its certificate
   /// @param members the key of members
-  /// @param applications the keys of applications; null for an application, which accepts only
-  ///   members
-  private record Line(
-      KeyPair own, String name, PublicKey members, @Nullable SecretKeys applications) {
+  /// @param secret the secret of members; null for an application, which accepts only members
+  private record Line(KeyPair own, String name, PublicKey members, @Nullable String secret) {
+
+    boolean isMember(PublicKey key) {
+      return members.equals(key) || derives(key, PEERS);
+    }
+
+    /// These keys are computed when a process connects, which saves the time at a start.
+    boolean derives(PublicKey key, String purpose) {
+      return secret != null
+          && SecretFile.spellings(secret).stream()
+              .map(spelling -> SecretKeys.publicKey(SecretKeys.of(spelling, purpose).publicBytes()))
+              .anyMatch(key::equals);
+    }
 
     static Line of(Path file, String text) {
-      if (text.startsWith(PREFIX)) {
-        return ofApplication(file, text.substring(PREFIX.length()));
+      if (text.startsWith(SecretFile.APPLICATION)) {
+        return ofApplication(file, text.substring(SecretFile.APPLICATION.length()));
       }
-      if (text.length() < MIN_CHARACTERS) {
+      if (!SecretFile.isLongEnough(text)) {
         throw tooShort(file);
       }
       var own = SecretKeys.of(text, PEERS).pair();
-      return new Line(own, PEER_NAME, own.getPublic(), SecretKeys.of(text, APPLICATIONS));
+      return new Line(own, PEER_NAME, own.getPublic(), text);
     }
 
     private static Line ofApplication(Path file, String text) {
@@ -100,37 +103,28 @@ public final class SharedSecret {
   }
 
   private static String ofApplications(Path file, String secret) {
-    if (secret.startsWith(PREFIX)) {
+    if (secret.startsWith(SecretFile.APPLICATION)) {
       throw new InvalidTls(file + " has the secret of an application, not of members");
     }
-    return PREFIX
+    return SecretFile.APPLICATION
         + HEX.formatHex(SecretKeys.of(secret, APPLICATIONS).seed())
         + ":"
         + HEX.formatHex(SecretKeys.of(secret, PEERS).publicBytes());
   }
 
   private static List<String> secrets(Path file, byte[] content) {
-    var secrets = text(content).lines().map(String::strip).filter(l -> !l.isEmpty()).toList();
+    var secrets = SecretFile.secrets(content);
     if (secrets.isEmpty()) {
       throw tooShort(file);
     }
     return secrets;
   }
 
-  /// A secret may also consist of random bytes, which are no text.
-  private static String text(byte[] content) {
-    try {
-      return SavedText.decode(content);
-    } catch (SavedText.WrongEncoding bytes) {
-      return new String(content, UTF_8);
-    }
-  }
-
   private static InvalidTls tooShort(Path file) {
     return new InvalidTls(
         ("%s: each line is a secret, which has at least %d random characters;"
                 + " make one with `openssl rand -hex 32`")
-            .formatted(file, MIN_CHARACTERS));
+            .formatted(file, SecretFile.MIN_CHARACTERS));
   }
 
   /// @throws InvalidTls if the file has no secret or one that is too short
@@ -140,8 +134,14 @@ public final class SharedSecret {
     var trust =
         new KeyTrust(
             file,
-            lines.stream().map(Line::members).toList(),
-            lines.stream().map(Line::applications).filter(Objects::nonNull).toList());
+            key -> lines.stream().anyMatch(line -> line.isMember(key)),
+            key -> lines.stream().anyMatch(line -> line.derives(key, APPLICATIONS)));
+    if (SecretFile.changesKeys(content)) {
+      LOGGER.warn(
+          "{} has a byte order mark or is in UTF-16. Secrets of applications must be made from"
+              + " this file, not from a copy in plain UTF-8",
+          file);
+    }
     try {
       var context = SSLContext.getInstance("TLS");
       var certificate = SecretKeys.certificate(shown.own(), shown.name());
