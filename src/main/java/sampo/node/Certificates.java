@@ -7,13 +7,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
-import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.jspecify.annotations.Nullable;
 import sampo.config.HttpUrl;
 import sampo.config.Settings;
 import sampo.metrics.Metrics;
 import sampo.remoting.PeerTls;
-import sampo.remoting.Refusals;
 import sampo.tls.LiveTls;
 import sampo.tls.TlsSettings;
 
@@ -73,14 +71,12 @@ final class Certificates implements AutoCloseable {
     return clients != null && clients.certificateUser(session) != null;
   }
 
-  /// The setup of the actor system, whose remoting uses TLS if there is a certificate for peers.
-  ActorSystemSetup setup(NodeConfig config, PeerAddresses cluster, Refusals refusals) {
+  /// The setup of the actor system, with TLS for its remoting if the settings ask for that.
+  ActorSystemSetup setup(NodeConfig config, PeerAddresses cluster) {
     var setup = ActorSystemSetup.create(PekkoManifests.setup(config.file()));
-    if (peers == null) {
-      return setup;
-    }
-    var engines = new PeerTls(peers, cluster, config.maxFrameBytes(), refusals);
-    return setup.withSetup(SSLEngineProviderSetup.create(_ -> engines));
+    return config.usesPeerTls()
+        ? setup.withSetup(new PeerTls(Objects.requireNonNull(peers, "peer certificate"), cluster))
+        : setup;
   }
 
   @Override

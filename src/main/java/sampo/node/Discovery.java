@@ -36,7 +36,7 @@ import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.metrics.Metrics;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
-import sampo.remoting.Refusals;
+import sampo.remoting.JoiningRefProvider;
 import sampo.remoting.StalledConnections;
 
 /// Asks the members of an existing cluster who they are, for a member that joins it without data
@@ -85,7 +85,7 @@ final class Discovery implements DataFolder.Joining {
       Settings settings, Certificates certificates, boolean atPeerPort) {
     var setup =
         certificates
-            .setup(new NodeConfig(settings), new PeerAddresses(0, Map.of()), new Refusals())
+            .setup(new NodeConfig(settings), new PeerAddresses(0, Map.of()))
             .withSetup(BootstrapSetup.create(config(settings, atPeerPort)));
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM, setup);
     StalledConnections.abortAtEndOf(system);
@@ -128,7 +128,7 @@ final class Discovery implements DataFolder.Joining {
     return ConfigFactory.parseMap(
             Map.of(
                 "pekko.actor.provider",
-                "remote",
+                JoiningRefProvider.class.getName(),
                 "pekko.remote.artery.untrusted-mode",
                 true,
                 "pekko.remote.warn-about-direct-use",

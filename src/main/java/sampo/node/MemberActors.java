@@ -55,10 +55,7 @@ record MemberActors(
             Guardian.create(
                 identity(parts, folder), context(parts, heartbeats, fetchSnapshot, started)),
             NodeConfig.SYSTEM,
-            parts
-                .certificates()
-                .setup(config, parts.peers(), entrance.refusals())
-                .withSetup(entrance));
+            parts.certificates().setup(config, parts.peers()).withSetup(entrance));
     StalledConnections.abortAtEndOf(system);
     var _ = system.getWhenTerminated().whenComplete((_, _) -> started.cancel(false));
     Guardian.Started actors;

@@ -81,8 +81,8 @@ public final class NodeConfig {
         Map.of("sampo.store.native", false, "pekko.persistence.journal.leveldb.native", false));
   }
 
-  /// Pekko remoting uses TLS if the peer URLs do or the members share a secret. Its frames hold the
-  /// largest request of an application, and the messages of Raft.
+  /// The frames of remoting hold the largest request of an application, and the messages of Raft.
+  /// Its transport is always `tcp`, because TLS is below it ([sampo.remoting.PeerTls]).
   private static Map<String, Object> remoting(Settings settings, Config defaults) {
     long largest =
         LongStream.of(
@@ -94,12 +94,13 @@ public final class NodeConfig {
     long frame = largest + MESSAGE_OVERHEAD;
     return Map.of(
         "pekko.remote.artery.transport",
-        usesTls(settings) ? "tls-tcp" : "tcp",
+        "tcp",
         FRAME_SIZE,
         Math.max(frame, defaults.getBytes(FRAME_SIZE)));
   }
 
-  private static boolean usesTls(Settings settings) {
+  /// Whether the peer URLs have TLS, or the members share a secret.
+  boolean usesPeerTls() {
     return settings.security().peers().isForAllUrls()
         || settings.listenPeerUrls().getFirst().secure();
   }
@@ -164,11 +165,6 @@ public final class NodeConfig {
   /// The whole `application.conf`: the sections of Sampo, with sizes in bytes, and those of Pekko.
   Config file() {
     return file;
-  }
-
-  /// The maximum length of a message between members, in Pekko's encoding.
-  int maxFrameBytes() {
-    return Math.toIntExact(file.getBytes(FRAME_SIZE));
   }
 
   // -- folders and addresses

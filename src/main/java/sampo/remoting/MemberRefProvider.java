@@ -48,10 +48,7 @@ public final class MemberRefProvider extends ClusterActorRefProvider {
       Option<Deploy> deploy,
       boolean lookupDeploy,
       boolean async) {
-    Props own =
-        path.toStringWithoutAddress().equals(PeerPort.PATH)
-            ? PeerPort.props(props, entrance.refusals())
-            : props;
+    Props own = PeerPort.inPlaceOf(props, path, entrance.refusals());
     return super.actorOf(system, own, supervisor, path, systemService, deploy, lookupDeploy, async);
   }
 

@@ -1,124 +1,73 @@
 package sampo.remoting;
 
+import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
-import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.actor.UntypedAbstractActor;
 import org.apache.pekko.io.Tcp;
-import org.apache.pekko.io.TcpMessage;
-import org.jspecify.annotations.Nullable;
 
-/// One connection that another process has opened to the peer port. This actor stands between
-/// Pekko's actor for the socket and the stream that reads the messages, and passes on what each
-/// sends to the other. It ends with either of them, and the connection with it.
-final class PeerConnection extends AbstractActor {
+/// The actor by which a stream of remoting knows a connection. It passes the commands of the stream
+/// to the [PeerSocket]. It ends with the stream, and the connection with it.
+final class PeerConnection extends UntypedAbstractActor {
 
-  /// The use that the other process makes of its connection. The actor writes it, [PeerPort] reads
-  /// it.
-  static final class Activity {
+  /// A connection that is ready for messages: with TLS, its handshake has succeeded.
+  record Ready(Channel channel, PeerSocket socket, Tcp.Connected addresses) {
 
-    private final InetSocketAddress remote;
-    private volatile long lastHeardNanos = System.nanoTime();
-    private volatile int unfinishedBytes;
-
-    Activity(InetSocketAddress remote) {
-      this.remote = remote;
-    }
-
-    InetSocketAddress remote() {
-      return remote;
-    }
-
-    long lastHeardNanos() {
-      return lastHeardNanos;
-    }
-
-    /// The length of the frame of which a part has arrived.
-    int unfinishedBytes() {
-      return unfinishedBytes;
+    static Ready of(Channel channel, PeerSocket socket) {
+      var remote = (InetSocketAddress) channel.remoteAddress();
+      var local = (InetSocketAddress) channel.localAddress();
+      return new Ready(channel, socket, new Tcp.Connected(remote, local));
     }
   }
 
-  /// Tells the [PeerPort] that a frame needs memory until the rest of it arrives.
-  enum FrameBegun {
-    SINGLETON
-  }
-
-  private final ActorRef socket;
-  private final Activity activity;
-  private final @Nullable FrameCheck frames;
-  private final Refusals refusals;
+  private final Channel channel;
+  private final PeerSocket socket;
   private ActorRef stream;
-  private boolean hasBegun;
 
-  /// @param server gets the connection, and names the stream that reads from it
-  /// @param frames null for a connection with TLS, where only those who have proved their identity
-  ///   can send frames
-  PeerConnection(
-      ActorRef socket,
-      ActorRef server,
-      Activity activity,
-      @Nullable FrameCheck frames,
-      Refusals refusals) {
-    this.socket = socket;
-    this.stream = server;
-    this.activity = activity;
-    this.frames = frames;
-    this.refusals = refusals;
-    getContext().watch(socket);
-    getContext().watch(server);
+  private PeerConnection(Ready ready, ActorRef commander) {
+    this.channel = ready.channel();
+    this.socket = ready.socket();
+    this.stream = getContext().watch(commander);
+    commander.tell(ready.addresses(), getSelf());
+  }
+
+  /// @param commander gets the connection, and registers the stream that uses it
+  static Props props(Ready ready, ActorRef commander) {
+    return Props.create(PeerConnection.class, () -> new PeerConnection(ready, commander))
+        .withDispatcher(PeerPort.DISPATCHER);
   }
 
   @Override
-  public Receive createReceive() {
-    return receiveBuilder()
-        .match(Tcp.Received.class, this::onReceived)
-        .match(Tcp.Register.class, this::onRegister)
-        .match(Tcp.Event.class, event -> stream.tell(event, getSelf()))
-        .match(Tcp.Command.class, command -> socket.tell(command, getSelf()))
-        .match(Terminated.class, _ -> getContext().stop(getSelf()))
-        .build();
+  public void onReceive(Object message) {
+    ActorRef sender = getSender();
+    switch (message) {
+      case Tcp.Write write -> onEventLoop(() -> socket.write(write, sender));
+      case Tcp.ResumeReading$ _ -> onEventLoop(socket::resumeReading);
+      case Tcp.Register register -> onRegister(register.handler());
+      case Tcp.CloseCommand close -> onEventLoop(() -> socket.close(close));
+      case Terminated _ -> getContext().stop(getSelf());
+      default -> unhandled(message);
+    }
   }
 
-  private void onRegister(Tcp.Register register) {
+  private void onRegister(ActorRef handler) {
     getContext().unwatch(stream);
-    stream = getContext().watch(register.handler());
-    socket.tell(
-        TcpMessage.register(
-            getSelf(), register.keepOpenOnPeerClosed(), register.useResumeWriting()),
-        getSelf());
+    stream = getContext().watch(handler);
+    onEventLoop(() -> socket.register(handler));
   }
 
-  private void onReceived(Tcp.Received received) {
-    activity.lastHeardNanos = System.nanoTime();
-    if (frames == null && !hasBegun) {
-      hasBegun = true;
-      refusals.callers().note(received.data().asByteBuffer(), activity.remote());
-    }
-    if (frames != null) {
-      try {
-        frames.accept(received.data().asByteBuffer());
-      } catch (FrameCheck.Malformed malformed) {
-        refusals.connection(activity.remote(), "it has sent " + malformed.getMessage());
-        getContext().stop(getSelf());
-        return;
-      }
-      noteUnfinished(frames.unfinishedBytes());
-    }
-    stream.tell(received, getSelf());
-  }
-
-  private void noteUnfinished(int bytes) {
-    if (bytes != activity.unfinishedBytes) {
-      activity.unfinishedBytes = bytes;
-      if (bytes > 0) {
-        getContext().getParent().tell(FrameBegun.SINGLETON, getSelf());
-      }
+  private void onEventLoop(Runnable step) {
+    if (channel.eventLoop().inEventLoop()) {
+      step.run();
+    } else {
+      channel.eventLoop().execute(step);
     }
   }
 
   @Override
   public void postStop() {
-    socket.tell(TcpMessage.abort(), getSelf());
+    PeerSocket.abort(channel);
   }
 }

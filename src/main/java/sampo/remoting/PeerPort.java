@@ -1,150 +1,194 @@
 package sampo.remoting;
 
-import static java.util.Comparator.comparingLong;
-
-import com.sun.management.UnixOperatingSystemMXBean;
-import com.typesafe.config.Config;
-import java.lang.management.ManagementFactory;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.Predicate;
+import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Props;
-import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.actor.SupervisorStrategy;
+import org.apache.pekko.io.Dns;
 import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.dns.DnsProtocol;
+import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
-import sampo.remoting.PeerConnection.Activity;
-import sampo.remoting.PeerConnection.FrameBegun;
+import sampo.remoting.PeerConnection.Ready;
+import sampo.threads.Threads;
 
-/// Bounds the file descriptors and the memory that connections to the peer port take, also those of
-/// processes that have not proved who they are. Pekko has no limit that could be set.
+/// Gives Pekko remoting its connections, in the place of Pekko's manager of TCP. It understands
+/// those messages of `org.apache.pekko.io.Tcp` that remoting sends.
 ///
-/// This actor takes the place of Pekko's manager of TCP connections, and has that manager as its
-/// child. When there are too many connections, or too many frames of which only a part has arrived,
-/// it ends the connection that has been silent for the longest time. So connections that do nothing
-/// keep no member out: members greet each other every second, and connect again.
+/// Pekko's own sockets have no limits, do not tell whose certificate belongs to a connection, and
+/// need a second thread and more actors for each message.
+///
+/// 1. `Bind` opens the peer port. Each connection to it waits until TLS has identified the other
+///    side, and until remoting asks for the next one (`ResumeAccepting`).
+/// 2. `Connect` resolves the host and opens a connection to it.
+/// 3. Each connection gets a [PeerConnection], which introduces itself to remoting.
 final class PeerPort extends AbstractActor {
 
+  /// The thread of the sockets, the streams and Raft, so that no message wakes another one.
+  static final String DISPATCHER = "sampo.dispatchers.raft";
+
   /// The path of Pekko's manager of TCP connections.
-  static final String PATH = "/system/IO-TCP";
+  private static final String PATH = "/system/IO-TCP";
 
-  /// The thread of the sockets and the streams, so that no message wakes another one.
-  private static final String DISPATCHER = "sampo.dispatchers.raft";
+  private static final Duration DNS_TIMEOUT = Duration.ofSeconds(2);
 
-  /// The part of all file descriptors that these connections may take.
-  private static final int FILES_PER_CONNECTION = 8;
+  private record Listening(Channel port, ActorRef server) {}
 
-  /// The number of the largest frames whose memory unfinished frames may take together.
-  private static final int UNFINISHED_FRAMES = 16;
+  private record Accepted(Ready connection) {}
 
-  /// The limits of a member.
-  ///
-  /// @param checksFrames whether the bytes of a connection can be read, because it has no TLS
-  private record Limits(int connections, int frameBytes, boolean checksFrames) {
+  private record Opened(Ready connection, ActorRef stream) {}
 
-    static Limits of(Config config) {
-      return new Limits(
-          Math.min(config.getInt("sampo.limits.max-peer-connections"), affordable()),
-          Math.toIntExact(config.getBytes("pekko.remote.artery.advanced.maximum-frame-size")),
-          config.getString("pekko.remote.artery.transport").equals("tcp"));
-    }
+  private final EventLoopExecutor sockets;
+  private final boolean ownsThread;
+  private final PeerChannels channels;
+  private final Deque<Ready> accepted = new ArrayDeque<>();
+  private @Nullable Listening listening;
 
-    private static int affordable() {
-      return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-          ? (int)
-              Math.min(Integer.MAX_VALUE, unix.getMaxFileDescriptorCount() / FILES_PER_CONNECTION)
-          : Integer.MAX_VALUE;
-    }
+  /// The number of connections that remoting has asked for.
+  private int wanted;
 
-    @Nullable FrameCheck frames() {
-      return checksFrames ? new FrameCheck(frameBytes, _ -> true) : null;
-    }
+  private long started;
+
+  private PeerPort(Refusals refusals) {
+    var settings = getContext().getSystem().settings();
+    var shared = EventLoopExecutor.current();
+    // An operator may have given the dispatcher another executor.
+    ownsThread = shared == null;
+    sockets = shared != null ? shared : new EventLoopExecutor(Threads.named("peer-sockets"));
+    var tls = settings.setup().get(PeerTls.class).orElse(null);
+    channels =
+        new PeerChannels(sockets.loop(), tls, new InboundLimits(settings.config()), refusals);
   }
 
-  private final ActorRef pekko;
-  private final Refusals refusals;
-  private final Limits limits;
-  private final Map<ActorRef, Activity> open = new HashMap<>();
-
-  /// The stream that serves new connections.
-  private ActorRef server = getContext().getSystem().deadLetters();
-
-  private PeerPort(Props pekko, Refusals refusals) {
-    this.pekko = getContext().actorOf(pekko, "sockets");
-    this.refusals = refusals;
-    this.limits = Limits.of(getContext().getSystem().settings().config());
+  /// The actor that is started at a path: this one for the manager of TCP, otherwise `pekko`.
+  static Props inPlaceOf(Props pekko, ActorPath path, Refusals refusals) {
+    return path.toStringWithoutAddress().equals(PATH)
+        ? Props.create(PeerPort.class, () -> new PeerPort(refusals))
+            .withDeploy(pekko.deploy())
+            .withDispatcher(DISPATCHER)
+        : pekko;
   }
 
-  /// @param pekko the actor whose place this one takes
-  static Props props(Props pekko, Refusals refusals) {
-    return Props.create(PeerPort.class, () -> new PeerPort(pekko, refusals))
-        .withDispatcher(DISPATCHER)
-        .withDeploy(pekko.deploy());
+  @Override
+  public SupervisorStrategy supervisorStrategy() {
+    return SupervisorStrategy.stoppingStrategy();
   }
 
   @Override
   public Receive createReceive() {
     return receiveBuilder()
         .match(Tcp.Bind.class, this::onBind)
-        .match(Tcp.Connected.class, this::onConnected)
-        .match(FrameBegun.class, _ -> boundMemory())
-        .match(Terminated.class, ended -> open.remove(ended.getActor()))
-        .matchAny(message -> pekko.forward(message, getContext()))
+        .match(Listening.class, this::onListening)
+        .match(Accepted.class, this::onAccepted)
+        .match(Tcp.ResumeAccepting.class, this::onResumeAccepting)
+        .match(Tcp.Unbind$.class, _ -> onUnbind(getSender()))
+        .match(Tcp.Connect.class, connect -> onConnect(connect, getSender()))
+        .match(Opened.class, opened -> start(opened.connection(), opened.stream()))
         .build();
   }
 
   private void onBind(Tcp.Bind bind) {
-    server = bind.handler();
-    pekko.forward(
-        new Tcp.Bind(
-            getSelf(), bind.localAddress(), bind.backlog(), bind.options(), bind.pullMode()),
-        getContext());
+    ActorRef self = getSelf();
+    var bound = channels.bind(bind, connection -> self.tell(new Accepted(connection), self));
+    await(bind, bound, port -> new Listening(port, bind.handler()));
   }
 
-  private void onConnected(Tcp.Connected connected) {
-    ActorRef socket = getSender();
-    ActorRef stream = server;
-    var activity = new Activity(connected.remoteAddress());
-    ActorRef connection =
-        getContext()
-            .actorOf(
-                Props.create(
-                        PeerConnection.class,
-                        () ->
-                            new PeerConnection(socket, stream, activity, limits.frames(), refusals))
-                    .withDispatcher(DISPATCHER));
-    open.put(getContext().watch(connection), activity);
-    server.tell(connected, connection);
-    if (open.size() > limits.connections()) {
-      endMostSilent(
-          _ -> true,
-          "%d are open, the most that sampo.limits.max-peer-connections and the limit of open files"
-              + " (ulimit -n) allow, and it was silent for the longest time");
+  private void onListening(Listening now) {
+    listening = now;
+    now.server().tell(new Tcp.Bound((InetSocketAddress) now.port().localAddress()), getSelf());
+  }
+
+  /// Connections that have ended while they waited are dropped, so that [InboundLimits] bounds this
+  /// queue too.
+  private void onAccepted(Accepted next) {
+    accepted.removeIf(waiting -> !waiting.channel().isOpen());
+    accepted.add(next.connection());
+    handOver();
+  }
+
+  private void onResumeAccepting(Tcp.ResumeAccepting resume) {
+    wanted = resume.batchSize();
+    handOver();
+  }
+
+  private void handOver() {
+    for (; listening != null && wanted > 0 && !accepted.isEmpty(); wanted--) {
+      start(accepted.remove(), listening.server());
     }
   }
 
-  private void boundMemory() {
-    long bytes = open.values().stream().mapToLong(Activity::unfinishedBytes).sum();
-    if (bytes > (long) UNFINISHED_FRAMES * limits.frameBytes()) {
-      endMostSilent(
-          activity -> activity.unfinishedBytes() > 0,
-          "%d are open, too many of them with unfinished frames, and it was silent for the longest"
-              + " time");
+  private void onUnbind(ActorRef server) {
+    if (listening != null) {
+      ActorRef self = getSelf();
+      var _ = listening.port().close().addListener(_ -> server.tell(Tcp.Unbound$.MODULE$, self));
+      listening = null;
     }
   }
 
-  private void endMostSilent(Predicate<Activity> candidates, String why) {
-    long now = System.nanoTime();
-    open.entrySet().stream()
-        .filter(connection -> candidates.test(connection.getValue()))
-        .max(comparingLong(connection -> now - connection.getValue().lastHeardNanos()))
-        .ifPresent(
-            silent -> {
-              ActorRef connection = silent.getKey();
-              refusals.connection(silent.getValue().remote(), why.formatted(open.size() - 1));
-              open.remove(connection);
-              getContext().stop(connection);
-            });
+  private void onConnect(Tcp.Connect connect, ActorRef stream) {
+    var opened =
+        resolve(connect.remoteAddress().getHostString())
+            .thenComposeAsync(address -> channels.connect(connect, address), sockets);
+    await(connect, opened, connection -> new Opened(connection, stream));
+  }
+
+  private CompletionStage<InetAddress> resolve(String host) {
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+    if (literal != null) {
+      return CompletableFuture.completedFuture(literal);
+    }
+    ActorRef dns = Dns.get(getContext().getSystem()).manager();
+    return Patterns.ask(dns, DnsProtocol.resolve(host), DNS_TIMEOUT)
+        .thenApply(answer -> addressIn((DnsProtocol.Resolved) answer));
+  }
+
+  private static InetAddress addressIn(DnsProtocol.Resolved answer) {
+    try {
+      return answer.address();
+    } catch (UnknownHostException unknown) {
+      throw new CompletionException(unknown);
+    }
+  }
+
+  /// Sends the result of a command to this actor, or its failure to the sender of the command.
+  private <T> void await(Tcp.Command command, CompletionStage<T> result, Function<T, Record> next) {
+    ActorRef self = getSelf();
+    ActorRef commander = getSender();
+    result.whenComplete(
+        (value, failure) -> {
+          if (failure == null) {
+            self.tell(next.apply(value), self);
+          } else {
+            var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            commander.tell(command.failureMessage().withCause(cause), self);
+          }
+        });
+  }
+
+  /// [StalledConnections] finds the actors by their names.
+  private void start(Ready connection, ActorRef commander) {
+    getContext().actorOf(PeerConnection.props(connection, commander), "connection-" + started++);
+  }
+
+  @Override
+  public void postStop() {
+    if (ownsThread) {
+      sockets.shutdown();
+    } else if (listening != null) {
+      var _ = listening.port().close();
+    }
   }
 }

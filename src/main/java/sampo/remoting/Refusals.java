@@ -49,7 +49,6 @@ public final class Refusals {
   private record Tally(LongAdder count, RateLimit lines) {}
 
   private final Map<Kind, Tally> tallies = new EnumMap<>(Kind.class);
-  private final TlsCallers callers = new TlsCallers();
 
   public Refusals() {
     for (Kind kind : Kind.values()) {
@@ -65,11 +64,6 @@ public final class Refusals {
             + " messages not taken from other processes; connection, connections that were ended.",
         "reason",
         this::counts);
-  }
-
-  /// The addresses of connections with TLS, which the line about a refused one names.
-  TlsCallers callers() {
-    return callers;
   }
 
   /// The number of refused messages.
@@ -117,12 +111,9 @@ public final class Refusals {
   }
 
   /// Notes a connection that this member has ended. The first words are those of etcd.
-  void connection(@Nullable InetSocketAddress remote, String why) {
+  void connection(InetSocketAddress remote, String why) {
     if (isDue(Kind.CONNECTION)) {
-      LOGGER.warn(
-          "rejected connection on peer endpoint of {}: {}",
-          remote == null ? "an unknown address" : remote,
-          cut(why));
+      LOGGER.warn("rejected connection on peer endpoint of {}: {}", remote, cut(why));
     }
   }
 

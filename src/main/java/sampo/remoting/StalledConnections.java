@@ -1,6 +1,7 @@
 package sampo.remoting;
 
 import java.time.Duration;
+import java.util.List;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -48,7 +49,10 @@ public final class StalledConnections implements Extension {
   /// Waits for the end of the user guardian. System actors live on until remoting has shut down.
   private static final class Observer extends AbstractActorWithTimers {
 
-    private static final String CONNECTIONS = "/system/IO-TCP/selectors/*/*";
+    /// The connections of Pekko, and those of the peer port of a member.
+    private static final List<String> CONNECTIONS =
+        List.of("/system/IO-TCP/selectors/*/*", "/system/IO-TCP/connection-*");
+
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
     /// The time after which remoting has ended its streams.
@@ -78,7 +82,7 @@ public final class StalledConnections implements Extension {
     }
 
     private void sendToConnections(Tcp.Command abort) {
-      getContext().actorSelection(CONNECTIONS).tell(abort, getSelf());
+      CONNECTIONS.forEach(path -> getContext().actorSelection(path).tell(abort, getSelf()));
     }
   }
 }

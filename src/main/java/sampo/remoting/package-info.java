@@ -1,5 +1,13 @@
-/// Extensions of Pekko remoting between members: TLS, metrics about messages, the state of the
-/// connection to each peer, and the end of all connections when an actor system terminates.
+/// Extensions of Pekko remoting between members: its sockets, TLS, the checks of what other
+/// processes send, and metrics. A message passes these parts, all on the thread of the Raft actor
+/// ([EventLoopExecutor]):
+///
+/// ```
+/// in:   socket, TLS, InboundCheck, PeerSocket, Pekko remoting, Entrance, actor
+/// out:  actor, Pekko remoting, PeerConnection, PeerSocket, TLS, socket
+/// ```
+///
+/// [PeerPort] opens the connections.
 @NullMarked
 package sampo.remoting;
 

@@ -75,6 +75,7 @@ final class ApplicationConfTest {
   void theSettingsOfAMemberDoNotReachThePekkoOfTheApplication() {
     var application = ConfigFactory.load();
     assertThat(application.getBoolean("pekko.remote.artery.untrusted-mode")).isFalse();
-    assertThat(application.getString("pekko.io.tcp.worker-dispatcher")).doesNotContain("sampo");
+    assertThat(application.getString("pekko.remote.artery.advanced.use-dispatcher"))
+        .doesNotContain("sampo");
   }
 }

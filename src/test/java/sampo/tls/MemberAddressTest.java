@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.raft.MemberId;
-import sampo.remoting.Entrance;
 import sampo.remoting.PeerTls;
 
 /// A member sends what it replicates only to processes that have proved to be members.
@@ -40,11 +39,10 @@ final class MemberAddressTest {
   }
 
   private static boolean accepts(LiveTls member, LiveTls other, int port) throws IOException {
-    var refusals = new Entrance(PEERS, SELF, _ -> false, () -> true, Map.of(), Map.of()).refusals();
-    var tls = new PeerTls(member, PEERS, 1000, refusals);
-    var dialing = tls.createClientSSLEngine("10.0.0.1", port);
+    var tls = new PeerTls(member, PEERS);
+    var dialing = tls.client("10.0.0.1", port).engine();
     LiveTlsTest.handshake(other.serverEngine(), dialing);
-    return tls.verifyClientSession("10.0.0.1", dialing.getSession()).isEmpty();
+    return !tls.isImpostor("10.0.0.1", port, dialing.getSession());
   }
 
   @Test

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sampo.remoting.PeerTls;
-import sampo.remoting.Refusals;
 
 /// Members that know each other by a secret. Handshakes run in memory, without sockets.
 @Tag("slow")
@@ -85,6 +84,26 @@ final class SharedSecretTest {
       String saved = mark.replace('M', '\uFEFF') + SECRET + end;
       connect(clean, opened(Files.write(folder.resolve("saved"), saved.getBytes(charset))));
     }
+  }
+
+  /// Release 0.1.0 takes all bytes of a line for the secret, and accepts no other keys.
+  @ParameterizedTest
+  @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void aFileWithAByteOrderMarkKeepsItsReleasedKeys(Charset charset) throws IOException {
+    byte[] content = ('\uFEFF' + SECRET).getBytes(charset);
+    var member = opened(Files.write(folder.resolve("saved"), content));
+    String read = new String(content, UTF_8);
+    var hex = HexFormat.of();
+    var released =
+        open(
+            "released",
+            "application:%s:%s"
+                .formatted(
+                    hex.formatHex(SecretKeys.of(read, "sampo applications 1").seed()),
+                    hex.formatHex(SecretKeys.of(read, "sampo peers 1").publicBytes())));
+    connect(member, released);
+    connect(released, member);
+    assertRefused(member, open("other", '\uFEFF' + OTHER));
   }
 
   /// A certificate of one's own making shows no secret.
@@ -178,8 +197,8 @@ final class SharedSecretTest {
   @Test
   void aClientOffersOneKeyExchange() throws IOException {
     var one = open("one", SECRET);
-    var remoting = new PeerTls(one, new PeerAddresses(0, Map.of()), 1000, new Refusals());
-    var client = remoting.createClientSSLEngine("10.0.0.1", 1);
+    var remoting = new PeerTls(one, new PeerAddresses(0, Map.of()));
+    var client = remoting.client("10.0.0.1", 1).engine();
     assertThat(client.getSSLParameters().getNamedGroups()).containsExactly("x25519");
     LiveTlsTest.handshake(one.serverEngine(), client);
   }

@@ -1,0 +1,111 @@
+package sampo.remoting;
+
+import com.typesafe.config.Config;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.dispatch.DispatcherPrerequisites;
+import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
+import org.apache.pekko.dispatch.ExecutorServiceFactory;
+import org.jspecify.annotations.Nullable;
+
+/// The executor of a Pekko dispatcher whose one thread also waits for sockets. A message of a peer
+/// then reaches its actor without waking a second thread.
+public final class EventLoopExecutor extends AbstractExecutorService {
+
+  /// The value for the setting `executor` of a dispatcher.
+  public static final class Configurator extends ExecutorServiceConfigurator {
+
+    /// Called by Pekko through reflection.
+    public Configurator(Config config, DispatcherPrerequisites prerequisites) {
+      super(config, prerequisites);
+    }
+
+    @Override
+    public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
+      return () ->
+          new EventLoopExecutor(
+              task -> {
+                Thread thread = threads.newThread(task);
+                thread.setName(id);
+                return thread;
+              });
+    }
+  }
+
+  /// The time after which busy actors let the sockets have a turn. With Netty's second, a member
+  /// could miss the heartbeats of its leader.
+  private static final long TASKS_MILLIS = 1;
+
+  private static final ThreadLocal<EventLoopExecutor> CURRENT = new ThreadLocal<>();
+
+  private final EventLoop loop;
+
+  EventLoopExecutor(ThreadFactory threads) {
+    loop =
+        new SingleThreadIoEventLoop(
+            null,
+            threads,
+            NioIoHandler.newFactory(),
+            Integer.MAX_VALUE,
+            RejectedExecutionHandlers.reject(),
+            TASKS_MILLIS);
+    loop.execute(() -> CURRENT.set(this));
+  }
+
+  /// The executor whose thread calls; null for any other thread.
+  static @Nullable EventLoopExecutor current() {
+    return CURRENT.get();
+  }
+
+  EventLoop loop() {
+    return loop;
+  }
+
+  /// Pekko ends its actor system when a fatal error reaches the handler of the thread. Netty would
+  /// only log it.
+  @Override
+  public void execute(Runnable task) {
+    loop.execute(
+        () -> {
+          try {
+            task.run();
+          } catch (Throwable fatal) {
+            Thread thread = Thread.currentThread();
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, fatal);
+          }
+        });
+  }
+
+  /// Also closes all sockets.
+  @Override
+  public void shutdown() {
+    var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public List<Runnable> shutdownNow() {
+    shutdown();
+    return List.of();
+  }
+
+  @Override
+  public boolean isShutdown() {
+    return loop.isShuttingDown();
+  }
+
+  @Override
+  public boolean isTerminated() {
+    return loop.isTerminated();
+  }
+
+  @Override
+  public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+    return loop.awaitTermination(timeout, unit);
+  }
+}
