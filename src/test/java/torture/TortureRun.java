@@ -161,6 +161,7 @@ record TortureRun(
         DEADLINE,
         seed,
         Plan.Revisions.OURS,
+        program == Program.ETCD,
         auth ? WITH_USERS : WITHOUT_USERS);
   }
 

@@ -126,6 +126,7 @@ public final class Verify implements Callable<Integer> {
           options.commandTimeout(),
           seed == null ? ThreadLocalRandom.current().nextLong() : seed,
           Plan.Revisions.SHARED,
+          /* mayBeEtcd= */ true,
           new Plan.SideCounts(watchers, leases, 0, 0));
     } catch (IllegalArgumentException e) {
       throw options.misuse(String.valueOf(e.getMessage()));

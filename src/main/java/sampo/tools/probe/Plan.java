@@ -18,6 +18,9 @@ import sampo.api.grpc.HostNameResolver;
 /// @param deadline the deadline of one call
 /// @param seed the seed of all random decisions
 /// @param revisions whether other clients write to the store
+/// @param mayBeEtcd whether the workload avoids the known bugs of etcd: a new watcher can get the
+///   pending events of a canceled one with the same id, and versions before 3.6 send progress
+///   notifications to watchers that are behind, or before their start revision
 /// @param sideCounts the number of clients beside those of the shared keys
 public record Plan(
     List<String> endpoints,
@@ -29,6 +32,7 @@ public record Plan(
     Duration deadline,
     long seed,
     Revisions revisions,
+    boolean mayBeEtcd,
     SideCounts sideCounts) {
 
   /// The number of side clients of each kind.
@@ -89,7 +93,7 @@ public record Plan(
     return prefix + "others/";
   }
 
-  /// A plan without TLS.
+  /// A plan without TLS. A store that other clients use may be an etcd.
   ///
   /// @param endpoints the `host:port` of each member
   public Plan(
@@ -112,6 +116,7 @@ public record Plan(
         deadline,
         seed,
         revisions,
+        revisions == Revisions.SHARED,
         sideCounts);
   }
 }

@@ -112,22 +112,11 @@ final class Watcher implements Runnable {
       }
       if (now > replaceAt && next > 0) {
         replaceAt = now + between(SHORTEST_SECOND_MS, LONGEST_SECOND_MS);
-        stream.replaceSecond(someKeys(), isAlone());
+        stream.replaceSecond(someKeys(), !plan.mayBeEtcd());
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
     return stream.isCompacted() ? ReceivedEvents.End.COMPACTED : ReceivedEvents.End.BROKEN;
-  }
-
-  /// Returns whether the workload has the store to itself. Other stores may be an etcd with known
-  /// bugs, which the workload avoids: some versions send a new watcher the pending events of a
-  /// canceled watcher with the same id, and versions before 3.6 send progress notifications to
-  /// watchers that are behind.
-  private boolean isAlone() {
-    return switch (plan.revisions()) {
-      case OURS -> true;
-      case SHARED -> false;
-    };
   }
 
   /// @return nanoseconds
@@ -146,7 +135,7 @@ final class Watcher implements Runnable {
   private WatchCreateRequest someKeys() {
     var someKeys = randomKeys();
     boolean wantsProgress = someKeys.getProgressNotify() || random.nextBoolean();
-    return someKeys.setProgressNotify(wantsProgress && isAlone()).build();
+    return someKeys.setProgressNotify(wantsProgress && !plan.mayBeEtcd()).build();
   }
 
   private WatchCreateRequest.Builder randomKeys() {
@@ -178,13 +167,8 @@ final class Watcher implements Runnable {
         .setProgressNotify(true);
   }
 
-  /// Returns how far a start revision is in the future. It is 0 if the workload does not have the
-  /// store to itself: versions of etcd before 3.6 send progress notifications to watchers before
-  /// their start revision.
+  /// Returns how far a start revision is in the future.
   private long future() {
-    return switch (plan.revisions()) {
-      case OURS -> random.nextInt(FUTURE);
-      case SHARED -> 0;
-    };
+    return plan.mayBeEtcd() ? 0 : random.nextInt(FUTURE);
   }
 }

@@ -191,6 +191,7 @@ final class WatchedWorkloadTest {
         Duration.ofSeconds(5),
         1,
         Plan.Revisions.OURS,
+        /* mayBeEtcd= */ false,
         sideCounts);
   }
 
