@@ -46,9 +46,10 @@ final class StopSignals {
   /// Begins to treat them so. Only on Linux; elsewhere the JVM does what it does.
   static void begin() {
     try {
-      long ignored = ignored(Files.readString(Path.of("/proc/self/status")));
+      String status = Files.readString(Path.of("/proc/self/status"));
+      long ignored = ignored(status);
       CFunction action = CFunction.find("signal").orElseThrow();
-      for (int signal : WITHOUT_EFFECT) {
+      for (int signal : toIgnore(status)) {
         action.call(signal, IGNORE);
       }
       heed(ignored, SIGINT, "INT", action);
@@ -61,7 +62,7 @@ final class StopSignals {
   /// Lets a signal end the process although it was ignored.
   private static void heed(long ignored, int signal, String name, CFunction action)
       throws ReflectiveOperationException {
-    if ((ignored & 1L << (signal - 1)) != 0) {
+    if (has(ignored, signal)) {
       action.call(signal, DEFAULT);
       onSignal(name, () -> Runtime.getRuntime().exit(128 + signal));
     }
@@ -71,9 +72,23 @@ final class StopSignals {
   ///
   /// @param status the text of `/proc/PID/status`
   static long ignored(String status) {
-    String line =
-        status.lines().filter(one -> one.startsWith("SigIgn:")).findFirst().orElse("SigIgn: 0");
-    return Long.parseUnsignedLong(line.substring("SigIgn:".length()).strip(), 16);
+    return mask(status, "SigIgn:");
+  }
+
+  /// The signals that shall have no effect, except those that have a handler: a profiler needs
+  /// SIGPROF, and the JDK a real-time signal to wake a thread whose channel is closed.
+  static List<Integer> toIgnore(String status) {
+    long handled = mask(status, "SigCgt:");
+    return WITHOUT_EFFECT.stream().filter(signal -> !has(handled, signal)).toList();
+  }
+
+  private static long mask(String status, String name) {
+    String line = status.lines().filter(one -> one.startsWith(name)).findFirst().orElse(name + 0);
+    return Long.parseUnsignedLong(line.substring(name.length()).strip(), 16);
+  }
+
+  private static boolean has(long mask, int signal) {
+    return (mask & 1L << (signal - 1)) != 0;
   }
 
   /// Runs `action` after each signal with this name, such as `INT`. The JVM has decided about the

@@ -43,6 +43,13 @@ final class ProcessTest {
   }
 
   @Test
+  void theSignalsOfAProfilerAndOfTheJdkKeepTheirHandlers() {
+    assertThat(StopSignals.toIgnore("SigCgt:\t2000000004000000\n"))
+        .contains(10, 61, 63)
+        .doesNotContain(27, 62);
+  }
+
+  @Test
   void theLogNamesALimitOfMemoryThatTheHeapExceeds() {
     assertThat(MemoryLimit.note(512, 512, "512m")).contains("512 MiB", "752 MiB", "SAMPO_HEAP");
     assertThat(MemoryLimit.note(256, 64, null)).contains("256 MiB", "304 MiB", "raise the limit");
