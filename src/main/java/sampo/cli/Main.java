@@ -115,7 +115,10 @@ public final class Main {
   static CommandLine commandLine(String... args) {
     boolean member =
         args.length > 0 && (args[0].equals(Server.NAME) || args[0].equals(Server.AS_ETCD));
-    var client = args.length > 0 ? OneCommand.named(args[0]) : null;
+    if (Outline.answers(args)) {
+      return withHelp(Outline.program());
+    }
+    var client = OneCommand.named(LeadingOptions.command(args));
     if (client != null) {
       return withHelp(new CommandLine(new OnlyOne()).addSubcommand(client));
     }

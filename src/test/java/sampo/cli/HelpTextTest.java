@@ -25,11 +25,12 @@ final class HelpTextTest {
 
   private static List<CommandLine> commands() {
     var all = new ArrayList<CommandLine>();
+    var program = program();
     HelpText.EXAMPLES
         .keySet()
         .forEach(
             words -> {
-              var command = program();
+              var command = program;
               for (var word : words.split(" ")) {
                 command = word.equals("sampo") ? command : command.getSubcommands().get(word);
                 assertThat(command).as(words).isNotNull();
@@ -51,12 +52,28 @@ final class HelpTextTest {
   }
 
   @Test
+  void theOutlineHasTheHelpOfTheWholeProgram() {
+    var outline = Main.commandLine("--help");
+    assertThat(outline.getSubcommands().get("get").getCommandSpec().options()).isEmpty();
+    assertThat(outline.getUsageMessage()).isEqualTo(program().getUsageMessage());
+  }
+
+  @Test
+  void optionsBeforeACommandLoadNoOtherCommand() {
+    assertThat(Main.commandLine("--endpoints=a:1", "--user", "user", "get", "k").getSubcommands())
+        .containsOnlyKeys("get");
+    assertThat(Main.commandLine("--endpoints=a:1", "bench", "put").getSubcommands())
+        .containsKey("bench");
+  }
+
+  @Test
   void theExamplesAreUnderstood() {
+    var program = program();
     HelpText.EXAMPLES.forEach(
         (command, rest) -> {
           var words = (command + " " + rest).replaceFirst("<.*", "").strip().split(" ");
           var parsed =
-              program().parseArgs(List.of(words).subList(1, words.length).toArray(new String[0]));
+              program.parseArgs(List.of(words).subList(1, words.length).toArray(new String[0]));
           assertThat(parsed.errors()).isEmpty();
         });
   }
