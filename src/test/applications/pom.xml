@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   Applications with the dependencies that docs/pekko.md describes, in several orders and versions, each as a team may
-  have them. All run the same program. src/test/sh/applications runs them on JDK 17.
+  have them. All but order-service run the same program. src/test/sh/samples runs them on JDK 17.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -18,6 +18,7 @@
     <module>client-last</module>
     <module>oldest-pekko</module>
     <module>older-grpc</module>
+    <module>order-service</module>
   </modules>
 
   <properties>
