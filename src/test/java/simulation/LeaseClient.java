@@ -51,6 +51,7 @@ final class LeaseClient extends SimulatedClient {
 
   private final Knowledge known;
   private final Consumer<Exchange> listener;
+  private int patience = 1;
 
   LeaseClient(
       SimulatedCluster cluster,
@@ -62,13 +63,18 @@ final class LeaseClient extends SimulatedClient {
     this.listener = listener;
   }
 
+  /// From now on the client waits longer for each response. Clients that give up early and send the
+  /// next request can overload a slow disk for ever, which is no fault of the members.
+  void bePatient() {
+    patience = 20;
+  }
+
   @Override
   void send() {
     var request = Workload.LEASES.request(known, cluster.chance().clients());
     var call = new Call(request, cluster.eventQueue().now());
-    cluster
-        .eventQueue()
-        .after(cluster.weather().clients().timeout().duration().toNanos(), call::end);
+    long timeout = cluster.weather().clients().timeout().duration().toNanos();
+    cluster.eventQueue().after(patience * timeout, call::end);
     member.whenAwake(call::send);
   }
 

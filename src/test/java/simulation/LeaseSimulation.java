@@ -81,6 +81,7 @@ final class LeaseSimulation extends Simulation {
 
   @Override
   void stopClients() {
+    leaseClients.forEach(LeaseClient::bePatient);
     awaitResponses(leaseClients, "a lease client is not served");
     leaseClients.forEach(LeaseClient::stop);
     super.stopClients();
