@@ -159,7 +159,7 @@ build() {
   # Members that run go on with the jar that they have opened. Maven would write into the same file.
   rm -f -- "$jar"
   say "building Sampo; the first time Maven downloads its libraries"
-  if ! JAVA_HOME=$1 JAVA25_HOME=$1 "$mvn" "${proxy[@]}" -B -ntp -f "$root/pom.xml" -DskipTests -Dfast package 2>&1 \
+  if ! JAVA_HOME=$1 JAVA25_HOME=$1 "$mvn" "${proxy[@]}" -B -ntp -f "$root/pom.xml" -Dmaven.test.skip -Dfast package 2>&1 \
     | tee "$log" | while IFS= read -r line; do
       [[ $line == *"--- "*":"*"("* ]] || continue
       goal=${line#*--- } goal=${goal%% (*}
