@@ -45,7 +45,13 @@ final class EtcdctlMirrorTest {
   /// @param written the prefix of the keys in the source
   /// @param seen the prefix of the keys in the mirror
   /// @param flags the flags of make-mirror
-  private record Mirroring(String written, String seen, List<String> flags) {}
+  private record Mirroring(String written, String seen, List<String> flags) {
+
+    /// Each key is one synced write to the mirror, so only one call has many.
+    int keys() {
+      return flags.isEmpty() ? KEYS : 2 * KEYS_IN_ONE_WRITE;
+    }
+  }
 
   @BeforeAll
   static void needsEtcdctl() {
@@ -78,7 +84,7 @@ final class EtcdctlMirrorTest {
       processes.forEach(Process::destroyForcibly);
     }
     List<String> expected = pairs(etcdMirror, mirroring.seen);
-    assertThat(expected).hasSizeGreaterThan(KEYS / 2);
+    assertThat(expected).hasSizeGreaterThan(mirroring.keys() / 2);
     assertThat(pairs(sampoMirror, mirroring.seen)).isEqualTo(expected);
   }
 
@@ -136,7 +142,7 @@ final class EtcdctlMirrorTest {
 
   /// Writes the keys that exist before make-mirror starts.
   private static void write(Cluster cluster, Mirroring mirroring) {
-    for (int from = 0; from < KEYS; from += KEYS_IN_ONE_WRITE) {
+    for (int from = 0; from < mirroring.keys(); from += KEYS_IN_ONE_WRITE) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
       for (int i = from; i < from + KEYS_IN_ONE_WRITE; i++) {
         txn.addSuccess(put(mirroring.written + "%04d".formatted(i), "first " + i));
