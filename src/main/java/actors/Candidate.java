@@ -41,6 +41,7 @@ final class Candidate extends Role {
               peer, new Raft.RequestVote(state.self(), term, state.log().last(), transfer)));
     }
     state.startTerm(term, state.self(), asks);
+    state.explain(transfer ? ElectionCause.TRANSFER : ElectionCause.TIMEOUT);
     var candidate = new Candidate(state);
     state.announce(candidate.name(), transfer ? "asked to by the leader" : "stands for election");
     return candidate;

@@ -77,8 +77,16 @@ final class Leader extends Role {
   }
 
   @Override
+  long replicatedIndex() {
+    return replicator.leastMatchIndex();
+  }
+
+  @Override
   void leave() {
     reads.leave();
+    if (state.isDiskBehind()) {
+      state.explain(ElectionCause.STALLED_DISK);
+    }
   }
 
   @Override
@@ -274,9 +282,11 @@ final class Leader extends Role {
     replicator.releaseRemoved(heardSinceQuorumCheck);
     heardSinceQuorumCheck.clear();
     if (!hasQuorum) {
+      state.explain(ElectionCause.LOST_QUORUM);
       return stepDown("lost touch with a quorum");
     }
     if (standstill.lasts(replicator.quorumIndex(), state.log().lastIndex())) {
+      state.explain(ElectionCause.STANDSTILL);
       return stepDown(
           "a quorum answers, but has stored no entry for "
               + standstill.checks()

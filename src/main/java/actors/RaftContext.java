@@ -63,6 +63,9 @@ public record RaftContext(
     /// @param what the event, for the log
     void transition(MemberId member, RoleName role, long term, String what);
 
+    /// This member has started a term, or gives up its lead in one.
+    void causesElection(long term, ElectionCause cause);
+
     /// The leader has dropped a proposal that a member has forwarded, because it may not enter the
     /// log.
     void refused(MemberId from, Exception reason);

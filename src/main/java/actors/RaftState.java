@@ -31,6 +31,10 @@ import sampo.raft.proposal.wire.Proposal;
 ///   the journal.
 final class RaftState {
 
+  /// The end of the log that stays in memory though nobody lacks it. If this member becomes the
+  /// leader, its followers usually lack less.
+  private static final long SPARE_LOG_BYTES = 2 << 20;
+
   private final RaftContext raftContext;
   private final TimerScheduler<Raft.Message> timers;
   private final RaftLog log;
@@ -308,6 +312,13 @@ final class RaftState {
     return unapplied.lostBefore(log.termAt(index));
   }
 
+  /// Frees the memory of entries that neither the applier nor a follower waits for.
+  ///
+  /// @param replicated the last index that all followers of this member hold
+  void evictUnneeded(long replicated) {
+    log.evict(Math.min(replicated, lastApplied()), SPARE_LOG_BYTES);
+  }
+
   /// Lets the applier serve reads once the store has applied `index`.
   void serveReadsAt(long index, List<ReadBatch> reads) {
     raftContext.applier().tell(new Applier.ReadAt(index, reads));
@@ -366,6 +377,11 @@ final class RaftState {
   /// Logs a transition.
   void announce(RoleName role, String what) {
     raftContext.listener().transition(self(), role, term(), what);
+  }
+
+  /// Reports why this member has started the current term, or gives up its lead.
+  void explain(ElectionCause cause) {
+    raftContext.listener().causesElection(term(), cause);
   }
 
   /// Reports a forwarded proposal that may not enter the log.

@@ -100,6 +100,15 @@ final class Replicator {
                 isComplete(peer) && toldCommit.getOrDefault(peer, 0L) == state.log().lastIndex());
   }
 
+  /// The greatest index that every peer holds.
+  long leastMatchIndex() {
+    long least = state.log().lastIndex();
+    for (MemberId peer : peers()) {
+      least = Math.min(least, replication.of(peer).matchIndex());
+    }
+    return least;
+  }
+
   /// The greatest index that a quorum holds durably.
   long quorumIndex() {
     return replication.quorumIndex(state.durableIndex());

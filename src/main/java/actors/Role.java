@@ -37,6 +37,11 @@ abstract sealed class Role extends ExtensibleBehavior<Message>
   /// Releases what belongs to this role before the member enters another.
   abstract void leave();
 
+  /// The last index that all followers of this member hold. Only a leader has any.
+  long replicatedIndex() {
+    return state.log().lastIndex();
+  }
+
   @Override
   public final Behavior<Message> receive(TypedActorContext<Message> context, Message message) {
     if (message instanceof Raft.IsBootstrapped question) {
@@ -196,6 +201,7 @@ abstract sealed class Role extends ExtensibleBehavior<Message>
 
   final Behavior<Message> noteApplied(Raft.Applied applied) {
     state.noteApplied(applied.index()).forEach(this::handle);
+    state.evictUnneeded(replicatedIndex());
     return this;
   }
 

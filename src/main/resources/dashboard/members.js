@@ -51,18 +51,29 @@ export function elections(members) {
   return [...byTerm.values()].sort((x, y) => y.term - x.term);
 }
 
-// Why an election happened, as far as the former leader shows it now.
+// The values of actors.ElectionCause, as what the former leader did.
+const CAUSES = {
+  TIMEOUT: "was silent for an election timeout: it was killed, paused, overloaded or cut off",
+  TRANSFER: "handed over",
+  STALLED_DISK: "gave up the lead, because its disk stalled",
+  LOST_QUORUM: "gave up the lead, because no majority answered it",
+  STANDSTILL: "gave up the lead, because the others answered but stored no entries",
+};
+
+// The reason for an election, as the former leader or else the new one has recorded it, and the fate of the former.
 export function reason(election, members) {
   if (!election.from) return "The first leader that a running member has seen.";
   const former = members.find((m) => m.id === election.from);
   if (!former) return "The former leader is no member any more.";
-  if (election.from === election.to) return `${former.name} lost its followers for a while, and was elected again.`;
-  if (!former.report) return `${former.name} does not answer: it has stopped, or the network is cut.`;
-  const started = former.report.time - former.report.uptimeSeconds * 1000;
-  if (started > election.time - 5000) return `${former.name} was stopped, and has started again since.`;
-  if (former.report.diskStalls > 0) {
-    return `${former.name} runs. Its disk stalled ${former.report.diskStalls} times since its start, `
-      + "which makes a leader hand over.";
-  }
-  return `${former.name} runs: it handed over on request, or was paused, overloaded or cut off for a while.`;
+  const before = elections(members).find((one) => one.term < election.term);
+  const cause = CAUSES[former.report?.resigned[before?.term]
+    ?? members.find((m) => m.id === election.to)?.report?.stood[election.term]];
+  const sentences = [cause, fate(former.report, election)].filter(Boolean);
+  return sentences.map((text) => `${former.name} ${text}.`).join(" ") || "No running member has recorded the reason.";
+}
+
+function fate(report, election) {
+  if (!report) return "does not answer: it has stopped, or the network is cut";
+  const remembers = report.elections.some((one) => one.term < election.term);
+  return remembers ? undefined : "has started again since";
 }

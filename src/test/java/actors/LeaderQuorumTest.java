@@ -28,6 +28,7 @@ final class LeaderQuorumTest {
     assertThat(member.role()).isEqualTo("follower");
     assertThat(member.term()).isEqualTo(TERM);
     assertThat(member.leader()).isNull();
+    assertThat(member.causes()).endsWith(ElectionCause.LOST_QUORUM);
     assertThat(member.timers()).containsOnlyKeys(ElectionTimer.ELECTION_TIMEOUT);
   }
 
@@ -73,6 +74,7 @@ final class LeaderQuorumTest {
     assertThat(roleAfter(10)).isEqualTo("leader");
     assertThat(roleAfter(1)).isEqualTo("follower");
     assertThat(member.transitions().getLast()).contains("has stored no entry");
+    assertThat(member.causes()).containsExactly(ElectionCause.TIMEOUT, ElectionCause.STANDSTILL);
   }
 
   @Test

@@ -60,6 +60,7 @@ final class TestMember {
   private final TestInbox<Applier.Message> applier = TestInbox.create();
   private final List<Sent> sent = new ArrayList<>();
   private final List<MemberId> snapshotsFetched = new ArrayList<>();
+  private final List<ElectionCause> causes = new ArrayList<>();
   private final List<String> transitions = new ArrayList<>();
   private final List<MemberId> refused = new ArrayList<>();
   private final List<String> missingVotes = new ArrayList<>();
@@ -99,6 +100,10 @@ final class TestMember {
   /// A member whose journal is still being read.
   static TestMember recovering(int voters) {
     return new TestMember(SELF, voters);
+  }
+
+  static TestMember recovering(int voters, RaftSettings settings) {
+    return new TestMember(SELF, voters, settings);
   }
 
   /// The same, with a whole election timeout after the start.
@@ -424,6 +429,11 @@ final class TestMember {
       }
 
       @Override
+      public void causesElection(long term, ElectionCause cause) {
+        causes.add(cause);
+      }
+
+      @Override
       public void refused(MemberId from, Exception reason) {
         refused.add(from);
       }
@@ -443,6 +453,11 @@ final class TestMember {
   /// The members whose forwarded proposals were refused, one for each proposal.
   List<MemberId> refused() {
     return refused;
+  }
+
+  /// The reasons for the elections that the member has caused, oldest first.
+  List<ElectionCause> causes() {
+    return causes;
   }
 
   /// The transitions of the member, oldest first.

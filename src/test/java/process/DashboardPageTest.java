@@ -59,6 +59,7 @@ final class DashboardPageTest {
     Member leader = cluster.awaitLeader();
     leader.kill();
     browser.awaitText(leader.name() + " does not answer: it has stopped, or the network is cut.");
+    browser.awaitText(leader.name() + " was silent for an election timeout");
     browser.awaitText("If one more member fails, clients can neither write nor read");
     assertThat(browser.text()).contains("2 of 3 answer");
     cluster.heal();

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import process.fixture.Browser;
 import process.fixture.Cluster;
 import process.fixture.FaultyDisk;
 import process.fixture.Load;
@@ -41,6 +42,8 @@ final class StalledDiskTest {
               "m1",
               "--data-dir=" + disk.folder().resolve("data"),
               "--log-outputs=stderr," + disk.folder().resolve("m1.log"));
+
+  @RegisterExtension static final Browser browser = new Browser();
 
   private final Member stalled = cluster.member(0);
   private final List<Member> others = List.of(cluster.member(1), cluster.member(2));
@@ -72,6 +75,21 @@ final class StalledDiskTest {
     assertThat(stalled.log())
         .anyMatch(line -> line.contains("m1: the disk stalls"))
         .anyMatch(line -> line.contains("m1: the write to the journal is complete after"));
+    open("cluster");
+    browser.awaitText("m1 gave up the lead, because its disk stalled.");
+  }
+
+  @Test
+  void thePageNamesTheStalledDiskOfAnIdleMember() throws Exception {
+    makeLeader(others.getFirst());
+    open("health");
+    try (var _ = disk.stall()) {
+      browser.awaitText("The disk does not answer");
+    }
+  }
+
+  private void open(String view) {
+    browser.open(others.getFirst().flags().clientUrl() + "/#" + view);
   }
 
   private static void makeLeader(Member next) {

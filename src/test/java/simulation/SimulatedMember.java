@@ -1,6 +1,7 @@
 package simulation;
 
 import actors.Applier;
+import actors.ElectionCause;
 import actors.Journal;
 import actors.JournalStore;
 import actors.Lessor;
@@ -591,6 +592,9 @@ final class SimulatedMember implements SimulatedActor.Pace {
 
     @Override
     public void members(Membership now) {}
+
+    @Override
+    public void causesElection(long term, ElectionCause cause) {}
 
     @Override
     public void transition(MemberId member, RoleName role, long term, String what) {

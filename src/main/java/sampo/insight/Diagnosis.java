@@ -92,14 +92,19 @@ public final class Diagnosis {
     }
   }
 
-  /// A write to the log waits for the disk now, for longer than `sampo.journal.stall-after`.
+  /// A write has been waiting for the disk for seconds.
   public void diskStalls() {
     add(
         "slow-disk",
         critical,
-        "The disk does not answer: a write to the log has not ended for seconds. Look at the disk"
+        "The disk does not answer: a write has not ended for seconds. Look at the disk"
             + " of --data-dir, and at the log of the operating system.",
         "dmesg --level=err,warn");
+  }
+
+  /// The member cannot write a small file to its data folder.
+  public void diskFails(String reason) {
+    add("disk-error", critical, "The disk refuses writes: " + reason, "dmesg --level=err,warn");
   }
 
   /// @param usual what 99 % of the writes to the log usually do not exceed now

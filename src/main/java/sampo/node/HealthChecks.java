@@ -38,12 +38,14 @@ final class HealthChecks {
   private final Hub hub;
   private final History history;
   private final Supplier<List<Member>> members;
+  private final DiskProbe probe;
 
   HealthChecks(MemberParts parts, Hub hub, History history, Supplier<List<Member>> members) {
     this.parts = parts;
     this.hub = hub;
     this.history = history;
     this.members = members;
+    this.probe = new DiskProbe(parts.config().memberDir());
   }
 
   Health report() {
@@ -130,12 +132,20 @@ final class HealthChecks {
     return found;
   }
 
-  /// Steps without a write to the log do not count.
   private void disk(Diagnosis found, boolean leads) {
     if (parts.status().status().diskStalls()) {
       found.diskStalls();
       return;
     }
+    switch (probe.result()) {
+      case DiskProbe.Stalled _ -> found.diskStalls();
+      case DiskProbe.Failed(var reason) -> found.diskFails(reason);
+      case DiskProbe.Synced(var time) -> diskSpeed(found, time, leads);
+    }
+  }
+
+  /// The writes to the log of the last minute tell the speed, or the probe if there were none.
+  private void diskSpeed(Diagnosis found, Duration probed, boolean leads) {
     double[] writes =
         Arrays.stream(history.latest("diskSyncP99Micros", RECENT))
             .filter(micros -> micros > 0)
@@ -144,6 +154,8 @@ final class HealthChecks {
     if (writes.length > 0) {
       var median = micros(writes[(writes.length - 1) / 2]);
       found.disk(median, micros(writes[writes.length - 1]), leads);
+    } else {
+      found.disk(probed, probed, leads);
     }
   }
 

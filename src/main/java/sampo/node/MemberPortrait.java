@@ -70,7 +70,6 @@ final class MemberPortrait implements AutoCloseable {
     json.addProperty("leader", hex(status.leader()));
     json.addProperty("commitIndex", status.commitIndex());
     json.addProperty("appliedIndex", status.lastApplied());
-    json.addProperty("diskStalls", parts.status().diskStalls());
     addSizes(json);
     var errors = new JsonArray();
     parts.state().alarms().raised().forEach(alarm -> errors.add("alarm " + alarm.getAlarm()));
@@ -78,6 +77,7 @@ final class MemberPortrait implements AutoCloseable {
     json.add("errors", errors);
     json.add("roundTrips", roundTrips());
     json.add("elections", elections());
+    addCauses(json);
     return json;
   }
 
@@ -106,6 +106,18 @@ final class MemberPortrait implements AutoCloseable {
         .latestRoundTrips()
         .forEach((member, time) -> json.addProperty(hex(member), time.toNanos() / 1000));
     return json;
+  }
+
+  /// The reasons why this member has started terms and has given them up, by term.
+  private void addCauses(JsonObject json) {
+    var stood = new JsonObject();
+    var resigned = new JsonObject();
+    for (var one : parts.status().causes()) {
+      (one.cause().startsTerm() ? stood : resigned)
+          .addProperty(Long.toString(one.term()), one.cause().name());
+    }
+    json.add("stood", stood);
+    json.add("resigned", resigned);
   }
 
   private JsonArray elections() {

@@ -1,11 +1,14 @@
 package sampo.node;
 
+import actors.ElectionCause;
 import actors.JournalFailure;
 import actors.RaftContext;
 import actors.RaftStatus;
 import actors.RemovedFromCluster;
 import actors.RoleName;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +39,15 @@ public final class MemberStatus implements RaftContext.Listener {
     }
   }
 
+  /// The reason for an election that this member has caused.
+  ///
+  /// @param term the term that it has started, or in which it has given up its lead
+  record Cause(long term, ElectionCause cause) {}
+
+  /// Enough for the elections that the web page shows.
+  private static final int KEPT_CAUSES = 64;
+
+  private final Deque<Cause> causes = new ArrayDeque<>();
   private final String name;
   private final Duration stallAfter;
   private final Consumer<Membership> onMembers;
@@ -179,6 +191,19 @@ public final class MemberStatus implements RaftContext.Listener {
   @Override
   public void transition(MemberId member, RoleName role, long term, String what) {
     LOGGER.info("{} ({}) {}@{}: {}", name, member, role, term, what);
+  }
+
+  @Override
+  public synchronized void causesElection(long term, ElectionCause cause) {
+    causes.add(new Cause(term, cause));
+    if (causes.size() > KEPT_CAUSES) {
+      causes.remove();
+    }
+  }
+
+  /// The reasons for the last elections that this member has caused, the oldest first.
+  synchronized List<Cause> causes() {
+    return List.copyOf(causes);
   }
 
   /// Called by the Raft actor only. Logs refusals number 1, 2, 4, 8 and so on, so that another

@@ -45,8 +45,8 @@ public final class Reports {
   /// Adds a report.
   ///
   /// @param name a part of its path: lower-case letters
-  /// @param content creates the report each time that it is read, in at most some milliseconds; it
-  ///   may block
+  /// @param content creates the report each time that it is read, in some milliseconds; it may
+  ///   block for up to 2 seconds
   /// @throws IllegalArgumentException if the name is taken
   public Reports with(String name, Readers readers, Supplier<JsonElement> content) {
     if (byName.putIfAbsent(name, new Report(readers, content)) != null) {
