@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 final class ScriptsTest {
 
   private static final Pattern EARLY_READER =
-      Pattern.compile("(?<!\\|)\\|\\s*(head\\b|grep +-\\w*[qm]|sed .*[0-9/;]q\\b|awk .*\\bexit\\b)");
+      Pattern.compile(
+          "(?<!\\|)\\|\\s*(head\\b|grep +-\\w*[qm]|sed .*[0-9/;]q\\b|awk .*\\bexit\\b)");
 
   @Test
   void readersOfPipesReadToTheEnd() throws IOException {

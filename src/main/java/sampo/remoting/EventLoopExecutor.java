@@ -46,15 +46,32 @@ public final class EventLoopExecutor extends AbstractExecutorService {
 
   private final EventLoop loop;
 
+  /// A thread that survives all errors, because its actors need it to stop.
+  private static final class Loop extends SingleThreadIoEventLoop {
+
+    Loop(ThreadFactory threads) {
+      super(
+          null,
+          threads,
+          NioIoHandler.newFactory(),
+          Integer.MAX_VALUE,
+          RejectedExecutionHandlers.reject(),
+          TASKS_MILLIS);
+    }
+
+    @Override
+    protected int runIo() {
+      try {
+        return super.runIo();
+      } catch (Throwable fatal) {
+        report(fatal);
+        return 0;
+      }
+    }
+  }
+
   EventLoopExecutor(ThreadFactory threads) {
-    loop =
-        new SingleThreadIoEventLoop(
-            null,
-            threads,
-            NioIoHandler.newFactory(),
-            Integer.MAX_VALUE,
-            RejectedExecutionHandlers.reject(),
-            TASKS_MILLIS);
+    loop = new Loop(threads);
     loop.execute(() -> CURRENT.set(this));
   }
 
@@ -69,6 +86,11 @@ public final class EventLoopExecutor extends AbstractExecutorService {
 
   /// Pekko ends its actor system when a fatal error reaches the handler of the thread. Netty would
   /// only log it.
+  private static void report(Throwable fatal) {
+    Thread thread = Thread.currentThread();
+    thread.getUncaughtExceptionHandler().uncaughtException(thread, fatal);
+  }
+
   @Override
   public void execute(Runnable task) {
     loop.execute(
@@ -76,8 +98,7 @@ public final class EventLoopExecutor extends AbstractExecutorService {
           try {
             task.run();
           } catch (Throwable fatal) {
-            Thread thread = Thread.currentThread();
-            thread.getUncaughtExceptionHandler().uncaughtException(thread, fatal);
+            report(fatal);
           }
         });
   }
