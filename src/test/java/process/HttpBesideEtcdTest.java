@@ -149,9 +149,21 @@ final class HttpBesideEtcdTest {
       maintenance.hash(HashRequest.getDefaultInstance());
       maintenance.hashKV(HashKVRequest.getDefaultInstance());
       maintenance.defragment(DefragmentRequest.getDefaultInstance());
-      MalformedRequest.send(channel, WatchGrpc.getWatchMethod());
-      MalformedRequest.send(channel, LeaseGrpc.getLeaseKeepAliveMethod());
     }
+    failStreams(sampo.member(0));
+    // etcd counts a failure only if it sees that before the end of the stream, which is a race.
+    Awaitility.await("etcd has counted a failure of each stream")
+        .atMost(Member.TIMEOUT)
+        .until(
+            () -> {
+              failStreams(etcd.member(0));
+              return Scrape.of(etcd.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS).size() == 6;
+            });
+  }
+
+  private static void failStreams(Member member) {
+    MalformedRequest.send(member.channel(), WatchGrpc.getWatchMethod());
+    MalformedRequest.send(member.channel(), LeaseGrpc.getLeaseKeepAliveMethod());
   }
 
   @Test
@@ -226,7 +238,8 @@ final class HttpBesideEtcdTest {
         .untilAsserted(
             () ->
                 assertThat(Scrape.of(sampo.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS))
-                    .isEqualTo(Scrape.of(etcd.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS))
+                    .containsOnlyKeys(
+                        Scrape.of(etcd.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS).keySet())
                     .hasSize(6)
                     .allSatisfy((_, count) -> assertThat(count).isEqualTo(1)));
   }

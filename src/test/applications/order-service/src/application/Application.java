@@ -143,7 +143,7 @@ public final class Application {
         Behaviors.setup(
             context -> {
               started.complete(true);
-              return Behaviors.ignore();
+              return Behaviors.empty();
             });
     ClusterSingleton.get(system).init(SingletonActor.of(billing, "billing"));
     await(started);
