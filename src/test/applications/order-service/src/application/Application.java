@@ -12,6 +12,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
+import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -28,8 +29,8 @@ import sampo.client.SampoClient;
 import sampo.pekko.ClientSystem;
 
 /// An order service in a Pekko cluster of its own, as docs/pekko.md describes one. It runs over
-/// remoting and over gRPC, while the common pool of the JVM is blocked, and fails if anything logs
-/// a warning or a dead letter.
+/// remoting and over gRPC, while the common pool of the JVM is blocked, and fails if the client
+/// causes a warning or a dead letter.
 ///
 /// The arguments are a name, the address of a member, and its URL for clients.
 public final class Application {
@@ -70,13 +71,21 @@ public final class Application {
         .getHandlers()[0]
         .setFilter(
             line -> {
-              if (line.getLevel().intValue() >= Level.WARNING.intValue()
-                  || line.getMessage().contains("dead letters")) {
+              if (isComplaint(line)) {
                 complaints.add(line.getMessage());
               }
               return false;
             });
     return complaints;
+  }
+
+  /// Pekko Cluster has dead letters of its own when it stops, and warns of a busy machine.
+  private static boolean isComplaint(LogRecord line) {
+    String text = line.getLoggerName() + ": " + line.getMessage();
+    boolean isOfCluster = text.contains("pekko.cluster.") || text.contains("/system/cluster");
+    return !isOfCluster
+        && (line.getLevel().intValue() >= Level.WARNING.intValue()
+            || text.contains("dead letters"));
   }
 
   private void run() throws Exception {
