@@ -1,10 +1,11 @@
 package sampo.tls;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import sampo.text.SavedText;
@@ -46,15 +47,21 @@ final class SecretFile {
   }
 
   /// The secrets whose keys a process may show if its file begins with this one.
+  ///
+  /// Invariant: each contains all characters of the secret. So only ASCII has spellings for UTF-16:
+  /// other characters get lost when their bytes are read as UTF-8.
   static List<String> spellings(String secret) {
-    var all = new LinkedHashSet<String>();
-    for (var encoding : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-      for (String marked : List.of(secret, '\uFEFF' + secret)) {
-        all.addAll(secrets(marked.getBytes(encoding)));
-        all.addAll(secrets((marked + '\n').getBytes(encoding)));
+    var all = new ArrayList<String>();
+    for (String marked : List.of(secret, '\uFEFF' + secret)) {
+      all.add(marked);
+      if (US_ASCII.newEncoder().canEncode(secret)) {
+        String bigEndian = new String(marked.getBytes(UTF_16BE), UTF_8);
+        all.add(new String(marked.getBytes(UTF_16LE), UTF_8));
+        all.add(bigEndian);
+        all.add(bigEndian + '\0'); // with the first byte of a line break
       }
     }
-    return List.copyOf(all);
+    return all;
   }
 
   static boolean isLongEnough(String secret) {

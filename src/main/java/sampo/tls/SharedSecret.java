@@ -7,6 +7,8 @@ import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -53,18 +55,6 @@ public final class SharedSecret {
   /// @param members the key of members
   /// @param secret the secret of members; null for an application, which accepts only members
   private record Line(KeyPair own, String name, PublicKey members, @Nullable String secret) {
-
-    boolean isMember(PublicKey key) {
-      return members.equals(key) || derives(key, PEERS);
-    }
-
-    /// These keys are computed when a process connects, which saves the time at a start.
-    boolean derives(PublicKey key, String purpose) {
-      return secret != null
-          && SecretFile.spellings(secret).stream()
-              .map(spelling -> SecretKeys.publicKey(SecretKeys.of(spelling, purpose).publicBytes()))
-              .anyMatch(key::equals);
-    }
 
     static Line of(Path file, String text) {
       if (text.startsWith(SecretFile.APPLICATION)) {
@@ -131,11 +121,13 @@ public final class SharedSecret {
   static Contexts contexts(Path file, byte[] content) {
     var lines = secrets(file, content).stream().map(line -> Line.of(file, line)).toList();
     var shown = lines.get(0);
+    var secrets = lines.stream().map(Line::secret).filter(Objects::nonNull).toList();
+    Predicate<PublicKey> members = lines.stream().map(Line::members).toList()::contains;
     var trust =
         new KeyTrust(
             file,
-            key -> lines.stream().anyMatch(line -> line.isMember(key)),
-            key -> lines.stream().anyMatch(line -> line.derives(key, APPLICATIONS)));
+            members.or(new AcceptedKeys(secrets, PEERS)),
+            new AcceptedKeys(secrets, APPLICATIONS));
     if (SecretFile.changesKeys(content)) {
       LOGGER.warn(
           "{} has a byte order mark or is in UTF-16. Secrets of applications must be made from"

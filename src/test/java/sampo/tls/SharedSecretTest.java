@@ -80,7 +80,7 @@ final class SharedSecretTest {
   @CsvSource({"UTF-8,''", "UTF-8,M", "UTF-16LE,M", "UTF-16BE,M"})
   void theSecretDoesNotDependOnHowItsFileWasSaved(Charset charset, String mark) throws IOException {
     var clean = open("clean", SECRET);
-    for (String end : List.of("", "\r\n", "\r", " \t\n\n")) {
+    for (String end : List.of("", "\n", "\r\n", "\r", " \t\n\n")) {
       String saved = mark.replace('M', '\uFEFF') + SECRET + end;
       connect(clean, opened(Files.write(folder.resolve("saved"), saved.getBytes(charset))));
     }
