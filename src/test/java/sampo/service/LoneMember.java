@@ -101,6 +101,7 @@ public final class LoneMember implements AutoCloseable {
       new ReadBudget(new MemoryBudget(() -> 64 << 20), Duration.ofSeconds(5));
   private final ConcurrentLinkedQueue<Raft.Local> told = new ConcurrentLinkedQueue<>();
   private volatile boolean silent;
+  private volatile boolean readsAtOnce;
   private volatile long room = Long.MAX_VALUE;
   private volatile long indexFactor = 1;
   private volatile boolean hearsOthers;
@@ -129,7 +130,7 @@ public final class LoneMember implements AutoCloseable {
             SELF.value(),
             () -> status,
             store::view,
-            new BulkReads(bulkReads, MAX_WAITING_READS),
+            new BulkReads(this::readInBulk, MAX_WAITING_READS),
             limits,
             new Permissions(authStore, authStore.tokens()),
             memory);
@@ -406,7 +407,24 @@ public final class LoneMember implements AutoCloseable {
     passwords.close();
   }
 
+  /// From now on each read is done before its caller goes on, as a fast member may do.
+  void readAtOnce() {
+    readsAtOnce = true;
+  }
+
+  private void readInBulk(Runnable read) {
+    if (readsAtOnce) {
+      read.run();
+    } else {
+      bulkReads.execute(read);
+    }
+  }
+
   private void tell(Raft.Local message) {
+    if (readsAtOnce && message instanceof Raft.Read read) {
+      read.source().get().serve();
+      return;
+    }
     if (silent) {
       held.add(message);
       return;

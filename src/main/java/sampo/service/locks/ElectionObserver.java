@@ -110,7 +110,8 @@ final class ElectionObserver implements RequestListener<LeaderRequest>, LocalWat
       create.setKey(first.getKvs(0).getKey());
     }
     isQueueEmpty = first.getKvsCount() == 0;
-    watch = LocalWatch.open(context.watches(), create.build(), this, caller);
+    watch = new LocalWatch(context.watches(), this, caller);
+    watch.start(create.build());
   }
 
   @Override

@@ -14,7 +14,7 @@ import sampo.service.request.ResponseStream;
 /// caller of that request, and runs on its thread.
 final class LocalWatch implements ResponseStream<WatchResponse> {
 
-  /// Receives events. Must not close the watch from within these methods.
+  /// Receives events. May close the watch from within these methods.
   interface Listener {
 
     /// Called with events in the order of their revisions.
@@ -29,17 +29,15 @@ final class LocalWatch implements ResponseStream<WatchResponse> {
   private final RequestListener<WatchRequest> requests;
   private boolean over;
 
-  private LocalWatch(Watches watches, Listener listener, Caller caller) {
+  LocalWatch(Watches watches, Listener listener, Caller caller) {
     this.listener = listener;
     this.requests = watches.open(this, caller);
   }
 
-  /// Creates a watch.
-  static LocalWatch open(
-      Watches watches, WatchCreateRequest request, Listener listener, Caller caller) {
-    var watch = new LocalWatch(watches, listener, caller);
-    watch.requests.next(WatchRequest.newBuilder().setCreateRequest(request).build());
-    return watch;
+  /// Begins to watch. The listener may be called before this method returns, and may replace the
+  /// watch then. So the owner stores the watch first.
+  void start(WatchCreateRequest request) {
+    requests.next(WatchRequest.newBuilder().setCreateRequest(request).build());
   }
 
   @Override

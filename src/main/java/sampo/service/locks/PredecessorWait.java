@@ -82,9 +82,8 @@ final class PredecessorWait extends CompletableFuture<Void> {
             .addFilters(WatchCreateRequest.FilterType.NOPUT)
             .build();
     watch =
-        LocalWatch.open(
+        new LocalWatch(
             context.watches(),
-            deletion,
             new LocalWatch.Listener() {
               @Override
               public void changed(List<Event> events) {
@@ -97,6 +96,7 @@ final class PredecessorWait extends CompletableFuture<Void> {
               }
             },
             caller);
+    watch.start(deletion);
   }
 
   private void stopWatching() {
