@@ -51,7 +51,7 @@ final class PeerPort extends AbstractActor {
 
   private record Opened(Ready connection, ActorRef stream) {}
 
-  private final EventLoopExecutor sockets;
+  private final EventLoopDispatcher sockets;
   private final boolean ownsThread;
   private final PeerChannels channels;
   private final Deque<Ready> accepted = new ArrayDeque<>();
@@ -64,10 +64,10 @@ final class PeerPort extends AbstractActor {
 
   private PeerPort(Refusals refusals) {
     var settings = getContext().getSystem().settings();
-    var shared = EventLoopExecutor.current();
+    var shared = EventLoopDispatcher.current();
     // An operator may have given the dispatcher another executor.
     ownsThread = shared == null;
-    sockets = shared != null ? shared : new EventLoopExecutor(Threads.named("peer-sockets"));
+    sockets = shared != null ? shared : new EventLoopDispatcher(Threads.named("peer-sockets"));
     var tls = settings.setup().get(PeerTls.class).orElse(null);
     channels =
         new PeerChannels(sockets.loop(), tls, new InboundLimits(settings.config()), refusals);

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-final class EventLoopExecutorTest {
+final class EventLoopDispatcherTest {
 
   private final Error fatal = new NoClassDefFoundError("planted");
   private final CompletableFuture<Throwable> caught = new CompletableFuture<>();
 
   @AutoClose
-  private final EventLoopExecutor executor =
-      new EventLoopExecutor(
+  private final EventLoopDispatcher executor =
+      new EventLoopDispatcher(
           Thread.ofPlatform().uncaughtExceptionHandler((_, e) -> caught.complete(e)).factory());
 
   @Test
@@ -54,6 +54,6 @@ final class EventLoopExecutorTest {
   /// Otherwise a member would go on without its Raft actor, or could not stop it.
   private void assertReportedAndAlive() throws Exception {
     assertThat(caught.get()).isSameAs(fatal);
-    assertThat(executor.submit(EventLoopExecutor::current).get()).isSameAs(executor);
+    assertThat(executor.submit(EventLoopDispatcher::current).get()).isSameAs(executor);
   }
 }

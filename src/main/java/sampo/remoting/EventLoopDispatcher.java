@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The executor of a Pekko dispatcher whose one thread also waits for sockets. A message of a peer
 /// then reaches its actor without waking a second thread.
-public final class EventLoopExecutor extends AbstractExecutorService {
+public final class EventLoopDispatcher extends AbstractExecutorService {
 
   /// The value for the setting `executor` of a dispatcher.
   public static final class Configurator extends ExecutorServiceConfigurator {
@@ -29,7 +29,7 @@ public final class EventLoopExecutor extends AbstractExecutorService {
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
       return () ->
-          new EventLoopExecutor(
+          new EventLoopDispatcher(
               task -> {
                 Thread thread = threads.newThread(task);
                 thread.setName(id);
@@ -42,7 +42,7 @@ public final class EventLoopExecutor extends AbstractExecutorService {
   /// could miss the heartbeats of its leader.
   private static final long TASKS_MILLIS = 1;
 
-  private static final ThreadLocal<EventLoopExecutor> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<EventLoopDispatcher> CURRENT = new ThreadLocal<>();
 
   private final EventLoop loop;
 
@@ -70,13 +70,13 @@ public final class EventLoopExecutor extends AbstractExecutorService {
     }
   }
 
-  EventLoopExecutor(ThreadFactory threads) {
+  EventLoopDispatcher(ThreadFactory threads) {
     loop = new Loop(threads);
     loop.execute(() -> CURRENT.set(this));
   }
 
   /// The executor whose thread calls; null for any other thread.
-  static @Nullable EventLoopExecutor current() {
+  static @Nullable EventLoopDispatcher current() {
     return CURRENT.get();
   }
 
