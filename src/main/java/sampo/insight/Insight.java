@@ -26,7 +26,7 @@ public final class Insight {
   /// The heaviest causes that are reported.
   private static final int REPORTED = 100;
 
-  private final boolean on;
+  private final boolean counts;
   private final BooleanSupplier isLeader;
   private final AuditLog audit;
   private final JournalTimes journal = new JournalTimes();
@@ -40,16 +40,17 @@ public final class Insight {
   /// The host and user by which clients are counted, however many connections they open.
   private record Origin(Object host, String user) {}
 
-  private Insight(boolean on, BooleanSupplier isLeader, AuditLog audit) {
+  private Insight(boolean counts, BooleanSupplier isLeader, AuditLog audit) {
     this.audit = audit;
-    this.on = on;
+    this.counts = counts;
     this.isLeader = isLeader;
   }
 
+  /// @param counts whether requests count as load
   /// @param isLeader whether this member leads, so that the writes to its log begin the replication
   /// @param audit records the requests that its settings choose
-  public static Insight of(BooleanSupplier isLeader, AuditLog audit) {
-    return new Insight(true, isLeader, audit);
+  public static Insight of(boolean counts, BooleanSupplier isLeader, AuditLog audit) {
+    return new Insight(counts, isLeader, audit);
   }
 
   /// Observes nothing.
@@ -67,9 +68,9 @@ public final class Insight {
     return audit;
   }
 
-  /// Whether requests are observed.
+  /// Whether requests are observed, to be counted or recorded.
   public boolean isOn() {
-    return on;
+    return counts || audit.isOn();
   }
 
   /// Begins to observe a request.
@@ -86,7 +87,7 @@ public final class Insight {
       boolean waits) {
     var entry = audit.isOn() ? audit.begin(kind, request, client.user(), client.toString()) : null;
     return new Trace(
-        this, kind, TouchedKeys.of(request), client, receivedBytes, began, waits, entry);
+        this, kind, TouchedKeys.of(request), client, receivedBytes, began, counts && !waits, entry);
   }
 
   /// The part of the time between `taken` and `served` in which an entry waited for this disk. At a

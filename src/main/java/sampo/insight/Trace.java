@@ -56,7 +56,7 @@ public final class Trace {
   private final Client client;
   private final int receivedBytes;
   private final long began;
-  private final boolean waits;
+  private final boolean isLoad;
   private final @Nullable AuditEntry audit;
   private @Nullable Pending<?> pending;
   private long answered;
@@ -68,7 +68,7 @@ public final class Trace {
       Client client,
       int receivedBytes,
       long began,
-      boolean waits,
+      boolean isLoad,
       @Nullable AuditEntry audit) {
     this.insight = insight;
     this.kind = kind;
@@ -76,7 +76,7 @@ public final class Trace {
     this.client = client;
     this.receivedBytes = receivedBytes;
     this.began = began;
-    this.waits = waits;
+    this.isLoad = isLoad;
     this.audit = audit;
   }
 
@@ -97,7 +97,7 @@ public final class Trace {
   public void ended(@Nullable MessageLite response, String result, int sentBytes) {
     long now = System.nanoTime();
     boolean failed = !result.equals(OK);
-    if (!waits) {
+    if (isLoad) {
       insight.ended(this, failed, sentBytes, stages(answered == 0 ? now : answered, now));
     }
     if (audit != null) {

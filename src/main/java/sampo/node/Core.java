@@ -83,15 +83,14 @@ public final class Core {
       var disk = open.add(DiskSpace.open(config));
       var contacts = new CompletableFuture<PeerContacts>();
       var parts =
-          MemberParts.open(config, disk, (peer, since) -> contacts.join().holdSince(peer, since));
-      open.add(parts.state().store());
+          MemberParts.open(
+              config, disk, (peer, since) -> contacts.join().holdSince(peer, since), open);
       var named = parts.state().members().membership();
       folder.requireOwn(
           given,
           named == null ? null : Membership.of(named),
           parts.state().members().nameOf(config.settings().memberId()));
       MemberAuth.warnOfWeakTokens(given.security().auth());
-      open.add(parts.certificates());
       open.add(folder.received());
       var actors = MemberActors.start(parts, folder);
       contacts.complete(actors.contacts());
@@ -119,6 +118,7 @@ public final class Core {
       background.add(parts.disk());
       background.add(folder.received());
       background.add(parts.certificates());
+      background.add(parts.insight().audit());
       background.add(Checkpoints.start(parts.state(), actors.applier()));
       background.add(MemberPortrait.exchange(parts, actors));
       var checks = background.add(CorruptionChecks.start(parts, actors));

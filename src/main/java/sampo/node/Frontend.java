@@ -106,7 +106,7 @@ public final class Frontend {
                 passwords));
     open.add(services.watches());
     var timeouts = open.add(startTimeouts(core, member, requests, services, quota, transfers));
-    observe(parts, hub, timeouts.with("the return of disk space", compaction::tend), open);
+    observe(parts, hub, timeouts.with("the return of disk space", compaction::tend));
     open.add(requests::stop);
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, open);
@@ -179,9 +179,7 @@ public final class Frontend {
   }
 
   /// Begins to measure the load of the member, for its reports and metrics.
-  private static void observe(
-      MemberParts parts, Hub hub, RequestTimeouts timeouts, OpenParts open) {
-    open.add(parts.insight().audit());
+  private static void observe(MemberParts parts, Hub hub, RequestTimeouts timeouts) {
     InsightMetrics.register(parts);
     var insight = new MemberInsight(parts, hub, () -> members(parts));
     insight.addTo(parts.instruments().reports());

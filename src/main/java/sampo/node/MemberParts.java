@@ -43,13 +43,16 @@ record MemberParts(
   /// Opens the store and creates the other parts.
   ///
   /// @param connections says which peers have been connected; not called before the actors run
+  /// @param open gets each part that has a thread or a file at once, because the next one may fail
   static MemberParts open(
-      NodeConfig config, DiskSpace disk, LeaderHistory.Connections connections) {
+      NodeConfig config, DiskSpace disk, LeaderHistory.Connections connections, OpenParts open) {
     var settings = config.settings();
     var instruments = Instruments.create(settings.service().watch().slowApply());
-    var certificates = Certificates.open(settings, config, instruments.registry());
+    var certificates = open.add(Certificates.open(settings, config, instruments.registry()));
     var auth = MemberAuth.open(settings.security().auth(), config.file());
     var state = MemberState.open(config, instruments.leases());
+    open.add(state.store());
+    var audit = open.add(audit(config));
     var moved = moved(settings, state);
     var peers = peers(settings, state, moved);
     var status =
@@ -59,16 +62,8 @@ record MemberParts(
             config.journal().stallAfter(),
             now -> peers.follow(moved.addresses(now)));
     count(status, instruments.registry());
-    var limits = config.limits();
-    var leaderHistory =
-        new LeaderHistory(status::status, connections, limits.electionTimeout(), System::nanoTime);
-    var replies =
-        new PendingReplies(
-            new RequestIds(settings.memberId().value(), new SecureRandom().nextLong()),
-            limits.maxPending(),
-            limits.requestTimeout(),
-            leaderHistory,
-            System::nanoTime);
+    var timeout = config.limits().electionTimeout();
+    var leaderHistory = new LeaderHistory(status::status, connections, timeout, System::nanoTime);
     return new MemberParts(
         settings,
         config,
@@ -80,8 +75,23 @@ record MemberParts(
         peers,
         status,
         leaderHistory,
-        replies,
-        Insight.of(() -> settings.memberId().equals(status.leader()), audit(config)));
+        replies(config, leaderHistory),
+        insight(config, status, audit));
+  }
+
+  private static PendingReplies replies(NodeConfig config, LeaderHistory leaderHistory) {
+    return new PendingReplies(
+        new RequestIds(config.settings().memberId().value(), new SecureRandom().nextLong()),
+        config.limits().maxPending(),
+        config.limits().requestTimeout(),
+        leaderHistory,
+        System::nanoTime);
+  }
+
+  private static Insight insight(NodeConfig config, MemberStatus status, AuditLog audit) {
+    var self = config.settings().memberId();
+    boolean counts = config.file().getBoolean("sampo.insight.count-requests");
+    return Insight.of(counts, () -> self.equals(status.leader()), audit);
   }
 
   /// Opens the audit log, if the settings name a file.
@@ -148,6 +158,7 @@ record MemberParts(
         new Quota.IndexMemory(this::indexBytes, config.memory().indexLimit()),
         disk.guard()::admits,
         new Quota.Alarms(state.alarms()::raised, state.alarms()::foundByMembers),
-        id -> leaderHistory.isConnected(new MemberId(id)));
+        id -> leaderHistory.isConnected(new MemberId(id)),
+        System::nanoTime);
   }
 }

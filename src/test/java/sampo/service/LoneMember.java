@@ -105,6 +105,7 @@ public final class LoneMember implements AutoCloseable {
   private volatile long room = Long.MAX_VALUE;
   private volatile long indexFactor = 1;
   private volatile boolean hearsOthers;
+  private volatile long skippedNanos;
   private final AtomicInteger tidied = new AtomicInteger();
   private volatile List<AlarmMember> alarms = List.of();
   private volatile CompletableFuture<Void> scrub = CompletableFuture.completedFuture(null);
@@ -199,7 +200,8 @@ public final class LoneMember implements AutoCloseable {
         new Quota.IndexMemory(() -> store.view().indexBytes() * indexFactor, MAX_INDEX_BYTES),
         bytes -> bytes <= room,
         new Quota.Alarms(switched::raised, switched::foundByMembers),
-        _ -> hearsOthers);
+        _ -> hearsOthers,
+        () -> System.nanoTime() + skippedNanos);
   }
 
   private LessorState lessor(RequestLimits limits) {
@@ -347,6 +349,12 @@ public final class LoneMember implements AutoCloseable {
   /// Checks the quota now.
   public void tendQuota() {
     quota.tend(raftRequests);
+  }
+
+  /// Checks the quota as if the member had started so much earlier.
+  public void tendQuotaAfter(Duration time) {
+    skippedNanos = time.toNanos();
+    tendQuota();
   }
 
   /// The memory budget for the responses of large reads.

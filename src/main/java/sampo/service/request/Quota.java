@@ -85,14 +85,17 @@ public final class Quota implements RaftRequests.SpaceCheck {
   private final LongPredicate disk;
   private final Alarms alarms;
   private final LongPredicate connected;
+  private final LongSupplier clock;
   private @Nullable CompletableFuture<?> inFlight;
 
-  /// The value of [System#nanoTime] of the latest look at which there was not enough room.
-  private long lastFull = System.nanoTime();
+  /// The last time at which there was not enough room: at a look, or for a write. A large write may
+  /// not fit into a store that is below the low-water mark.
+  private long lastFull;
 
   /// @param used the current bytes of live data
   /// @param disk whether the disk of this member has room for a number of bytes
   /// @param connected whether this member hears from the one with an id
+  /// @param clock nanoseconds, as [System#nanoTime]
   public Quota(
       MemberContext member,
       Bounds bounds,
@@ -100,7 +103,8 @@ public final class Quota implements RaftRequests.SpaceCheck {
       IndexMemory index,
       LongPredicate disk,
       Alarms alarms,
-      LongPredicate connected) {
+      LongPredicate connected,
+      LongSupplier clock) {
     this.member = member;
     this.bounds = bounds;
     this.used = used;
@@ -108,6 +112,8 @@ public final class Quota implements RaftRequests.SpaceCheck {
     this.connected = connected;
     this.disk = disk;
     this.alarms = alarms;
+    this.clock = clock;
+    this.lastFull = clock.getAsLong();
   }
 
   /// Refuses a write with NO_SPACE if it would exceed the limit, once the alarm has been applied;
@@ -138,7 +144,7 @@ public final class Quota implements RaftRequests.SpaceCheck {
     if (!member.hasLeader() || (inFlight != null && !inFlight.isDone())) {
       return;
     }
-    long now = System.nanoTime();
+    long now = clock.getAsLong();
     boolean hasRoom = used.getAsLong() < bounds.lowWater && index.isLow();
     if (!hasRoom) {
       lastFull = now;
@@ -159,6 +165,7 @@ public final class Quota implements RaftRequests.SpaceCheck {
   }
 
   private synchronized CompletableFuture<?> raise(RaftRequests raftRequests) {
+    lastFull = clock.getAsLong();
     var ownAlarm =
         AlarmMember.newBuilder().setMemberID(member.memberId()).setAlarm(AlarmType.NOSPACE).build();
     if (alarms.raised().get().contains(ownAlarm)) {

@@ -124,6 +124,25 @@ final class QuotaTest {
     }
   }
 
+  /// The store is below the low-water mark all the time.
+  @Test
+  void theAlarmStaysForAWhileAfterALargeWriteWasRefused() {
+    var hold = Duration.ofHours(1);
+    try (var patient =
+        new LoneMember(RequestLimits.defaults(), new Quota.Bounds(QUOTA, QUOTA * 9 / 10, hold))) {
+      patient.tendQuotaAfter(hold);
+      var large = put(0).toBuilder().setValue(ByteString.copyFrom(new byte[QUOTA])).build();
+      assertThatThrownBy(() -> patient.kv().put(large).join()).hasMessageContaining("exceeded");
+
+      patient.tendQuota();
+      var list = patient.maintenance().alarm(AlarmRequest.getDefaultInstance(), CALLER).join();
+      assertThat(list.getAlarmsList()).containsExactly(NO_SPACE);
+
+      patient.tendQuotaAfter(hold.multipliedBy(2));
+      await().until(() -> patient.maintenance().alarms().isEmpty());
+    }
+  }
+
   @Test
   void anAlarmOfAClientIsNotDeactivated() {
     var raise =
