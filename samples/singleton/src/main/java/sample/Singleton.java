@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -56,6 +57,10 @@ public final class Singleton {
             .withFallback(ConfigFactory.load());
     var first = node(config, null);
     var second = node(config, address(first));
+    // A node that leaves hands its singleton over only to a node that is up.
+    var isUp = new CountDownLatch(1);
+    org.apache.pekko.cluster.Cluster.get(second).registerOnMemberUp(isUp::countDown);
+    isUp.await();
     var owner = STARTS.take();
     System.out.println("run 1 of the singleton on " + address(owner));
     owner.terminate();
