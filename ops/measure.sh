@@ -28,6 +28,13 @@ median() {
 ratio() { awk -v a="$1" -v b="$2" 'BEGIN { if (b > 0) printf "%.2f", a / b; else printf "-" }'; }
 thousands() { printf '%.0f' "$1" | sed -E ':a; s/([0-9])([0-9]{3})($|,)/\1,\2\3/; ta'; }
 
+# Prints the processor time in us that some processes have used.
+processor_us() { # their ids
+  local pid
+  for pid; do sed 's/.*) //' "/proc/$pid/stat"; done \
+    | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%.0f\n", ticks * 1000000 / hz }'
+}
+
 # Prints a row of a Markdown table.
 row() {
   printf '|'
