@@ -29,7 +29,8 @@
                             interfaces on that client
 
     Maven itself may run on JDK 17 or later; the compiler and the tests run on the JDK 25 that
-    the toolchains plugin finds in the usual folders.
+    the toolchains plugin finds in the usual folders. .mvn/jvm.config lets Maven do without the C2
+    compiler, which would take most of its processor time.
   -->
 
   <properties>
@@ -108,8 +109,6 @@
     <asm.version>9.11.1</asm.version>
     <japicmp.version>0.27.0</japicmp.version>
     <googlejavaformat.version>1.37.0</googlejavaformat.version>
-    <!-- A run of javac is over before the C2 compiler pays, unless Error Prone takes part. -->
-    <javac.jit>-J-XX:TieredStopAtLevel=1</javac.jit>
     <!-- the compiler fails on warnings, so a check that warns is a check that holds -->
     <errorprone.checks>-Xep:RemoveUnusedImports:WARN -Xep:WildcardImport:WARN -Xep:PackageLocation:WARN -Xep:ReturnsNullCollection:WARN -Xep:PatternMatchingInstanceof:WARN -Xep:StatementSwitchToExpressionSwitch:WARN -Xep:ClassName:WARN -Xep:NonFinalStaticField:WARN -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:EnumOrdinal:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ReferenceEquality:OFF -Xep:IdentityHashMapUsage:OFF -Xep:JavaLangClash:OFF -Xep:ClassInitializationDeadlock:OFF</errorprone.checks>
     <nullaway.marked>-XepOpt:NullAway:OnlyNullMarked=true</nullaway.marked>
@@ -694,7 +693,10 @@
         </executions>
       </plugin>
 
-      <!-- Generated code is compiled first and without lint; ours then sees it as classes. -->
+      <!--
+        Generated code is compiled first and without lint; ours then sees it as classes. A run of
+        javac is over before the C2 compiler pays, also with Error Prone.
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -706,7 +708,8 @@
           <useIncrementalCompilation>true</useIncrementalCompilation>
           <failOnWarning>true</failOnWarning>
           <compilerArgs>
-            <arg>${javac.jit}</arg>
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
             <arg>-Xlint:all</arg>
           </compilerArgs>
         </configuration>
@@ -728,7 +731,8 @@
               <showWarnings>false</showWarnings>
               <failOnWarning>false</failOnWarning>
               <compilerArgs>
-                <arg>${javac.jit}</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-Xlint:none</arg>
               </compilerArgs>
             </configuration>
@@ -1032,9 +1036,6 @@
           <name>!fast</name>
         </property>
       </activation>
-      <properties>
-        <javac.jit>-J-XX:TieredStopAtLevel=4</javac.jit>
-      </properties>
       <build>
         <plugins>
           <plugin>

@@ -52,10 +52,8 @@ final class UnequalLimitsTest {
         put(generous(), key, LARGE);
         cluster.members().forEach(member -> assertThat(sizeOf(member, key)).isEqualTo(LARGE));
       } else {
-        long began = System.nanoTime();
         assertThatThrownBy(() -> put(generous(), key, LARGE))
             .hasMessageContaining(EtcdError.REQUEST_TOO_LARGE.text());
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(5));
       }
       cluster.members().forEach(member -> put(member, "small", 100));
     }

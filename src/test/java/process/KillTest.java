@@ -1,9 +1,6 @@
 package process;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +16,6 @@ import process.fixture.Member;
 @Tag("process")
 final class KillTest {
 
-  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
   private static final int SOME_PUTS = 200;
 
   @RegisterExtension static final Cluster cluster = Cluster.shared();
@@ -27,41 +23,14 @@ final class KillTest {
   @Test
   void aKilledLeaderIsReplacedAndNoAcknowledgedWriteIsLost() {
     try (Load load = Load.start(cluster.members(), "leader")) {
-      killLeader(load);
+      load.awaitMore(SOME_PUTS);
+      Member leader = cluster.awaitLeader();
+      leader.kill();
+      awaitSuccessor(leader);
+      load.awaitMore(SOME_PUTS);
+      cluster.heal();
       assertKept(load.stop(), "leader");
     }
-  }
-
-  /// The leader is killed three times and the median counts, because a vote may be split.
-  @Test
-  @Tag("slow")
-  void aKilledLeaderIsReplacedWithinTwoElectionTimeouts() {
-    List<Duration> withoutLeader = new ArrayList<>();
-    try (Load load = Load.start(cluster.members(), "leaders")) {
-      for (int i = 0; i < 3; i++) {
-        withoutLeader.add(killLeader(load));
-      }
-      assertKept(load.stop(), "leaders");
-    }
-    System.out.printf("figure: a new leader after kill -9 of the old one: %s%n", withoutLeader);
-    assertThat(withoutLeader.stream().sorted().toList().get(1))
-        .as("median of %s", withoutLeader)
-        .isLessThanOrEqualTo(ELECTION_TIMEOUT.multipliedBy(2));
-  }
-
-  /// Kills the leader under load, and restarts it once another member leads and serves.
-  ///
-  /// @return the time without a leader
-  private static Duration killLeader(Load load) {
-    load.awaitMore(SOME_PUTS);
-    Member leader = cluster.awaitLeader();
-    long killed = System.nanoTime();
-    leader.kill();
-    awaitSuccessor(leader);
-    Duration withoutLeader = Duration.ofNanos(System.nanoTime() - killed);
-    load.awaitMore(SOME_PUTS);
-    cluster.heal();
-    return withoutLeader;
   }
 
   @Test

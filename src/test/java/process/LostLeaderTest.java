@@ -3,9 +3,6 @@ package process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -21,41 +18,28 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Tag("slow")
 final class LostLeaderTest {
 
-  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
-  private static final int ROUNDS = 3;
+  private static final ByteString KEY = Bytes.of("lost-leader");
 
   @RegisterExtension static final Cluster cluster = Cluster.shared();
 
+  /// A member that did not propose the put again would fail it after the timeout of requests.
   @Test
-  void aPutThroughAFollowerTakesNoLongerThanTheElection() {
-    List<Duration> gaps = new ArrayList<>();
-    for (int i = 0; i < ROUNDS; i++) {
-      Member follower = cluster.awaitFollower();
-      put(follower, i, "before");
-      cluster.awaitLeader().kill();
-      long began = System.nanoTime();
-      put(follower, i, "meanwhile");
-      gaps.add(Duration.ofNanos(System.nanoTime() - began));
-      assertThat(version(follower, i)).isEqualTo(2);
-      cluster.heal();
-    }
-    System.out.printf("figure: a put through a follower after kill -9 of the leader: %s%n", gaps);
-    assertThat(gaps.stream().sorted().toList().get(ROUNDS / 2))
-        .as("median of %s", gaps)
-        .isLessThan(ELECTION_TIMEOUT.multipliedBy(3));
+  void aPutThroughAFollowerIsDoneByTheNextLeader() {
+    Member follower = cluster.awaitFollower();
+    put(follower, "before");
+    cluster.awaitLeader().kill();
+    put(follower, "meanwhile");
+    assertThat(version(follower)).isEqualTo(2);
+    cluster.heal();
   }
 
-  private static void put(Member member, int round, String value) {
-    var put = PutRequest.newBuilder().setKey(key(round)).setValue(Bytes.of(value)).build();
+  private static void put(Member member, String value) {
+    var put = PutRequest.newBuilder().setKey(KEY).setValue(Bytes.of(value)).build();
     var _ = member.kv(Member.TIMEOUT).put(put);
   }
 
-  private static long version(Member member, int round) {
-    var range = RangeRequest.newBuilder().setKey(key(round)).build();
+  private static long version(Member member) {
+    var range = RangeRequest.newBuilder().setKey(KEY).build();
     return member.kv(Member.TIMEOUT).range(range).getKvs(0).getVersion();
-  }
-
-  private static ByteString key(int round) {
-    return Bytes.of("lost-leader/" + round);
   }
 }

@@ -11,9 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -65,19 +63,18 @@ final class StartTest {
     return member;
   }
 
-  /// The time is printed and not checked, because the machine may be busy.
   @Test
   void aMemberKilledAndStartedAgainAnswers() {
     Member member = member(flags);
-    List<Duration> starts = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      member.start();
-      starts.add(member.awaitServing());
-      member.kill();
-    }
-    System.out.printf(
-        "figure: a member answers %d ms after its start, the fastest of three%n",
-        Collections.min(starts).toMillis());
+    member.start();
+    member.awaitServing();
+    long term = member.status().getRaftTerm();
+    member.kill();
+
+    member.start();
+    member.awaitServing();
+
+    assertThat(member.status().getRaftTerm()).isGreaterThan(term);
   }
 
   @Test

@@ -3,13 +3,16 @@ package sampo.remoting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -17,8 +20,12 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.SystemGuardian;
 import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpMessage;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import sampo.node.ApplicationConf;
 
 @Timeout(60)
 final class StalledConnectionsTest {
@@ -62,10 +69,24 @@ final class StalledConnectionsTest {
     }
   }
 
-  @Test
-  void anActorSystemTerminatesThoughThePeerKeepsAConnectionOpen() throws Exception {
+  /// The settings of an application, which has the sockets of Pekko, and those of a member, which
+  /// has a [PeerPort].
+  static Stream<Named<Config>> settings() {
+    var peerPort =
+        Map.of(
+            "pekko.actor.provider", JoiningRefProvider.class.getName(),
+            "pekko.remote.artery.canonical.hostname", "127.0.0.1",
+            "pekko.remote.artery.canonical.port", "0");
+    return Stream.of(
+        Named.of("application", ConfigFactory.defaultReference()),
+        Named.of("member", ConfigFactory.parseMap(peerPort).withFallback(ApplicationConf.load())));
+  }
+
+  @ParameterizedTest
+  @MethodSource("settings")
+  void anActorSystemTerminatesThoughThePeerKeepsAConnectionOpen(Config settings) throws Exception {
     try (var peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      var system = ActorSystem.create("test", ConfigFactory.defaultReference());
+      var system = ActorSystem.create("test", settings);
       StalledConnections.abortAtEndOf(system);
       StalledConnections.abortAtEndOf(system);
       connect(system, peer);
