@@ -135,7 +135,10 @@ final class Watcher implements Runnable {
   private WatchCreateRequest someKeys() {
     var someKeys = randomKeys();
     boolean wantsProgress = someKeys.getProgressNotify() || random.nextBoolean();
-    return someKeys.setProgressNotify(wantsProgress && !plan.mayBeEtcd()).build();
+    return someKeys
+        .setProgressNotify(wantsProgress && !plan.mayBeEtcd())
+        .setPrevKv(someKeys.getPrevKv() && !plan.mayBeEtcd())
+        .build();
   }
 
   private WatchCreateRequest.Builder randomKeys() {
