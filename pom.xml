@@ -43,6 +43,7 @@
       JUnit tags:
         process   starts other processes: members, etcd, etcdctl
         torture   faults under load
+        seeds     many runs of the simulator; ops/test with all tests gives them one JVM of their own
         slow      left out by ops/test without options
         long      repeats others with more requests, clients or data: run before a release only,
                   or when the class is named with -Dtest
@@ -56,7 +57,9 @@
       More options for the JVMs that run tests. The optimizing compiler (C2) would take a third of
       their processor time, so it compiles only what is very busy.
     -->
-    <test.jvm>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jvm>
+    <late.c2>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</late.c2>
+    <test.jvm>${late.c2}</test.jvm>
+    <seeds.skip>true</seeds.skip>
     <processes.skip>true</processes.skip>
 
     <!-- The classes of sampo-client and sampo-pekko, which run on the Java of the application. -->
@@ -775,6 +778,21 @@
           <trimStackTrace>true</trimStackTrace>
         </configuration>
         <executions>
+          <!-- The simulator needs the C2 compiler, and each further JVM would compile it again. -->
+          <execution>
+            <id>seeds</id>
+            <phase>test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skipTests>${seeds.skip}</skipTests>
+              <groups>seeds</groups>
+              <excludedGroups>long</excludedGroups>
+              <forkCount>1</forkCount>
+              <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC ${late.c2} -Djava.io.tmpdir=${project.build.directory}/surefire</argLine>
+            </configuration>
+          </execution>
           <execution>
             <id>processes</id>
             <phase>integration-test</phase>

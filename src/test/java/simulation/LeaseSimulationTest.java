@@ -2,11 +2,13 @@ package simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many seeds of the simulation, with clients for leases: no lease expires early, each lease
 /// deletes its keys, and all leases expire that no client renews. `ops/simulate --focus LEASES`
 /// runs more seeds.
+@Tag("seeds")
 final class LeaseSimulationTest {
 
   @Test

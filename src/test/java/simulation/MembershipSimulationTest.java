@@ -2,9 +2,11 @@ package simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many seeds of the simulation in which the members of the cluster change.
+@Tag("seeds")
 final class MembershipSimulationTest {
 
   @Test

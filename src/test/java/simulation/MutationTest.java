@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// for their results. `-Dmutation.record=true` stores the seeds that have found a mutation in
 /// [KnownSeeds].
 @Tag("slow")
+@Tag("seeds")
 final class MutationTest {
 
   private static final long SEEDS = Long.getLong("mutation.seeds", 2_000);

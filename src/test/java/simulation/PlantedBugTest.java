@@ -9,6 +9,7 @@ import simulation.Mutation.Edit;
 /// A bug that makes an entry of the log fail on all members must not end them. Whole clusters run
 /// with such a bug, which is compiled into a copy of the shipped classes.
 @Tag("slow")
+@Tag("seeds")
 final class PlantedBugTest {
 
   private static final long SEEDS = 10;

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many seeds of the simulation, with clients for keys. `ops/simulate` runs more of them.
 ///
 /// The property `simulation.seeds` sets the number of seeds. [LeaseSimulationTest] and
 /// [WatchSimulationTest] run a share of that number, because their seeds take longer.
+@Tag("seeds")
 final class SimulationTest {
 
   /// Nearly twice the largest seed that a mutation of this workload needs.

@@ -2,11 +2,13 @@ package simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many seeds of the simulation, with clients for watches: each watcher receives all events that it
 /// has asked for, once and in order, from any member. `ops/simulate --focus WATCHES` runs more
 /// seeds.
+@Tag("seeds")
 final class WatchSimulationTest {
 
   @Test

@@ -2,10 +2,12 @@ package simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many seeds of the simulation in which clients send their writes again: each takes effect at most
 /// once.
+@Tag("seeds")
 final class WriterSimulationTest {
 
   @Test
