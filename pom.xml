@@ -805,7 +805,7 @@
               <excludedGroups>${processes.excludedGroups}</excludedGroups>
               <!-- Each JVM starts a cluster. The members need the processors more than the C2 compiler does. -->
               <forkCount>${processes.forks}</forkCount>
-              <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=${project.build.directory}/surefire</argLine>
+              <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.io.tmpdir=${project.build.directory}/surefire</argLine>
               <systemPropertyVariables>
                 <process.classpath>${project.build.directory}/sampo.jar</process.classpath>
               </systemPropertyVariables>

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
@@ -57,10 +58,15 @@ final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
   /// The number of intervals after which unreachable nodes that others wait for are marked as down.
   private static final int INTERVALS_OF_PATIENCE = 120;
 
+  /// The number of intervals between two checks once this node has joined.
+  private static final int INTERVALS_WHEN_JOINED = 10;
+
   /// The states in which an unreachable node keeps no other one from joining.
   private static final Set<MemberStatus> HARMLESS =
       Set.of(MemberStatus.down(), MemberStatus.exiting(), MemberStatus.removed());
 
+  private final TimerScheduler<Message> timers;
+  private final Duration interval;
   private final PeerAddresses addresses;
   private final Supplier<@Nullable MemberId> leader;
 
@@ -82,10 +88,17 @@ final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
   }
 
   private ClusterJoiner(
-      ActorContext<Message> context, PeerAddresses addresses, Supplier<@Nullable MemberId> leader) {
+      ActorContext<Message> context,
+      TimerScheduler<Message> timers,
+      PeerAddresses addresses,
+      Supplier<@Nullable MemberId> leader) {
     super(context);
+    var timeout = context.getSystem().settings().config().getDuration(TIMEOUT);
+    this.timers = timers;
+    this.interval = Duration.ofNanos(timeout.toNanos() / INTERVALS_PER_TIMEOUT);
     this.addresses = addresses;
     this.leader = leader;
+    timers.startSingleTimer(Message.CHECK, interval);
   }
 
   /// The behavior of this actor, which stops when the Pekko cluster has removed its node.
@@ -95,13 +108,7 @@ final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
   static Behavior<Message> create(PeerAddresses addresses, Supplier<@Nullable MemberId> leader) {
     return Behaviors.withTimers(
         timers ->
-            Behaviors.setup(
-                context -> {
-                  var timeout = context.getSystem().settings().config().getDuration(TIMEOUT);
-                  timers.startTimerWithFixedDelay(
-                      Message.CHECK, Duration.ofNanos(timeout.toNanos() / INTERVALS_PER_TIMEOUT));
-                  return new ClusterJoiner(context, addresses, leader);
-                }));
+            Behaviors.setup(context -> new ClusterJoiner(context, timers, addresses, leader)));
   }
 
   @Override
@@ -112,8 +119,11 @@ final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
     }
     if (cluster.selfMember().status().equals(MemberStatus.removed())) {
       join(cluster);
+      timers.startSingleTimer(Message.CHECK, interval);
     } else {
       releaseWaiting(cluster);
+      timers.startSingleTimer(
+          Message.CHECK, Duration.ofNanos(interval.toNanos() * INTERVALS_WHEN_JOINED));
     }
     return this;
   }
@@ -155,7 +165,9 @@ final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
             .filter(node -> !HARMLESS.contains(node.status()))
             .map(Member::uniqueAddress)
             .collect(
-                Collectors.toMap(Function.identity(), node -> blocking.getOrDefault(node, 0) + 1));
+                Collectors.toMap(
+                    Function.identity(),
+                    node -> blocking.getOrDefault(node, 0) + INTERVALS_WHEN_JOINED));
     blocking.forEach(
         (node, intervals) -> {
           if (intervals >= INTERVALS_OF_PATIENCE) {

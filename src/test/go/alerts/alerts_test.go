@@ -102,7 +102,7 @@ func TestAlertsNameMembersThatAreDown(t *testing.T) {
 }
 
 func TestAnAlertNamesAFullMemoryForKeys(t *testing.T) {
-	t.Setenv("SAMPO_JAVA_OPTS", fmt.Sprintf("-Dsampo.store.index-memory=%d", keyMemory))
+	t.Setenv("SAMPO_JAVA_OPTS", fmt.Sprintf("%s -Dsampo.store.index-memory=%d", os.Getenv("SAMPO_JAVA_OPTS"), keyMemory))
 	m := newMonitor(t, members.Start(t, 1))
 	names := keyMemory / nameBytes
 	m.name(0, names*8/10)

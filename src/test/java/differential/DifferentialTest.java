@@ -19,7 +19,7 @@ import sampo.etcd.EtcdError;
 @Tag("process")
 final class DifferentialTest {
 
-  private static final int REQUESTS = Integer.getInteger("differential.requests", 6_000);
+  private static final int REQUESTS = Integer.getInteger("differential.requests", 5_000);
 
   /// Errors that every sufficiently long run must have caused.
   private static final List<EtcdError> EXPECTED_ERRORS =

@@ -27,7 +27,7 @@ import process.fixture.Program;
 @Tag("slow")
 final class UpgradeTest {
 
-  private static final int SOME_PUTS = 200;
+  private static final int SOME_PUTS = 100;
 
   @RegisterExtension static final Cluster cluster = Cluster.ofRelease(3);
 

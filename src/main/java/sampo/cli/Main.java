@@ -2,6 +2,7 @@ package sampo.cli;
 
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -95,9 +96,27 @@ public final class Main {
     if (asEtcd) {
       System.setProperty(ETCD_LINES, System.getProperty(ETCD_LINES, "on"));
     }
-    Logging.start(asEtcd ? LogSettings.Format.JSON : LogSettings.Format.CONSOLE);
+    System.exit(run(asEtcd ? LogSettings.Format.JSON : LogSettings.Format.CONSOLE, args));
+  }
+
+  /// Starts the log, runs a command, and returns its exit code.
+  static int run(LogSettings.Format log, String... args) {
+    var libraries = CompletableFuture.<Void>completedFuture(null);
+    if (isClientCommand(args)) {
+      libraries = Libraries.start();
+    } else {
+      Logging.start(log);
+    }
     var program = commandLine(args);
-    System.exit(program.execute(LeadingOptions.moved(program, args)));
+    var words = LeadingOptions.moved(program, args);
+    libraries.join();
+    return program.execute(words);
+  }
+
+  /// Whether a command line begins with a client command, or with an option before one.
+  private static boolean isClientCommand(String... args) {
+    return args.length > 0
+        && (OneCommand.named(args[0]) != null || (args[0].startsWith("-") && args.length > 1));
   }
 
   /// Sets the system properties that the JDK and Netty read when they are first used.

@@ -15,7 +15,6 @@ final class Rehearsal {
   /// Ends with 0 also if commands fail, because their errors are a part of the rehearsal.
   public static void main(String[] args) {
     Main.setProperties();
-    Logging.start(LogSettings.Format.CONSOLE);
     try {
       SavedText.lines(System.in).lines().forEach(Rehearsal::run);
     } catch (IOException e) {
@@ -26,8 +25,7 @@ final class Rehearsal {
 
   private static void run(String line) {
     String[] words = line.split(" ");
-    var program = Main.commandLine(words);
-    int code = program.execute(LeadingOptions.moved(program, words));
+    int code = Main.run(LogSettings.Format.CONSOLE, words);
     System.out.println(List.of(words) + " ended with " + code);
   }
 }

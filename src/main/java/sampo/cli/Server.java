@@ -69,6 +69,7 @@ final class Server implements Callable<Integer> {
     MemoryLimit.log(LOGGER);
     SampoNode member = start.start(configuration.settings());
     Logging.writeInBackground();
+    HeapReturn.start();
     if (Logging.isUsuallyJson()) {
       FirstCall.begin(configuration.settings());
     }

@@ -29,6 +29,12 @@ final class DiskSpace implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
+  /// The time between two looks at a disk with [#PLENTY_BYTES] more than the member needs. Writes
+  /// do not depend on it, because each one asks its [DiskGuard].
+  private static final Duration LONG_INTERVAL = Duration.ofSeconds(5);
+
+  private static final long PLENTY_BYTES = 4L << 30;
+
   private final Path folder;
   private final FileStore disk;
   private final JournalSettings settings;
@@ -36,6 +42,7 @@ final class DiskSpace implements AutoCloseable {
   private final DiskReserve reserve;
   private final Worker watcher = Worker.start("disk-space");
   private boolean wasLow;
+  private boolean hasPlenty;
 
   private DiskSpace(Path folder, FileStore disk, JournalSettings settings, boolean keepsReserve) {
     this.folder = folder;
@@ -74,7 +81,7 @@ final class DiskSpace implements AutoCloseable {
 
   /// Starts the thread that looks at the disk.
   void watch() {
-    var _ = watcher.every("the check of the disk", INTERVAL, this::look);
+    watcher.every("the check of the disk", () -> hasPlenty ? LONG_INTERVAL : INTERVAL, this::look);
   }
 
   /// Decides whether a request may grow the store.
@@ -114,6 +121,7 @@ final class DiskSpace implements AutoCloseable {
       LOGGER.info("the disk of {} has space again: {} MiB are free", folder, free >> 20);
     }
     wasLow = isLow;
+    hasPlenty = free - settings.diskReserve() > PLENTY_BYTES;
   }
 
   @Override

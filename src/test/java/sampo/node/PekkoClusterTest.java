@@ -43,7 +43,9 @@ final class PekkoClusterTest {
   /// Shorter times than by default, because all waits of this test depend on them.
   private static final Map<String, String> TIMES =
       Map.of(
-          "pekko.cluster.seed-node-timeout", "10s",
+          "pekko.cluster.seed-node-timeout", "5s",
+          "pekko.cluster.gossip-interval", "500ms",
+          "pekko.cluster.leader-actions-interval", "500ms",
           "pekko.cluster.failure-detector.heartbeat-interval", "1s",
           "pekko.cluster.failure-detector.acceptable-heartbeat-pause", "3s",
           "pekko.cluster.unreachable-nodes-reaper-interval", "1s");

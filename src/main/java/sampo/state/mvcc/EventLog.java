@@ -23,7 +23,12 @@ public final class EventLog {
   private static final Logger LOGGER = LoggerFactory.getLogger(EventLog.class);
   private static final int FIRST_CAPACITY = 1024;
 
+  /// The size of the log while nobody watches. It is for the first watcher, which often begins a
+  /// few revisions back. More would only keep the garbage collector busy.
+  private static final long UNWATCHED_BYTES = 1 << 20;
+
   private final long maxBytes;
+  private boolean watched;
   private Listener listener = _ -> {};
 
   /// A ring buffer. Revision `r` is at index `r` modulo the length, which is a power of two.
@@ -46,6 +51,11 @@ public final class EventLog {
   public synchronized long listen(Listener listener) {
     this.listener = listener;
     return next - 1;
+  }
+
+  /// Sets whether the member has watch streams. Only then does the log grow to its full size.
+  public synchronized void setWatched(boolean watched) {
+    this.watched = watched;
   }
 
   /// The oldest revision in this log. If the log is empty, this is the next revision.
@@ -109,7 +119,8 @@ public final class EventLog {
     ring[slot(next)] = revisionEvents;
     next++;
     bytes += revisionEvents.bytes();
-    while (bytes > maxBytes) {
+    long limit = watched ? maxBytes : Math.min(maxBytes, UNWATCHED_BYTES);
+    while (bytes > limit) {
       forgetBefore(oldest + 1);
     }
   }

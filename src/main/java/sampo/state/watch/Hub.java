@@ -75,10 +75,12 @@ public final class Hub {
 
   synchronized void open(StreamMark stream) {
     streams.add(stream);
+    store.events().setWatched(true);
   }
 
   synchronized void close(StreamMark stream) {
     streams.remove(stream);
+    store.events().setWatched(!streams.isEmpty());
   }
 
   /// Adds a watcher. Its stream is marked for later commits of its keys.

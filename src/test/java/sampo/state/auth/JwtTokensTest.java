@@ -29,6 +29,9 @@ import sampo.etcd.EtcdError;
 @Tag("slow")
 class JwtTokensTest {
 
+  /// One pair for all tests, because to find its primes takes a second.
+  private static final KeyPair RSA = rsa();
+
   private final AuthState state = AuthState.FRESH;
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private final InstantSource clock = () -> now;
@@ -146,7 +149,7 @@ class JwtTokensTest {
     return switch (method.substring(0, 2)) {
       case "ES" -> ec(method);
       case "Ed" -> KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
-      default -> rsa();
+      default -> RSA;
     };
   }
 
@@ -157,9 +160,13 @@ class JwtTokensTest {
     return generator.generateKeyPair();
   }
 
-  private static KeyPair rsa() throws NoSuchAlgorithmException {
-    var generator = KeyPairGenerator.getInstance("RSA");
-    generator.initialize(2048);
-    return generator.generateKeyPair();
+  private static KeyPair rsa() {
+    try {
+      var generator = KeyPairGenerator.getInstance("RSA");
+      generator.initialize(2048);
+      return generator.generateKeyPair();
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new AssertionError(impossible);
+    }
   }
 }

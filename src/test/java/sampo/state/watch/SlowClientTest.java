@@ -58,6 +58,22 @@ final class SlowClientTest {
     assertThat(store.hub().backlog()).isEqualTo(0);
   }
 
+  @Test
+  void manyEventsAreInMemoryOnlyWhileThereIsAStream() {
+    var store = new WatchedStore();
+    var log = store.store().events();
+    String value = "v".repeat(400_000);
+    var first = store.open(client);
+    var second = store.open(store.client());
+    first.close();
+    LongStream.range(0, 10).forEach(_ -> store.put("k", value));
+    assertThat(log.oldest()).isEqualTo(2);
+
+    second.close();
+    long last = store.put("k", value);
+    assertThat(log.oldest()).isEqualTo(last - 1);
+  }
+
   /// To sort the same events for all waiting watchers, each time that a few responses fit, would
   /// cost more than the events themselves. To buffer all responses would take unlimited memory.
   @Test
