@@ -16,6 +16,7 @@ import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.raft.Membership;
 import sampo.remoting.PeerContacts;
+import sampo.service.request.LeaderHistory;
 import sampo.storage.BackendException;
 import sampo.storage.FileTrouble;
 import sampo.threads.Threads;
@@ -77,26 +78,28 @@ public final class Core {
   }
 
   private static Core start(DataFolder folder, Settings given) {
-    var open = new OpenParts();
+    var background = new OpenParts();
+    var store = new OpenParts();
     try {
       var config = configure(folder.settings());
-      var disk = open.add(DiskSpace.open(config));
+      var disk = background.add(DiskSpace.open(config));
       var contacts = new CompletableFuture<PeerContacts>();
-      var parts =
-          MemberParts.open(
-              config, disk, (peer, since) -> contacts.join().holdSince(peer, since), open);
+      LeaderHistory.Connections connections =
+          (peer, since) -> contacts.join().holdSince(peer, since);
+      var parts = MemberParts.open(config, disk, connections, background, store);
       var named = parts.state().members().membership();
       folder.requireOwn(
           given,
           named == null ? null : Membership.of(named),
           parts.state().members().nameOf(config.settings().memberId()));
       MemberAuth.warnOfWeakTokens(given.security().auth());
-      open.add(folder.received());
+      background.add(folder.received());
       var actors = MemberActors.start(parts, folder);
       contacts.complete(actors.contacts());
-      return start(folder, parts, actors);
+      return start(folder, parts, actors, background);
     } catch (RuntimeException failed) {
-      open.close();
+      background.close();
+      store.close();
       throw failed;
     }
   }
@@ -112,13 +115,9 @@ public final class Core {
 
   /// Starts what works beside the actors. They may fail meanwhile, for example because the journal
   /// is damaged.
-  private static Core start(DataFolder folder, MemberParts parts, MemberActors actors) {
-    var background = new OpenParts();
+  private static Core start(
+      DataFolder folder, MemberParts parts, MemberActors actors, OpenParts background) {
     try {
-      background.add(parts.disk());
-      background.add(folder.received());
-      background.add(parts.certificates());
-      background.add(parts.insight().audit());
       background.add(Checkpoints.start(parts.state(), actors.applier()));
       background.add(MemberPortrait.exchange(parts, actors));
       var checks = background.add(CorruptionChecks.start(parts, actors));
@@ -128,7 +127,6 @@ public final class Core {
       parts.status().whenFailed(() -> folder.received().arrived().cancel(false));
       return new Core(folder, parts, actors, checks, failures, background);
     } catch (RuntimeException failed) {
-      background.close();
       throw parts.status().reasonOf(failed);
     }
   }

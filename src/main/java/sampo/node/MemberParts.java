@@ -44,14 +44,19 @@ record MemberParts(
   ///
   /// @param connections says which peers have been connected; not called before the actors run
   /// @param open gets each part that has a thread or a file at once, because the next one may fail
+  /// @param store gets the store, which stays open longer than the actors
   static MemberParts open(
-      NodeConfig config, DiskSpace disk, LeaderHistory.Connections connections, OpenParts open) {
+      NodeConfig config,
+      DiskSpace disk,
+      LeaderHistory.Connections connections,
+      OpenParts open,
+      OpenParts store) {
     var settings = config.settings();
     var instruments = Instruments.create(settings.service().watch().slowApply());
     var certificates = open.add(Certificates.open(settings, config, instruments.registry()));
     var auth = MemberAuth.open(settings.security().auth(), config.file());
     var state = MemberState.open(config, instruments.leases());
-    open.add(state.store());
+    store.add(state.store());
     var audit = open.add(audit(config));
     var moved = moved(settings, state);
     var peers = peers(settings, state, moved);

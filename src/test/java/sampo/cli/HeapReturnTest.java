@@ -62,13 +62,16 @@ final class HeapReturnTest {
   }
 
   @Test
-  void collectionsFollowEachLoadUntilOneGainsNothing() {
+  void collectionsFollowEachLoadAndEnd() {
     heap.needed = 64 * MIB;
-    for (int load = 1; load <= 2; load++) {
-      heap.committed = 256 * MIB;
-      beQuiet();
-      assertThat(heap.committed).isEqualTo(heap.needed);
-      assertThat(heap.collections).isEqualTo(3 * load);
-    }
+    heap.committed = 256 * MIB;
+    beQuiet();
+    assertThat(heap.committed).isEqualTo(heap.needed);
+    assertThat(heap.collections).as("the last one has gained nothing").isEqualTo(3);
+
+    heap.committed = 256 * MIB;
+    beQuiet();
+    assertThat(heap.committed).isEqualTo(heap.needed);
+    assertThat(heap.collections).as("the size at rest is known now").isEqualTo(5);
   }
 }

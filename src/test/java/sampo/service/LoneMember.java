@@ -416,7 +416,7 @@ public final class LoneMember implements AutoCloseable {
   }
 
   /// From now on each read is done before its caller goes on, as a fast member may do.
-  void readAtOnce() {
+  public void readAtOnce() {
     readsAtOnce = true;
   }
 

@@ -29,6 +29,11 @@ public final class EventLog {
 
   private final long maxBytes;
   private boolean watched;
+
+  /// The bytes of events for which the log still keeps its full size, though nobody watches. A
+  /// watcher that polls, or whose connection has broken, finds its events when it comes back.
+  private long graceBytes;
+
   private Listener listener = _ -> {};
 
   /// A ring buffer. Revision `r` is at index `r` modulo the length, which is a power of two.
@@ -53,9 +58,11 @@ public final class EventLog {
     return next - 1;
   }
 
-  /// Sets whether the member has watch streams. Only then does the log grow to its full size.
+  /// Sets whether the member has watch streams, when one has been opened or closed. The log has its
+  /// full size until all events that the last stream could have read are gone.
   public synchronized void setWatched(boolean watched) {
     this.watched = watched;
+    this.graceBytes = maxBytes;
   }
 
   /// The oldest revision in this log. If the log is empty, this is the next revision.
@@ -119,7 +126,8 @@ public final class EventLog {
     ring[slot(next)] = revisionEvents;
     next++;
     bytes += revisionEvents.bytes();
-    long limit = watched ? maxBytes : Math.min(maxBytes, UNWATCHED_BYTES);
+    graceBytes = watched ? maxBytes : Math.max(0, graceBytes - revisionEvents.bytes());
+    long limit = graceBytes > 0 ? maxBytes : Math.min(maxBytes, UNWATCHED_BYTES);
     while (bytes > limit) {
       forgetBefore(oldest + 1);
     }

@@ -59,19 +59,23 @@ final class SlowClientTest {
   }
 
   @Test
-  void manyEventsAreInMemoryOnlyWhileThereIsAStream() {
-    var store = new WatchedStore();
-    var log = store.store().events();
-    String value = "v".repeat(400_000);
+  void manyEventsAreInMemoryOnlyIfAWatcherMayNeedThem() {
+    var store = new WatchedStore(8 << 20, LIMITS, Runnable::run);
+    assertThat(keptAfter(store, 30)).as("before the first stream").isEqualTo(2);
     var first = store.open(client);
     var second = store.open(store.client());
     first.close();
-    LongStream.range(0, 10).forEach(_ -> store.put("k", value));
-    assertThat(log.oldest()).isEqualTo(2);
-
+    assertThat(keptAfter(store, 30)).as("with a stream").isEqualTo(20);
     second.close();
-    long last = store.put("k", value);
-    assertThat(log.oldest()).isEqualTo(last - 1);
+    assertThat(keptAfter(store, 19)).as("while its watchers may come back").isEqualTo(20);
+    assertThat(keptAfter(store, 2)).as("afterwards").isEqualTo(2);
+  }
+
+  /// The number of revisions in the event log after some puts of 400 kB.
+  private static long keptAfter(WatchedStore store, int puts) {
+    String value = "v".repeat(400_000);
+    LongStream.range(0, puts).forEach(_ -> store.put("k", value));
+    return store.store().view().revision() + 1 - store.store().events().oldest();
   }
 
   /// To sort the same events for all waiting watchers, each time that a few responses fit, would
