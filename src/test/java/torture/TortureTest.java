@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs `ops/torture` for 90 seconds. The system properties `torture.minutes` and `torture.seed`
+/// Runs `ops/torture` for two minutes. The system properties `torture.minutes` and `torture.seed`
 /// change the duration and the seed.
 @Tag("torture")
 final class TortureTest {
@@ -34,7 +34,7 @@ final class TortureTest {
     code =
         Torture.run(
             TortureTest::addLine,
-            "--minutes=" + System.getProperty("torture.minutes", "1.5"),
+            "--minutes=" + System.getProperty("torture.minutes", "2"),
             "--seed=" + System.getProperty("torture.seed", "1"));
     output(FIGURES).forEach(line -> System.out.println("figure: torture: " + line));
   }
