@@ -94,9 +94,7 @@ public final class Core {
           parts.state().members().nameOf(config.settings().memberId()));
       MemberAuth.warnOfWeakTokens(given.security().auth());
       background.add(folder.received());
-      var actors = MemberActors.start(parts, folder);
-      contacts.complete(actors.contacts());
-      return start(folder, parts, actors, background);
+      return start(folder, parts, contacts, background);
     } catch (RuntimeException failed) {
       background.close();
       store.close();
@@ -113,11 +111,16 @@ public final class Core {
     return null;
   }
 
-  /// Starts what works beside the actors. They may fail meanwhile, for example because the journal
-  /// is damaged.
+  /// Starts the actors, and what works beside them. The first actor may fail before any later step,
+  /// for example because the journal is damaged.
   private static Core start(
-      DataFolder folder, MemberParts parts, MemberActors actors, OpenParts background) {
+      DataFolder folder,
+      MemberParts parts,
+      CompletableFuture<PeerContacts> contacts,
+      OpenParts background) {
     try {
+      var actors = MemberActors.start(parts, folder);
+      contacts.complete(actors.contacts());
       background.add(Checkpoints.start(parts.state(), actors.applier()));
       background.add(MemberPortrait.exchange(parts, actors));
       var checks = background.add(CorruptionChecks.start(parts, actors));
