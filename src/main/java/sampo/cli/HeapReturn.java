@@ -6,8 +6,8 @@ import sampo.threads.Worker;
 /// Returns the heap that a load has left to the operating system, once the member is quiet.
 ///
 /// G1 shrinks its heap only at the end of a collection, and a quiet member has none. The JVM's own
-/// periodic collections would go on for ever, and cost an idle member more than its heartbeats if
-/// it has many keys. Here they end when they gain nothing.
+/// periodic collections would go on for ever, and each one visits the index of all keys. Here they
+/// end when they gain nothing.
 final class HeapReturn {
 
   /// The heap of the JVM, in bytes.
@@ -27,7 +27,7 @@ final class HeapReturn {
 
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  /// A member that allocates less in an interval is quiet. It is some ten requests a second.
+  /// A member that allocates less in an interval is quiet.
   private static final long QUIET_BYTES = 4 << 20;
 
   /// A heap that has grown or shrunk by less is not worth a collection.

@@ -28,11 +28,11 @@ public final class EventLog {
   private static final long UNWATCHED_BYTES = 1 << 20;
 
   private final long maxBytes;
-  private boolean watched;
 
-  /// The bytes of events for which the log still keeps its full size, though nobody watches. A
-  /// watcher that polls, or whose connection has broken, finds its events when it comes back.
-  private long graceBytes;
+  /// The bytes of further events for which the log keeps its full size; without end while a stream
+  /// is open. A watcher that polls, or whose connection has broken, finds its events when it comes
+  /// back.
+  private long wantedBytes;
 
   private Listener listener = _ -> {};
 
@@ -61,8 +61,7 @@ public final class EventLog {
   /// Sets whether the member has watch streams, when one has been opened or closed. The log has its
   /// full size until all events that the last stream could have read are gone.
   public synchronized void setWatched(boolean watched) {
-    this.watched = watched;
-    this.graceBytes = maxBytes;
+    wantedBytes = watched ? Long.MAX_VALUE : maxBytes;
   }
 
   /// The oldest revision in this log. If the log is empty, this is the next revision.
@@ -126,8 +125,8 @@ public final class EventLog {
     ring[slot(next)] = revisionEvents;
     next++;
     bytes += revisionEvents.bytes();
-    graceBytes = watched ? maxBytes : Math.max(0, graceBytes - revisionEvents.bytes());
-    long limit = graceBytes > 0 ? maxBytes : Math.min(maxBytes, UNWATCHED_BYTES);
+    wantedBytes = Math.max(0, wantedBytes - revisionEvents.bytes());
+    long limit = wantedBytes > 0 ? maxBytes : Math.min(maxBytes, UNWATCHED_BYTES);
     while (bytes > limit) {
       forgetBefore(oldest + 1);
     }
