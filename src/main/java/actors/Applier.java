@@ -52,7 +52,9 @@ public final class Applier extends ExtensibleBehavior<Message> {
   /// Applies entries, then sends [Raft.Applied] to the Raft actor.
   ///
   /// @param entries contiguous, committed and durable here; the first follows the last applied
-  public record Apply(List<Entry> entries) implements Message {}
+  /// @param isAwaited whether the Raft actor has work that waits for the answer; otherwise the
+  ///   answer does not wake it
+  public record Apply(List<Entry> entries, boolean isAwaited) implements Message {}
 
   /// Fails a request of this member's clients, because the leader has refused its proposal.
   public record Refuse(RequestId request, EtcdError reason) implements Message {}
@@ -82,9 +84,9 @@ public final class Applier extends ExtensibleBehavior<Message> {
 
   /// The receivers of the applier's results.
   ///
-  /// @param raft the Raft actor of this member
+  /// @param raft the way to the Raft actor of this member
   /// @param replies the requests of this member's clients that wait for their proposals
-  public record Listeners(ActorRef<Raft.Message> raft, PendingReplies replies, Listener listener) {}
+  public record Listeners(RaftOutbox raft, PendingReplies replies, Listener listener) {}
 
   /// Listens to what is applied. Called on the thread of this actor; must not block.
   public interface Listener {
@@ -153,7 +155,7 @@ public final class Applier extends ExtensibleBehavior<Message> {
   @Override
   public Behavior<Message> receive(TypedActorContext<Message> context, Message message) {
     switch (message) {
-      case Apply apply -> onApply(apply.entries());
+      case Apply(var entries, var isAwaited) -> onApply(entries, isAwaited);
       case Refuse(var request, var reason) ->
           call(() -> listeners.replies().fail(request, reason.exception()));
       case ReadAt read -> onReadAt(read);
@@ -169,7 +171,7 @@ public final class Applier extends ExtensibleBehavior<Message> {
     return OneForAll.onSignal(signal);
   }
 
-  private void onApply(List<Entry> entries) {
+  private void onApply(List<Entry> entries, boolean isAwaited) {
     if (entries.getFirst().index() <= lastApplied) {
       throw new IllegalStateException(
           "entry " + entries.getFirst().id() + " after " + lastApplied + " was applied");
@@ -177,7 +179,12 @@ public final class Applier extends ExtensibleBehavior<Message> {
     for (int next = 0; next < entries.size(); ) {
       next = applyFrom(next, entries);
     }
-    listeners.raft().tell(new Raft.Applied(lastApplied));
+    var applied = new Raft.Applied(lastApplied);
+    if (isAwaited) {
+      listeners.raft().tell(applied);
+    } else {
+      listeners.raft().tellWhenAwake(applied);
+    }
     serveReads();
   }
 

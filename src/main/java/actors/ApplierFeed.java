@@ -31,6 +31,7 @@ final class ApplierFeed {
   private long bytesInFlight;
   private long bytesSinceSync;
   private long handedOver;
+  private long handedOverTerm;
   private long lastApplied;
   private boolean reading;
 
@@ -74,7 +75,10 @@ final class ApplierFeed {
     handedOver = entries.getLast().index();
     inFlight.add(new Piece(handedOver, bytes));
     bytesInFlight += bytes;
-    raftContext.applier().tell(new Applier.Apply(entries));
+    // The first applied entry of a term shows which proposals an earlier leader has lost.
+    boolean beginsTerm = entries.getLast().term() != handedOverTerm;
+    handedOverTerm = entries.getLast().term();
+    raftContext.applier().tell(new Applier.Apply(entries, beginsTerm || !hasRoom()));
     bytesSinceSync += bytes;
     if (bytesSinceSync >= raftContext.settings().storeSyncBytes()) {
       bytesSinceSync = 0;

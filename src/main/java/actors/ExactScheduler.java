@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -54,13 +55,22 @@ public final class ExactScheduler extends AbstractScheduler implements Closeable
       atClose.add(once);
     }
     try {
-      once.timer = thread.schedule(once, delayNanos, TimeUnit.NANOSECONDS);
+      once.timer = timersFor(task).schedule(once, delayNanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException closed) {
       atClose.remove(once);
       // Pekko's own timers end without a word if this is the cause.
       throw new IllegalStateException(new SchedulerException("the actor system has terminated"));
     }
     return once;
+  }
+
+  /// An event loop waits for the timers that its own actors start, so that neither their start nor
+  /// their end wakes a second thread. The end of a dispatcher cannot wait on its own loop.
+  private ScheduledExecutorService timersFor(Runnable task) {
+    var caller = EventLoopDispatcher.current();
+    return caller == null || task instanceof Scheduler.TaskRunOnClose || thread.isShutdown()
+        ? thread
+        : caller.loop();
   }
 
   /// Runs a task at a fixed rate, until it fails. A run never begins before the last one has ended.

@@ -107,8 +107,9 @@ public final class Guardian {
                   RAFT_NAME,
                   RAFT);
           context.watch(raft);
+          // On the thread of the sockets, its greetings wake no other one.
           context.watch(
-              context.spawn(handshake(identity, guardianContext.isNew()), Handshake.NAME));
+              context.spawn(handshake(identity, guardianContext.isNew()), Handshake.NAME, RAFT));
           var joiner = ClusterJoiner.create(identity.addresses(), guardianContext.leader());
           context.spawn(
               Behaviors.supervise(joiner).onFailure(SupervisorStrategy.restart()),
@@ -204,7 +205,7 @@ public final class Guardian {
     var state = guardianContext.state();
     var listeners =
         new Applier.Listeners(
-            raft.getSelf(), state.replies(), guardianContext.listeners().applier());
+            RaftOutbox.of(raft.getSelf()), state.replies(), guardianContext.listeners().applier());
     var applier =
         raft.spawn(
             OneForAll.part(

@@ -15,7 +15,7 @@ import sampo.raft.Standstill;
 /// 2. It appends the proposals of its clients and of its followers ([LeaderProposals]).
 /// 3. It sends every peer the entries that the peer lacks ([Replicator]).
 /// 4. It commits an entry of its term once a quorum holds it durably, and tells the commit index to
-///    every peer.
+///    every peer ([CommitNotices]).
 /// 5. It names a read index once a quorum has confirmed, by a round of heartbeats, that it still
 ///    leads ([LeaderReads]).
 /// 6. It steps down when no quorum has answered for an election timeout (thesis §6.2), or when a
@@ -27,6 +27,7 @@ import sampo.raft.Standstill;
 /// Next: [Follower], when a message of a later term arrives or the quorum is lost.
 final class Leader extends Role {
 
+  private final CommitNotices notices;
   private final Replicator replicator;
   private final LeaderProposals proposals;
   private final LeaderReads reads;
@@ -45,7 +46,8 @@ final class Leader extends Role {
 
   private Leader(RaftState state) {
     super(state);
-    this.replicator = new Replicator(state);
+    this.notices = new CommitNotices(state);
+    this.replicator = new Replicator(state, notices);
     this.reads = new LeaderReads(state);
     this.transfer = new LeadershipTransfer(state, replicator);
     this.proposals =
@@ -116,6 +118,7 @@ final class Leader extends Role {
       case Raft.Recovered _ -> ignore();
       case LeaderTimer.HEARTBEAT_TICK -> onHeartbeatTick();
       case LeaderTimer.HOLD_BACK_TIMEOUT -> onHoldBackTimeout();
+      case LeaderTimer.COMMIT_NOTICE_TIMEOUT -> onCommitNoticeTimeout();
       case LeaderTimer.QUORUM_TIMEOUT -> onQuorumTimeout();
       case LeaderTimer.TRANSFER_TIMEOUT -> onTransferTimeout();
       case Raft.FollowerTimer _, Raft.ElectionTimer _, Raft.BootstrapTimer _ -> ignore();
@@ -151,6 +154,7 @@ final class Leader extends Role {
     if (!transfer.isInProgress()) {
       proposals.appendForwarded();
     }
+    notices.noteAwaited(forward.from(), state.log().lastIndex());
     return this;
   }
 
@@ -191,6 +195,11 @@ final class Leader extends Role {
     return this;
   }
 
+  private Behavior<Message> onCommitNoticeTimeout() {
+    notices.sendHeldBack();
+    return this;
+  }
+
   private Behavior<Message> onEntriesRead(Raft.EntriesRead read) {
     replicator.noteRead(read.entries());
     return noteRead(read);
@@ -220,6 +229,7 @@ final class Leader extends Role {
     boolean wasFull = proposals.isFull();
     proposals.noteCommitted(index);
     state.commitUpTo(index);
+    notices.noteCommit();
     for (MemberId peer : replicator.peers()) {
       if (!replicator.replicate(peer)) {
         replicator.tellCommitted(peer);
@@ -237,6 +247,7 @@ final class Leader extends Role {
   /// Sends a heartbeat to every peer. An idle leader, which has nothing else to tell, leaves some
   /// out ([RaftSettings#idleHeartbeatIntervals]).
   private Behavior<Message> onHeartbeatTick() {
+    notices.noteHeartbeatInterval();
     intervalsWithoutHeartbeat++;
     if (intervalsWithoutHeartbeat >= state.settings().idleHeartbeatIntervals()
         || !replicator.isIdle()
@@ -312,6 +323,8 @@ final class Leader extends Role {
 
   private Behavior<Message> onReadIndex(Raft.ReadIndex request) {
     hear(request.from());
+    notices.noteAwaited(request.from(), state.log().lastIndex());
+    replicator.tellCommitted(request.from());
     reads.add(request, replicator.peers());
     return this;
   }

@@ -355,6 +355,8 @@ public final class Raft {
     HEARTBEAT_TICK,
     /// Entries have waited long enough for the acknowledgement of earlier ones.
     HOLD_BACK_TIMEOUT,
+    /// A commit index has waited long enough for entries that would carry it.
+    COMMIT_NOTICE_TIMEOUT,
     /// The leader checks whether a quorum has answered since the last check (thesis §6.2).
     QUORUM_TIMEOUT,
     /// A leadership transfer did not complete in time.

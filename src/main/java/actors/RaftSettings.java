@@ -40,6 +40,9 @@ public record RaftSettings(
   /// The least number of heartbeats of an idle leader in an election timeout.
   private static final int IDLE_HEARTBEATS = 5;
 
+  /// Enough for a client nearby to get its answer and write again.
+  private static final Duration COMMIT_HOLD_BACK = Duration.ofMillis(2);
+
   /// The time from the start of a member to its first election.
   public enum FirstElection {
     /// A whole election timeout (etcd's `--initial-election-tick-advance=false`).
@@ -86,6 +89,11 @@ public record RaftSettings(
   int idleHeartbeatIntervals() {
     long intervals = electionTimeout.toNanos() / heartbeatInterval.toNanos();
     return intervals >= 2 * IDLE_HEARTBEATS ? 2 : 1;
+  }
+
+  /// How long a commit index may wait for the next entries ([CommitNotices]); zero for not at all.
+  Duration commitHoldBack() {
+    return maxHoldBack.compareTo(COMMIT_HOLD_BACK) < 0 ? maxHoldBack : COMMIT_HOLD_BACK;
   }
 
   /// The same settings with another limit for the entries of one AppendEntries, in bytes.

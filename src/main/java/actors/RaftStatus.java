@@ -26,4 +26,26 @@ public record RaftStatus(
     List<MemberId> voters,
     boolean isMember,
     boolean lacksSnapshot,
-    boolean diskStalls) {}
+    boolean diskStalls) {
+
+  /// This status with the applied index of the store, which the Raft actor learns later
+  /// ([RaftOutbox]). It stays at or below the commit index.
+  public RaftStatus withApplied(long index) {
+    long applied = Math.min(index, commitIndex);
+    return applied <= lastApplied
+        ? this
+        : new RaftStatus(
+            self,
+            role,
+            term,
+            leader,
+            commitIndex,
+            applied,
+            lastIndex,
+            leaderChanges,
+            voters,
+            isMember,
+            lacksSnapshot,
+            diskStalls);
+  }
+}

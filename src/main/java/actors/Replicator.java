@@ -1,9 +1,7 @@
 package actors;
 
 import actors.Raft.LeaderTimer;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.Entry;
@@ -23,16 +21,15 @@ final class Replicator {
 
   private final RaftState state;
   private final Replication replication;
-
-  /// For each peer, the commit index that it was told last.
-  private final Map<MemberId, Long> toldCommit = new HashMap<>();
+  private final CommitNotices notices;
 
   /// Whether entries are held back and the timer for them runs.
   private boolean holdsBack;
 
   /// Starts with a probe of every peer at the end of the leader's log.
-  Replicator(RaftState state) {
+  Replicator(RaftState state, CommitNotices notices) {
     this.state = state;
+    this.notices = notices;
     this.replication = new Replication(state.self(), state.membership(), state.log().lastIndex());
   }
 
@@ -63,7 +60,8 @@ final class Replicator {
   }
 
   private boolean knowsMembership(MemberId peer) {
-    return toldCommit.getOrDefault(peer, 0L) >= state.log().membershipIndex();
+    return Math.min(notices.toldTo(peer), replication.of(peer).matchIndex())
+        >= state.log().membershipIndex();
   }
 
   /// Whether a learner has nearly the whole log, so that it can be counted as a voter without
@@ -95,9 +93,7 @@ final class Replicator {
   /// Whether every peer holds the whole log and was told that it is committed.
   boolean isIdle() {
     return peers().stream()
-        .allMatch(
-            peer ->
-                isComplete(peer) && toldCommit.getOrDefault(peer, 0L) == state.log().lastIndex());
+        .allMatch(peer -> isComplete(peer) && notices.toldTo(peer) == state.log().lastIndex());
   }
 
   /// The greatest index that every peer holds.
@@ -121,11 +117,7 @@ final class Replicator {
 
   /// Tells a peer the commit index if it does not know it yet, because clients may wait there.
   void tellCommitted(MemberId peer) {
-    long commit = commitKnownTo(peer);
-    if (commit > toldCommit.getOrDefault(peer, 0L)) {
-      toldCommit.put(peer, commit);
-      state.tell(peer, new Raft.Committed(state.self(), state.term(), commit));
-    }
+    notices.tell(peer, commitKnownTo(peer));
   }
 
   /// Sends every peer the entries that it lacks.
@@ -236,7 +228,7 @@ final class Replicator {
           new Raft.AppendEntries(
               state.self(), state.term(), previousId, entries, state.commitIndex()));
     }
-    toldCommit.put(peer, commitKnownTo(peer));
+    notices.noteTold(peer, Math.min(state.commitIndex(), previous + entries.size()));
     int sent = messages;
     replication.update(peer, progress -> progress.sent(previous + entries.size(), sent));
   }

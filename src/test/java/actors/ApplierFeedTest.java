@@ -88,6 +88,21 @@ final class ApplierFeedTest {
     assertThat(handedOverInTheEnd()).extracting(Entry::index).startsWith(17L).hasSize(6);
   }
 
+  /// Other answers of the applier do not wake the Raft actor.
+  @Test
+  void awaitsTheFirstPieceOfATermAndThePieceAfterWhichThereIsNoRoom() {
+    var follower = TestMember.fresh(3);
+    long[] terms = new long[20];
+    Arrays.fill(terms, 1);
+    Arrays.fill(terms, 6, 20, 2);
+    follower.tell(new Raft.AppendEntries(B, 2, EntryId.ZERO, entries(1, terms), 20));
+    follower.flush();
+
+    assertThat(follower.applier())
+        .map(message -> ((Applier.Apply) message).isAwaited())
+        .containsExactly(true, false, false, true, false, false, false, true);
+  }
+
   /// The entries that are handed over until the member waits.
   private List<Entry> handedOverInTheEnd() {
     long[] terms = new long[29];

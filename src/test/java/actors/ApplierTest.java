@@ -67,7 +67,8 @@ final class ApplierTest implements Applier.Listener {
             AuthMachine.restore(to, AuthStore.fresh()),
             WriterTable.of(to));
     return BehaviorTestKit.create(
-        Applier.create(to, machine, new Applier.Listeners(raft.getRef(), replies, this)));
+        Applier.create(
+            to, machine, new Applier.Listeners(RaftOutbox.of(raft.getRef()), replies, this)));
   }
 
   @Override
@@ -96,7 +97,7 @@ final class ApplierTest implements Applier.Listener {
     for (var proposal : proposals) {
       entries.add(Entry.proposal(store.appliedIndex() + 1 + entries.size(), 1, proposal));
     }
-    applier.run(new Applier.Apply(entries));
+    applier.run(new Applier.Apply(entries, true));
   }
 
   private long revisionAt(Message response) {
@@ -144,7 +145,7 @@ final class ApplierTest implements Applier.Listener {
     CompletableFuture<Long> reply = replies.register(proposal, this::revisionAt);
     onDisk.close();
     var entry = Entry.proposal(1, 1, proposal.build().toByteString());
-    assertThatThrownBy(() -> member.run(new Applier.Apply(List.of(entry))))
+    assertThatThrownBy(() -> member.run(new Applier.Apply(List.of(entry), true)))
         .isInstanceOf(BackendException.class);
     assertThat(refused).isEmpty();
     assertThat(reply).isNotDone();

@@ -79,6 +79,23 @@ final class ExactSchedulerTest {
     assertThat(runs).endsWith("end");
   }
 
+  @Test
+  void anEventLoopWaitsForItsOwnTimers() throws Exception {
+    try (var loop = new EventLoopDispatcher(Thread.ofPlatform().name("loop").factory())) {
+      Runnable named = () -> runs.add(Thread.currentThread().getName());
+      loop.submit(
+              () -> scheduler.scheduleOnce(SOON, () -> runs.add("cancelled"), executor).cancel())
+          .get();
+      loop.submit(() -> scheduler.scheduleOnce(SOON, named, executor)).get();
+      assertThat(nextRun()).isEqualTo("loop");
+      assertThat(threads).isEmpty();
+
+      scheduler.close();
+      assertThatThrownBy(loop.submit(() -> scheduler.scheduleOnce(SOON, named, executor))::get)
+          .hasRootCauseInstanceOf(SchedulerException.class);
+    }
+  }
+
   /// Pekko ends the timers of stopped actors this way.
   @Test
   void aRepeatedTaskEndsWhenItsReceiverHasStopped() throws InterruptedException {

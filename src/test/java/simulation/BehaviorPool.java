@@ -29,7 +29,7 @@ final class BehaviorPool {
             new MemberBehaviors(
                 new PooledBehavior<>(Raft.FollowerTimer.LEADER_SILENT),
                 new PooledBehavior<>(new Journal.Read(0, 0)),
-                new PooledBehavior<>(new Applier.Apply(List.of())),
+                new PooledBehavior<>(new Applier.Apply(List.of(), false)),
                 new PooledBehavior<>(Lessor.Timer.TICK)));
   }
 }

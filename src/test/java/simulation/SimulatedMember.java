@@ -7,6 +7,7 @@ import actors.JournalStore;
 import actors.Lessor;
 import actors.Raft;
 import actors.RaftContext;
+import actors.RaftOutbox;
 import actors.RaftStatus;
 import actors.Recovering;
 import actors.RoleName;
@@ -463,7 +464,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
           self ->
               Journal.create(
                   cluster.weather().journal(), raft.ref(), cluster::send, journalStore.getRef()));
-      var listeners = new Applier.Listeners(raft.ref(), replies, this);
+      var listeners = new Applier.Listeners(RaftOutbox.of(raft.ref()), replies, this);
       applier.start(_ -> Applier.create(store, machine, listeners));
       raft.start(
           self ->

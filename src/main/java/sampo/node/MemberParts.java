@@ -65,7 +65,8 @@ record MemberParts(
             settings.name(),
             settings.memberId(),
             config.journal().stallAfter(),
-            now -> peers.follow(moved.addresses(now)));
+            now -> peers.follow(moved.addresses(now)),
+            state.store()::appliedIndex);
     count(status, instruments.registry());
     var timeout = config.limits().electionTimeout();
     var leaderHistory = new LeaderHistory(status::status, connections, timeout, System::nanoTime);

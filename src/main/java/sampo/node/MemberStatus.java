@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,7 @@ public final class MemberStatus implements RaftContext.Listener {
   private final String name;
   private final Duration stallAfter;
   private final Consumer<Membership> onMembers;
+  private final LongSupplier applied;
   private final CountDownLatch recovered = new CountDownLatch(1);
   private volatile RaftStatus status;
   private volatile long refusedProposals;
@@ -63,7 +65,14 @@ public final class MemberStatus implements RaftContext.Listener {
   /// @param name the member's name, for the log
   /// @param stallAfter the duration of a write after which the disk counts as stalled
   /// @param onMembers called when the log names other members
-  MemberStatus(String name, MemberId self, Duration stallAfter, Consumer<Membership> onMembers) {
+  /// @param applied the last index that the store has applied
+  MemberStatus(
+      String name,
+      MemberId self,
+      Duration stallAfter,
+      Consumer<Membership> onMembers,
+      LongSupplier applied) {
+    this.applied = applied;
     this.name = name;
     this.onMembers = onMembers;
     this.stallAfter = stallAfter;
@@ -73,7 +82,7 @@ public final class MemberStatus implements RaftContext.Listener {
   }
 
   public RaftStatus status() {
-    return status;
+    return status.withApplied(applied.getAsLong());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package sampo.remoting;
 
+import actors.EventLoopDispatcher;
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;

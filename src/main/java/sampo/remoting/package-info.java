@@ -1,6 +1,6 @@
 /// Extensions of Pekko remoting between members: its sockets, TLS, the checks of what other
 /// processes send, and metrics. A message passes these parts, all on the thread of the Raft actor
-/// ([EventLoopDispatcher]):
+/// ([actors.EventLoopDispatcher]):
 ///
 /// ```
 /// in:   socket, TLS, InboundCheck, PeerSocket, Pekko remoting, Entrance, actor

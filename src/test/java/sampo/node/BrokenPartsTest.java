@@ -100,7 +100,7 @@ final class BrokenPartsTest {
                 .applier()
                 .tell(
                     new Applier.Apply(
-                        List.of(new Entry(1, 1, Entry.Kind.NO_OP, ByteString.EMPTY))))),
+                        List.of(new Entry(1, 1, Entry.Kind.NO_OP, ByteString.EMPTY)), true))),
     CONNECTIONS(
         "a thread client-connections has ended",
         (_, frontend) -> frontend.threads().get(1).group().iterator().next().shutdownGracefully()),

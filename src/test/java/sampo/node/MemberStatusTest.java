@@ -15,12 +15,25 @@ final class MemberStatusTest {
 
   private static final MemberId SELF = new MemberId(1);
 
-  private final MemberStatus status = new MemberStatus("m1", SELF, Duration.ofSeconds(2), _ -> {});
+  private long applied;
+  private final MemberStatus status =
+      new MemberStatus("m1", SELF, Duration.ofSeconds(2), _ -> {}, () -> applied);
 
   private void hear(@Nullable MemberId leader) {
     status.status(
         new RaftStatus(
             SELF, RoleName.FOLLOWER, 5, leader, 0, 0, 0, 0, List.of(), true, false, false));
+  }
+
+  /// A client that has its answer must find its entry applied, before the Raft actor wakes up.
+  @Test
+  void theAppliedIndexIsThatOfTheStoreUpToTheCommitIndex() {
+    status.status(
+        new RaftStatus(SELF, RoleName.LEADER, 5, SELF, 9, 7, 9, 0, List.of(), true, false, false));
+    applied = 8;
+    assertThat(status.status().lastApplied()).isEqualTo(8);
+    applied = 10;
+    assertThat(status.status().lastApplied()).isEqualTo(9);
   }
 
   @Test

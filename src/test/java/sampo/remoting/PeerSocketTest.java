@@ -29,7 +29,7 @@ import sampo.node.ApplicationConf;
 @Timeout(120)
 final class PeerSocketTest {
 
-  private static final String EVENT_LOOP = "sampo.remoting.EventLoopDispatcher$Configurator";
+  private static final String EVENT_LOOP = "actors.EventLoopDispatcher$Configurator";
 
   /// More than the buffers of the operating system take.
   private static final int MANY_BYTES = 16 << 20;

@@ -1,4 +1,4 @@
-package sampo.remoting;
+package actors;
 
 import com.typesafe.config.Config;
 import io.netty.channel.EventLoop;
@@ -14,8 +14,8 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.jspecify.annotations.Nullable;
 
-/// The executor of a Pekko dispatcher whose one thread also waits for sockets. A message of a peer
-/// then reaches its actor without waking a second thread.
+/// The executor of a Pekko dispatcher whose one thread also waits for sockets and for the timers of
+/// its actors. Their messages then reach an actor without waking a second thread.
 public final class EventLoopDispatcher extends AbstractExecutorService {
 
   /// The value for the setting `executor` of a dispatcher.
@@ -44,7 +44,7 @@ public final class EventLoopDispatcher extends AbstractExecutorService {
 
   private static final ThreadLocal<EventLoopDispatcher> CURRENT = new ThreadLocal<>();
 
-  private final EventLoop loop;
+  private final Loop loop;
 
   /// A thread that survives all errors, because its actors need it to stop.
   private static final class Loop extends SingleThreadIoEventLoop {
@@ -70,17 +70,19 @@ public final class EventLoopDispatcher extends AbstractExecutorService {
     }
   }
 
-  EventLoopDispatcher(ThreadFactory threads) {
+  /// An executor that belongs to no dispatcher.
+  public EventLoopDispatcher(ThreadFactory threads) {
     loop = new Loop(threads);
     loop.execute(() -> CURRENT.set(this));
   }
 
   /// The executor whose thread calls; null for any other thread.
-  static @Nullable EventLoopDispatcher current() {
+  public static @Nullable EventLoopDispatcher current() {
     return CURRENT.get();
   }
 
-  EventLoop loop() {
+  /// The loop, for sockets and timers.
+  public EventLoop loop() {
     return loop;
   }
 
@@ -93,14 +95,23 @@ public final class EventLoopDispatcher extends AbstractExecutorService {
 
   @Override
   public void execute(Runnable task) {
-    loop.execute(
-        () -> {
-          try {
-            task.run();
-          } catch (Throwable fatal) {
-            report(fatal);
-          }
-        });
+    loop.execute(reporting(task));
+  }
+
+  /// Like [#execute], and in one order with its tasks, but does not wake the thread. The task runs
+  /// when a socket, a timer or another task has done that.
+  void executeWhenAwake(Runnable task) {
+    loop.lazyExecute(reporting(task));
+  }
+
+  private static Runnable reporting(Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (Throwable fatal) {
+        report(fatal);
+      }
+    };
   }
 
   /// Also closes all sockets.

@@ -1,4 +1,4 @@
-package sampo.remoting;
+package actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
