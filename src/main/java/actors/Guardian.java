@@ -1,6 +1,7 @@
 package actors;
 
 import actors.Guardian.Message;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -83,6 +84,8 @@ public final class Guardian {
   /// @param fetchSnapshot fetches a snapshot of a member's store, unless one is being fetched
   /// @param isNew whether the member has no data and has not taken part in the cluster yet
   /// @param started called once, with the actors that receive requests from other threads
+  /// @param assembled completes once the start creates no more actors. Until then the actor system
+  ///   outlives a failure, so that the start gets far enough to repair its cause
   /// @param failed called with the reason when the member has to stop
   public record Context(
       State state,
@@ -91,6 +94,7 @@ public final class Guardian {
       Consumer<MemberId> fetchSnapshot,
       BooleanSupplier isNew,
       Consumer<Started> started,
+      CompletionStage<?> assembled,
       Consumer<Throwable> failed) {}
 
   /// The actors that receive requests from other threads.
@@ -116,20 +120,25 @@ public final class Guardian {
               "cluster-joiner");
           return Behaviors.receive(Message.class)
               .onMessageEquals(Message.STOP, Behaviors::stopped)
-              .onSignal(ChildFailed.class, ended -> stop(guardianContext, ended.getCause()))
+              .onSignal(
+                  ChildFailed.class,
+                  ended -> stop(context.getSelf(), guardianContext, ended.getCause()))
               .onSignal(
                   Terminated.class,
                   _ ->
                       stop(
+                          context.getSelf(),
                           guardianContext,
                           new IllegalStateException("an actor of the member ended")))
               .build();
         });
   }
 
-  private static Behavior<Message> stop(Context guardianContext, Throwable reason) {
+  private static Behavior<Message> stop(
+      ActorRef<Message> self, Context guardianContext, Throwable reason) {
     guardianContext.failed().accept(reason);
-    return Behaviors.stopped();
+    var _ = guardianContext.assembled().thenRun(() -> self.tell(Message.STOP));
+    return Behaviors.same();
   }
 
   private static Behavior<Handshake.Message> handshake(Identity identity, BooleanSupplier isNew) {

@@ -112,14 +112,15 @@ public final class Core {
   }
 
   /// Starts the actors, and what works beside them. The first actor may fail before any later step,
-  /// for example because the journal is damaged.
+  /// for example because the journal is damaged; [#awaitRecovery] then says so.
   private static Core start(
       DataFolder folder,
       MemberParts parts,
       CompletableFuture<PeerContacts> contacts,
       OpenParts background) {
+    var assembled = new CompletableFuture<Void>();
     try {
-      var actors = MemberActors.start(parts, folder);
+      var actors = MemberActors.start(parts, folder, assembled);
       contacts.complete(actors.contacts());
       background.add(Checkpoints.start(parts.state(), actors.applier()));
       background.add(MemberPortrait.exchange(parts, actors));
@@ -131,6 +132,8 @@ public final class Core {
       return new Core(folder, parts, actors, checks, failures, background);
     } catch (RuntimeException failed) {
       throw parts.status().reasonOf(failed);
+    } finally {
+      assembled.complete(null);
     }
   }
 

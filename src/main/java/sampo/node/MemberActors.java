@@ -42,7 +42,8 @@ record MemberActors(
   /// once the status of the member says so.
   ///
   /// @param folder takes a snapshot of another member's store, if this member needs one
-  static MemberActors start(MemberParts parts, DataFolder folder) {
+  /// @param assembled see [Guardian.Context]
+  static MemberActors start(MemberParts parts, DataFolder folder, CompletionStage<?> assembled) {
     var config = parts.config();
     var heartbeats = unanswered(parts);
     var entrance = entrance(parts);
@@ -53,17 +54,12 @@ record MemberActors(
     ActorSystem<Guardian.Message> system =
         ActorSystem.create(
             Guardian.create(
-                identity(parts, folder), context(parts, heartbeats, fetchSnapshot, started)),
+                identity(parts, folder),
+                context(parts, heartbeats, fetchSnapshot, started, assembled)),
             NodeConfig.SYSTEM,
             parts.certificates().setup(config, parts.peers()).withSetup(entrance));
     StalledConnections.abortAtEndOf(system);
-    var _ = system.getWhenTerminated().whenComplete((_, _) -> started.cancel(false));
-    Guardian.Started actors;
-    try {
-      actors = started.join();
-    } catch (CancellationException ended) {
-      throw new InvalidSettings(parts.status().explainFailure());
-    }
+    var actors = await(started, system, parts.status());
     var target = folder.received().target(config.file());
     transfer.complete(startTransfer(system, parts, actors.raft(), target));
     var contacts = PeerContacts.of(system);
@@ -76,6 +72,17 @@ record MemberActors(
                     .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey)),
             heartbeats);
     return new MemberActors(system, actors.raft(), actors.applier(), contacts);
+  }
+
+  private static Guardian.Started await(
+      CompletableFuture<Guardian.Started> started, ActorSystem<?> system, MemberStatus status) {
+    status.whenFailed(() -> started.cancel(false));
+    var _ = system.getWhenTerminated().whenComplete((_, _) -> started.cancel(false));
+    try {
+      return started.join();
+    } catch (CancellationException ended) {
+      throw new InvalidSettings(status.explainFailure());
+    }
   }
 
   private static ActorRef<SnapshotTransfer.Message> startTransfer(
@@ -159,7 +166,8 @@ record MemberActors(
       MemberParts parts,
       UnansweredHeartbeats heartbeats,
       Consumer<MemberId> fetchSnapshot,
-      CompletableFuture<Guardian.Started> started) {
+      CompletableFuture<Guardian.Started> started,
+      CompletionStage<?> assembled) {
     var state = parts.state();
     var status = parts.status();
     var instruments = parts.instruments();
@@ -181,6 +189,7 @@ record MemberActors(
         fetchSnapshot,
         status::isNew,
         started::complete,
+        assembled,
         status::fail);
   }
 

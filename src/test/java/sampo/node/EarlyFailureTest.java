@@ -1,0 +1,64 @@
+package sampo.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import actors.Raft;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.pattern.Patterns;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import process.fixture.MemberFlags;
+import process.fixture.Ports;
+import sampo.config.flags.Flags;
+
+/// The Raft actor may fail, for example on a damaged journal, while the start of the member still
+/// creates other actors. Only a start that gets to its end can repair the damage.
+@Tag("process")
+@Timeout(120)
+final class EarlyFailureTest {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @Test
+  void theActorSystemOutlivesAFailureUntilTheStartHasCreatedAllActors(@TempDir Path data)
+      throws Exception {
+    var flags =
+        new MemberFlags("m1", data.resolve("m1"), Ports.free(), Ports.free(), "", List.of());
+    var words = flags.inCluster("m1=" + flags.peerUrl()).words().toArray(String[]::new);
+    try (var folder = DataFolder.claim(Flags.parse(words), new Discovery());
+        var open = new OpenParts()) {
+      var config = new NodeConfig(folder.settings());
+      var disk = open.add(DiskSpace.open(config));
+      var parts = MemberParts.open(config, disk, (_, _) -> true, open, open);
+      var assembled = new CompletableFuture<Void>();
+      var actors = MemberActors.start(parts, folder, assembled);
+      try {
+        parts.status().awaitRecovery(PATIENCE.toMillis());
+        actors.raft().tell(new Raft.Applied(Long.MAX_VALUE));
+        Awaitility.await().atMost(PATIENCE).until(parts.status()::hasFailed);
+
+        assertThat(isAlive(actors)).isTrue();
+        open.add(CorruptionChecks.start(parts, actors));
+      } finally {
+        assembled.complete(null);
+        actors.system().getWhenTerminated().toCompletableFuture().get();
+      }
+    }
+  }
+
+  /// Whether the guardian takes messages after it has handled the failure.
+  private static boolean isAlive(MemberActors actors) {
+    var guardian = Adapter.toClassic(actors.system()).actorSelection("/user");
+    var answer = Patterns.ask(guardian, new Identify(1), PATIENCE).toCompletableFuture().join();
+    return ((ActorIdentity) answer).getActorRef().isPresent();
+  }
+}
