@@ -27,7 +27,12 @@ public final class DiskGuard {
   private static final int PARTS = 16;
 
   private static final long MAX_CREDIT = 1 << 20;
+
+  /// The time for which an answer holds, for each GiB of room. With a fixed short time, a member
+  /// with few writes would ask before each of them.
   private static final long CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private static final int MAX_CREDIT_GIB = 100;
 
   private final long reserve;
   private final LongSupplier free;
@@ -36,7 +41,7 @@ public final class DiskGuard {
   private final AtomicLong credit = new AtomicLong();
 
   private final LongSupplier clock;
-  private volatile long askedAt;
+  private volatile long creditEnds;
 
   /// @param reserve the bytes that must stay free
   /// @param free returns the bytes that are free now
@@ -45,7 +50,7 @@ public final class DiskGuard {
     this.reserve = reserve;
     this.free = free;
     this.clock = clock;
-    this.askedAt = clock.getAsLong();
+    this.creditEnds = clock.getAsLong();
   }
 
   /// A guard for the disk of `directory`, which must exist. What LevelDB can use of the
@@ -74,11 +79,11 @@ public final class DiskGuard {
   /// Whether `bytes` more may be written. If so, they count as written.
   public boolean admits(long bytes) {
     long now = clock.getAsLong();
-    if (credit.addAndGet(-bytes) >= 0 && now - askedAt < CREDIT_NANOS) {
+    if (credit.addAndGet(-bytes) >= 0 && now - creditEnds < 0) {
       return true;
     }
-    askedAt = now;
     long room = free.getAsLong() - reserve;
+    creditEnds = now + CREDIT_NANOS * Math.clamp(room >> 30, 1, MAX_CREDIT_GIB);
     if (room < bytes) {
       return false;
     }

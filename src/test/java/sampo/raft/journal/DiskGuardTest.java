@@ -65,6 +65,16 @@ final class DiskGuardTest {
   }
 
   @Test
+  void asksOnceASecondIfTheDiskHasMuchRoom() {
+    free.set(1L << 40);
+    for (int put = 0; put < 300; put++) {
+      assertThat(guard.admits(256)).isTrue();
+      nanos.addAndGet(10_000_000);
+    }
+    assertThat(fileSystemCalls).hasValue(3);
+  }
+
+  @Test
   void readsTheFreeSpaceOfARealDisk(@TempDir Path directory) {
     assertThat(DiskGuard.of(directory, 0).admits(1)).isTrue();
     assertThat(DiskGuard.of(directory, Long.MAX_VALUE).admits(1)).isFalse();
