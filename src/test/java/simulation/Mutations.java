@@ -191,7 +191,8 @@ final class Mutations {
             new Edit(
                 "actors.Leader",
                 "proposals.take(forward); if (!transfer.isInProgress()) {"
-                    + " proposals.appendForwarded(); } return this;",
+                    + " proposals.appendForwarded(); }"
+                    + " notices.noteAwaited(forward.from(), state.log().lastIndex()); return this;",
                 "proposals.take(forward);"
                     + " return onPropose(Raft.Propose.again(proposals::releaseForwarded));")));
   }
