@@ -31,7 +31,6 @@ final class ApplierFeed {
   private long bytesInFlight;
   private long bytesSinceSync;
   private long handedOver;
-  private long handedOverTerm;
   private long lastApplied;
   private boolean reading;
 
@@ -72,12 +71,11 @@ final class ApplierFeed {
 
   private void handOver(List<Entry> entries) {
     long bytes = Entry.sizeOf(entries);
+    // The first applied entry of a term shows which proposals an earlier leader has lost.
+    boolean beginsTerm = entries.getLast().term() != log.termAt(handedOver);
     handedOver = entries.getLast().index();
     inFlight.add(new Piece(handedOver, bytes));
     bytesInFlight += bytes;
-    // The first applied entry of a term shows which proposals an earlier leader has lost.
-    boolean beginsTerm = entries.getLast().term() != handedOverTerm;
-    handedOverTerm = entries.getLast().term();
     raftContext.applier().tell(new Applier.Apply(entries, beginsTerm || !hasRoom()));
     bytesSinceSync += bytes;
     if (bytesSinceSync >= raftContext.settings().storeSyncBytes()) {

@@ -12,8 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import sampo.raft.EntryId;
-import sampo.raft.HardState;
 import sampo.raft.MemberId;
 
 /// A leader whose client writes again and again leaves the commit index to the next entries.
@@ -21,14 +19,11 @@ final class CommitNoticesTest {
 
   private static final long TERM = 1;
 
-  private TestMember member = TestMember.recoveringThrifty(3);
+  private TestMember member = TestMember.freshAndThrifty(3);
 
   /// A leader that has committed its no-op, and as many entries as make a streak.
   @BeforeEach
   void lead() {
-    member.tell(
-        new Raft.Recovered(
-            HardState.INITIAL, EntryId.ZERO, EntryId.ZERO, List.of(), List.of(), List.of(), 0));
     member.lead(TERM);
     commit();
     put(STREAK);
@@ -155,7 +150,7 @@ final class CommitNoticesTest {
 
   @Test
   void noNoticeWaitsIfNoEntriesMay() {
-    member = TestMember.recovering(3);
+    member = TestMember.fresh(3);
     lead();
 
     assertThat(put(1)).containsExactly(noticeTo(B), noticeTo(C));

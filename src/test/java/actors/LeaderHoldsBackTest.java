@@ -9,8 +9,6 @@ import actors.Raft.LeaderTimer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import sampo.raft.EntryId;
-import sampo.raft.HardState;
 import sampo.raft.MemberId;
 
 /// A leader holds entries back that do not fill a message while the peer owes an acknowledgement,
@@ -19,14 +17,11 @@ final class LeaderHoldsBackTest {
 
   private static final long TERM = 1;
 
-  private final TestMember member = TestMember.recoveringThrifty(3);
+  private final TestMember member = TestMember.freshAndThrifty(3);
 
   /// A leader whose only entry is its no-op, which all members hold.
   @BeforeEach
   void lead() {
-    member.tell(
-        new Raft.Recovered(
-            HardState.INITIAL, EntryId.ZERO, EntryId.ZERO, List.of(), List.of(), List.of(), 0));
     member.lead(TERM);
     accept(B, 1);
     accept(C, 1);

@@ -116,13 +116,18 @@ final class TestMember {
     return new TestMember(SELF, 1, settings(FirstElection.AT_ONCE, Duration.ZERO));
   }
 
-  /// A member whose journal is still being read; as a leader it holds small batches of entries back
-  /// while others are in flight.
-  static TestMember recoveringThrifty(int voters) {
-    return new TestMember(SELF, voters, settings(FirstElection.EARLY, MAX_HOLD_BACK));
+  /// A member of a new cluster; as a leader it holds small batches of entries and commit notices
+  /// back.
+  static TestMember freshAndThrifty(int voters) {
+    var member = new TestMember(SELF, voters, settings(FirstElection.EARLY, MAX_HOLD_BACK));
+    member.tell(
+        new Raft.Recovered(
+            HardState.INITIAL, EntryId.ZERO, EntryId.ZERO, List.of(), List.of(), List.of(), 0));
+    return member;
   }
 
-  /// The same; without data it asks the others first whether it is new.
+  /// A member whose journal is still being read; without data it asks the others first whether it
+  /// is new.
   ///
   /// @param known the members that have joined the cluster according to its own store
   static TestMember recoveringWithDoubts(int voters, MemberId... known) {
