@@ -6,7 +6,7 @@
 
   <groupId>sampo</groupId>
   <artifactId>sampo</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0-SNAPSHOT</version>
   <packaging>jar</packaging>
   <name>Sampo</name>
   <description>An etcd for the JVM: a Raft-replicated, strictly serializable key-value store.</description>
@@ -496,6 +496,21 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>sampo/version.properties</exclude>
+        </excludes>
+      </resource>
+      <resource>
+        <directory>src/main/resources</directory>
+        <includes>
+          <include>sampo/version.properties</include>
+        </includes>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <!-- on the toolchain's JDK, as the formatter parses with the compiler it runs on -->

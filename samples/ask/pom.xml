@@ -18,7 +18,7 @@
     <dependency>
       <groupId>sampo</groupId>
       <artifactId>sampo-client</artifactId>
-      <version>0.1.0</version>
+      <version>0.3.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

@@ -24,7 +24,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <sampo.version>0.1.0</sampo.version>
+    <sampo.version>0.3.0-SNAPSHOT</sampo.version>
   </properties>
 
   <build>

@@ -21,7 +21,9 @@ import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
+import sampo.config.SampoVersion;
 import sampo.config.Settings;
+import sampo.etcd.EtcdVersion;
 import sampo.node.Core;
 import sampo.node.Frontend;
 import sampo.node.PortCheck;
@@ -119,6 +121,11 @@ public final class SampoNode implements AutoCloseable {
 
   private static SampoNode startOnThisThread(Settings settings) throws InterruptedException {
     PortCheck.requireFree(settings);
+    LOGGER.info(
+        "{} runs Sampo {}, with the API of etcd {}",
+        settings.name(),
+        SampoVersion.CURRENT,
+        EtcdVersion.SERVER);
     Running running = run(settings);
     var node = new SampoNode(settings, running);
     node.watch(running);

@@ -76,8 +76,8 @@ function Page({ session, onLogout }) {
     main(
       polled.error && p({ class: "problem", role: "alert" }, polled.error.message),
       view(VIEWS[name][1], { key: name + (place.below ?? ""), polled, session, ...place })),
-    tags.footer(session.authentication ? `Version ${session.version}`
-      : `Version ${session.version}. Authentication is off: everybody who reaches this port sees this page`
+    tags.footer(session.authentication ? `Sampo ${session.sampoVersion}, etcd API ${session.version}`
+      : `Sampo ${session.sampoVersion}, etcd API ${session.version}. Authentication is off: everybody who reaches this port sees this page`
         + (session.editable ? ", and may change keys." : ", which only reads.")),
   ];
 }

@@ -62,6 +62,7 @@ export function Cluster({ polled, session }) {
     { name: "Data", number: true, of: (m) => size(m.report?.bytesInUse) },
     { name: "Memory", number: true, of: (m) => m.report
       ? `${size(m.report.heapBytes)} of ${size(m.report.heapLimit)}` : "–" },
+    { name: "Version", of: (m) => m.report ? m.report.sampoVersion ?? "0.2.0" : "–" },
     { name: "Runs for", number: true, of: (m) => m.report ? duration(m.report.uptimeSeconds) : "–" },
   ];
   const troubles = members.flatMap((m) => (m.report?.errors ?? []).map((text) => `${m.name}: ${text}`));

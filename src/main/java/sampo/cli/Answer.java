@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import sampo.etcd.Etcd37;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.mvccpb.KeyValue;
 
@@ -144,7 +145,7 @@ final class Answer {
         if (response == null) {
           throw CommandFailed.unsupported(format);
         }
-        yield response.toByteString();
+        yield Etcd37.of(response).toByteString();
       }
     };
   }

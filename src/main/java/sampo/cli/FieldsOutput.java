@@ -85,7 +85,7 @@ record FieldsOutput(PrintStream out, ClientOptions.Format format) implements Out
 
   @Override
   public void status(Map<String, StatusResponse> byEndpoint) {
-    print(MemberStatus.answer(byEndpoint));
+    print(MemberStatus.answer(byEndpoint, true));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import sampo.etcd.Etcd37;
 
 /// Writes etcd's messages in the JSON format of etcdctl.
 ///
@@ -23,7 +24,7 @@ final class Json {
 
   static String of(Message message) {
     List<String> fields = new ArrayList<>();
-    message.getAllFields().forEach((field, value) -> fields.add(field(field, value)));
+    Etcd37.of(message).getAllFields().forEach((field, value) -> fields.add(field(field, value)));
     return "{" + String.join(",", fields) + "}";
   }
 

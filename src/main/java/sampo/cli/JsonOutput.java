@@ -40,7 +40,7 @@ record JsonOutput(PrintStream out) implements Output {
 
   @Override
   public void status(Map<String, StatusResponse> byEndpoint) {
-    out.println(MemberStatus.json(byEndpoint));
+    out.println(MemberStatus.json(byEndpoint, true));
   }
 
   @Override

@@ -10,6 +10,7 @@ import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.IVersionProvider;
 import sampo.SampoNode;
 import sampo.config.LogSettings;
+import sampo.config.SampoVersion;
 import sampo.config.flags.Environment;
 import sampo.config.flags.UnsupportedFlags;
 
@@ -179,8 +180,7 @@ public final class Main {
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
-      String version = Main.class.getPackage().getImplementationVersion();
-      return new String[] {"sampo " + (version == null ? "(not packaged)" : version)};
+      return new String[] {"sampo " + SampoVersion.CURRENT};
     }
   }
 }

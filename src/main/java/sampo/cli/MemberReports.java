@@ -25,6 +25,7 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListRequest;
+import sampo.insight.ClusterDiagnosis;
 import sampo.tools.probe.Login;
 
 /// Reads what all members of a cluster say about themselves, at `/dashboard/api` of their client
@@ -188,8 +189,7 @@ final class MemberReports implements AutoCloseable {
 
   private static JsonObject parse(String endpoint, HttpResponse<String> response) {
     if (response.statusCode() == 404) {
-      throw new Refused(
-          endpoint + " has no reports: it is an etcd, an older Sampo, or sampo.dashboard is off");
+      throw new Refused(endpoint + " " + ClusterDiagnosis.NO_REPORTS);
     }
     try {
       JsonElement body = JsonParser.parseString(response.body());

@@ -1,8 +1,10 @@
 package sampo.cli;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import sampo.etcd.etcdserverpb.StatusResponse;
 
 /// The status that members report, with all columns of etcd 3.7.
@@ -29,22 +31,50 @@ final class MemberStatus {
 
   private MemberStatus() {}
 
+  /// The output of `endpoint status`, which is that of etcdctl.
+  ///
   /// @param byEndpoint the responses of the endpoints that have answered
   static Answer answer(Map<String, StatusResponse> byEndpoint) {
-    var rows = byEndpoint.entrySet().stream().map(e -> row(e.getKey(), e.getValue())).toList();
-    var answer = Answer.ofMembers(json(byEndpoint)).table(new Table(TITLES, rows));
-    rows.forEach(row -> answer.line(String.join(", ", row)));
-    byEndpoint.forEach((endpoint, status) -> addFields(answer, endpoint, status));
-    return answer;
+    return answer(byEndpoint, false);
   }
 
-  static String json(Map<String, StatusResponse> byEndpoint) {
+  /// @param withSampoVersion whether Sampo's own version follows what etcdctl shows
+  static Answer answer(Map<String, StatusResponse> byEndpoint, boolean withSampoVersion) {
+    var titles = withSampoVersion ? append(TITLES, "sampo version") : TITLES;
+    var rows = new ArrayList<List<String>>();
+    var answer = Answer.ofMembers(json(byEndpoint, withSampoVersion));
+    byEndpoint.forEach(
+        (endpoint, status) -> {
+          var row = row(endpoint, status);
+          rows.add(withSampoVersion ? append(row, status.getSampoVersion()) : row);
+          answer.line(String.join(", ", row));
+          addFields(answer, endpoint, status);
+          if (withSampoVersion) {
+            answer.field("SampoVersion", GoText.quoted(status.getSampoVersion()));
+          }
+          answer.endOfFields();
+        });
+    return answer.table(new Table(titles, rows));
+  }
+
+  static String json(Map<String, StatusResponse> byEndpoint, boolean withSampoVersion) {
     return byEndpoint.entrySet().stream()
         .map(
-            e ->
-                "{\"Endpoint\":%s,\"Status\":%s}"
-                    .formatted(Json.quoted(e.getKey()), Json.of(e.getValue())))
+            e -> {
+              var version = e.getValue().getSampoVersion();
+              return "{\"Endpoint\":%s,\"Status\":%s%s}"
+                  .formatted(
+                      Json.quoted(e.getKey()),
+                      Json.of(e.getValue()),
+                      withSampoVersion && !version.isEmpty()
+                          ? ",\"SampoVersion\":" + Json.quoted(version)
+                          : "");
+            })
         .collect(Collectors.joining(",", "[", "]"));
+  }
+
+  private static List<String> append(List<String> cells, String last) {
+    return Stream.concat(cells.stream(), Stream.of(last)).toList();
   }
 
   private static List<String> row(String endpoint, StatusResponse status) {
@@ -83,7 +113,6 @@ final class MemberStatus {
         .field("Endpoint", GoText.quoted(endpoint))
         .field(
             "DowngradeTargetVersion", GoText.quoted(status.getDowngradeInfo().getTargetVersion()))
-        .field("DowngradeEnabled", status.getDowngradeInfo().getEnabled())
-        .endOfFields();
+        .field("DowngradeEnabled", status.getDowngradeInfo().getEnabled());
   }
 }

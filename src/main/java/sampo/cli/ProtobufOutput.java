@@ -3,6 +3,7 @@ package sampo.cli;
 import com.google.protobuf.Message;
 import java.io.PrintStream;
 import java.util.Map;
+import sampo.etcd.Etcd37;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
 import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.etcd.etcdserverpb.PutResponse;
@@ -49,6 +50,6 @@ record ProtobufOutput(PrintStream out) implements Output {
   }
 
   private void bytes(Message response) {
-    Output.write(response.toByteString(), out);
+    Output.write(Etcd37.of(response).toByteString(), out);
   }
 }

@@ -1,6 +1,7 @@
 package sampo.cli;
 
 import com.google.protobuf.ByteString;
+import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -8,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListResponse;
@@ -109,6 +111,15 @@ record SimpleOutput(PrintStream out, boolean hex) implements Output {
                 Long.toUnsignedString(status.getRaftIndex()),
                 Long.toUnsignedString(status.getRaftAppliedIndex()),
                 String.join(", ", status.getErrorsList())));
+    // Scripts count these lines and their columns, so only a terminal gets more.
+    if (Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()) {
+      byEndpoint.forEach(
+          (endpoint, status) -> {
+            if (!status.getSampoVersion().isEmpty()) {
+              out.println(endpoint + " runs Sampo " + status.getSampoVersion());
+            }
+          });
+    }
   }
 
   /// Formats a number of bytes with two digits and a decimal unit: `20 kB`, `1.4 MB`.

@@ -33,7 +33,8 @@ public record IntegritySettings(
     SetMemberLocalAddr(false),
     TxnModeWriteWithSharedBuffer("transactions have no buffer to share or to copy"),
     FastLeaseKeepAlive("a renewal is answered once a quorum has confirmed the leader"),
-    PriorityRequest("the leader ends leases beside the queue of requests");
+    PriorityRequest("the leader ends leases beside the queue of requests"),
+    NonBlockingDefrag("Defragment never blocks requests");
 
     private final boolean onByDefault;
     private final @Nullable String whyIdle;

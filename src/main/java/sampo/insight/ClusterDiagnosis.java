@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -18,6 +19,10 @@ import java.util.stream.Stream;
 
 /// Compares the answers of all members, and finds what no member can see alone.
 public final class ClusterDiagnosis {
+
+  /// Ends the reason for the silence of a member that runs, but serves no reports.
+  public static final String NO_REPORTS =
+      "has no reports: it is an etcd, an older Sampo, or sampo.dashboard is off";
 
   private static final Duration CLOCKS = Duration.ofSeconds(1);
 
@@ -49,6 +54,7 @@ public final class ClusterDiagnosis {
     cluster.links();
     cluster.clocks();
     cluster.lag();
+    cluster.versions();
     cluster.settings();
     cluster.findings.sort(Comparator.comparing(Finding::severity).thenComparing(Finding::member));
     return cluster.findings;
@@ -178,15 +184,28 @@ public final class ClusterDiagnosis {
                     "sampo top"));
   }
 
-  private void settings() {
-    if (values(Health::version).size() > 1) {
+  /// Sampo 0.2.0 has reports but no version in them, and 0.1.0 has no reports.
+  private void versions() {
+    Function<Health, String> version =
+        member -> Objects.requireNonNullElse(member.sampoVersion(), "0.2.0");
+    var withoutReports =
+        new TreeMap<>(silent)
+            .entrySet().stream()
+                .filter(member -> member.getValue().endsWith(NO_REPORTS))
+                .map(member -> ", " + member.getKey() + ": 0.1.0, unless sampo.dashboard is off")
+                .collect(Collectors.joining());
+    if (values(version).size() > 1 || (!answers.isEmpty() && !withoutReports.isEmpty())) {
       add(
           "versions-differ",
           info,
           "",
-          "The members run different releases: " + by(Health::version) + ". Finish the upgrade.",
-          "");
+          "The members run different releases: %s%s. Finish the upgrade."
+              .formatted(by(version), withoutReports),
+          "sampo status -w table");
     }
+  }
+
+  private void settings() {
     members()
         .flatMap(member -> member.settings().keySet().stream())
         .distinct()

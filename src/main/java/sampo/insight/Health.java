@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// The report of a member at `/dashboard/api/health`: what is wrong with it, and the facts by which
 /// `sampo doctor` compares members. Ids are in hexadecimal.
 ///
+/// @param version the version of etcd that the member behaves as
+/// @param sampoVersion null in the report of Sampo 0.2.0
 /// @param time in milliseconds since 1970
 /// @param leader the id of the leader that the member knows; null if it knows none
 /// @param members the names of the members by their ids, as this member knows them
@@ -18,6 +20,7 @@ public record Health(
     String id,
     String cluster,
     String version,
+    @Nullable String sampoVersion,
     long time,
     long term,
     @Nullable String leader,

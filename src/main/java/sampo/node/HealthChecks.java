@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import sampo.config.AutoCompaction;
+import sampo.config.SampoVersion;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.insight.Diagnosis;
@@ -59,6 +60,7 @@ final class HealthChecks {
         hex(settings.memberId().value()),
         hex(settings.initialCluster().clusterId()),
         EtcdVersion.SERVER,
+        SampoVersion.CURRENT,
         System.currentTimeMillis(),
         status.term(),
         leader == null ? null : hex(leader.value()),

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import sampo.config.IntegritySettings;
 import sampo.config.IntegritySettings.FeatureGate;
+import sampo.config.SampoVersion;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
@@ -44,6 +45,11 @@ public final class MemberMetrics {
         "The member's id in hexadecimal, as a label.",
         "server_id",
         Long.toHexString(member.memberId()));
+    metrics.info(
+        "sampo_build_info",
+        "The version of Sampo itself, as a label.",
+        "version",
+        SampoVersion.CURRENT);
     metrics.info(
         "etcd_server_version",
         "The release this member behaves as, as a label.",

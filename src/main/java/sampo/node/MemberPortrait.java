@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import sampo.api.dashboard.Reports;
+import sampo.config.SampoVersion;
 import sampo.raft.MemberId;
 import sampo.remoting.PeerTraffic;
 import sampo.threads.Worker;
@@ -65,6 +66,7 @@ final class MemberPortrait implements AutoCloseable {
     var json = new JsonObject();
     json.addProperty("time", System.currentTimeMillis());
     json.addProperty("uptimeSeconds", Duration.ofNanos(System.nanoTime() - started).toSeconds());
+    json.addProperty("sampoVersion", SampoVersion.CURRENT);
     json.addProperty("role", role(status));
     json.addProperty("term", status.term());
     json.addProperty("leader", hex(status.leader()));

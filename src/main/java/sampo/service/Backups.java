@@ -17,6 +17,7 @@ import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.SnapshotResponse;
 import sampo.memory.LimitExceeded;
 import sampo.service.request.Caller;
+import sampo.service.request.Headers;
 import sampo.service.request.MemberContext;
 import sampo.service.request.Pump;
 import sampo.service.request.RaftRequests;
@@ -196,6 +197,7 @@ final class Backups {
       int length = Math.min(piece.length - from, MESSAGE_BYTES);
       left -= isDigest ? 0 : length;
       return SnapshotResponse.newBuilder()
+          .setHeader(new Headers(member).at(0))
           .setVersion(EtcdVersion.STORAGE)
           .setBlob(UnsafeByteOperations.unsafeWrap(piece, from, length))
           .setRemainingBytes(left)

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import sampo.config.SampoVersion;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.AlarmMember;
@@ -134,6 +135,7 @@ public final class Maintenance {
         StatusResponse.newBuilder()
             .setHeader(headers.now())
             .setVersion(EtcdVersion.SERVER)
+            .setSampoVersion(SampoVersion.CURRENT)
             .setStorageVersion(EtcdVersion.STORAGE)
             // The size of the files is measured less often, but never smaller than the live data.
             .setDbSize(Math.max(inUse, maintenanceContext.size.onDisk().getAsLong()))
@@ -190,7 +192,8 @@ public final class Maintenance {
         caller,
         () -> {
           maintenanceContext.giveBackSpace.run();
-          return CompletableFuture.completedFuture(DefragmentResponse.getDefaultInstance());
+          return CompletableFuture.completedFuture(
+              DefragmentResponse.newBuilder().setHeader(headers.now()).build());
         });
   }
 
@@ -273,7 +276,7 @@ public final class Maintenance {
             maintenanceContext
                 .transfers
                 .move(new MemberId(request.getTargetID()))
-                .thenApply(_ -> MoveLeaderResponse.getDefaultInstance()));
+                .thenApply(_ -> MoveLeaderResponse.newBuilder().setHeader(headers.now()).build()));
   }
 
   /// Sampo cannot downgrade a cluster: no target version is valid, and there is never a downgrade

@@ -2,6 +2,7 @@ package differential.step;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import sampo.etcd.Etcd37;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 
 /// Reads and normalizes the field `header` that nearly every response has.
@@ -15,10 +16,11 @@ public final class Headers {
     return field == null ? 0 : ((ResponseHeader) response.getField(field)).getRevision();
   }
 
-  /// The response with 1 in place of each id and term that is set, since these differ between
-  /// clusters. Headers inside a transaction stay as they are, because only their revision may be
-  /// set.
-  static Message withoutIds(Message response) {
+  /// The response as etcd 3.7 has it, with 1 in place of each id and term that is set, since these
+  /// differ between clusters. Headers inside a transaction stay as they are, because only their
+  /// revision may be set.
+  static Message withoutIds(Message sent) {
+    Message response = Etcd37.of(sent);
     FieldDescriptor field = response.getDescriptorForType().findFieldByName("header");
     if (field == null || !response.hasField(field)) {
       return response;

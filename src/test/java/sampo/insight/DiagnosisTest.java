@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import sampo.insight.ClusterDiagnosis.Answer;
 import sampo.insight.Finding.Severity;
@@ -113,6 +114,7 @@ final class DiagnosisTest {
                 "3",
                 "c",
                 "3.7",
+                "0.3.0",
                 0,
                 2,
                 "3",
@@ -132,13 +134,33 @@ final class DiagnosisTest {
 
   private static final List<String> VOTERS = List.of("1", "2", "3");
 
+  @Test
+  void anUnfinishedUpgradeIsFound() {
+    var mixed = List.of(member(1, "0.3.0"), member(2, "0.3.1"), member(3, null));
+    assertThat(ClusterDiagnosis.of(mixed, Map.of()))
+        .singleElement()
+        .extracting(Finding::text)
+        .isEqualTo(
+            "The members run different releases: m1: 0.3.0, m2: 0.3.1, m3: 0.2.0. Finish the"
+                + " upgrade.");
+    var first = Map.of("m3", "127.0.0.1:1 " + ClusterDiagnosis.NO_REPORTS);
+    assertThat(ClusterDiagnosis.of(List.of(member(1), member(2)), first))
+        .extracting(Finding::id)
+        .contains("versions-differ");
+  }
+
   private static Answer member(int number) {
+    return member(number, "0.3.0");
+  }
+
+  private static Answer member(int number, @Nullable String sampoVersion) {
     var health =
         new Health(
             "m" + number,
             Integer.toString(number),
             "c",
             "3.7",
+            sampoVersion,
             0,
             1,
             "1",

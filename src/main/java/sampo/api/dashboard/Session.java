@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import sampo.api.http.Request;
+import sampo.config.SampoVersion;
 import sampo.etcd.EtcdException;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.authpb.Permission;
@@ -56,6 +57,7 @@ final class Session {
   CompletionStage<JsonObject> describe(Caller caller) {
     var json = new JsonObject();
     json.addProperty("version", EtcdVersion.SERVER);
+    json.addProperty("sampoVersion", SampoVersion.CURRENT);
     json.addProperty("member", Long.toHexString(member.memberId()));
     json.addProperty("authentication", member.permissions().areEnforced());
     json.addProperty("editable", isEditable());

@@ -16,6 +16,7 @@ import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import sampo.etcd.Etcd37;
 
 /// Converts protobuf messages from and to JSON as etcd's gateway does: fields have their names in
 /// the proto files, 64-bit integers and bytes are strings, and fields with default values are
@@ -57,7 +58,7 @@ final class Json {
     var text = Unpooled.compositeBuffer(Integer.MAX_VALUE);
     try (var writer =
         new OutputStreamWriter(new ByteBufOutputStream(text), StandardCharsets.UTF_8)) {
-      PRINTER.appendTo(message, new Unescaped(writer));
+      PRINTER.appendTo(Etcd37.of(message), new Unescaped(writer));
     } catch (IOException impossible) {
       throw new IllegalStateException(impossible);
     }
@@ -145,7 +146,7 @@ final class Json {
   private static String print(Message message) {
     try {
       var text = new StringBuilder();
-      PRINTER.appendTo(message, new Unescaped(text));
+      PRINTER.appendTo(Etcd37.of(message), new Unescaped(text));
       return text.toString();
     } catch (IOException impossible) {
       // Only a protobuf `Any` of an unknown type cannot be printed, and etcd's messages have none.

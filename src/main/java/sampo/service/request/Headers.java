@@ -9,7 +9,8 @@ import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.TxnResponse;
 
 /// Fills in the headers of responses. The state machine sets only the revision, because all members
-/// compute the same result; this class adds the ids and the term of the member that responds.
+/// compute the same result; this class adds the ids, the term and the leader of the member that
+/// responds.
 ///
 /// The headers of responses within a Txn response remain as they are. Etcd's clients get the same.
 public final class Headers {
@@ -20,16 +21,19 @@ public final class Headers {
     this.member = member;
   }
 
-  /// Creates a header with the current term.
+  /// Creates a header with the current term and leader.
   ///
   /// @param revision the revision of the store that the response refers to; 0 if it does not depend
   ///   on the store
   public ResponseHeader at(long revision) {
+    var status = member.status().get();
+    var leader = status.leader();
     return ResponseHeader.newBuilder()
         .setClusterId(member.clusterId())
         .setMemberId(member.memberId())
         .setRevision(revision)
-        .setRaftTerm(member.status().get().term())
+        .setRaftTerm(status.term())
+        .setLeaderId(leader == null ? 0 : leader.value())
         .build();
   }
 
