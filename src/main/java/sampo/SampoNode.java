@@ -121,12 +121,12 @@ public final class SampoNode implements AutoCloseable {
 
   private static SampoNode startOnThisThread(Settings settings) throws InterruptedException {
     PortCheck.requireFree(settings);
+    Running running = run(settings);
     LOGGER.info(
         "{} runs Sampo {}, with the API of etcd {}",
         settings.name(),
         SampoVersion.CURRENT,
         EtcdVersion.SERVER);
-    Running running = run(settings);
     var node = new SampoNode(settings, running);
     node.watch(running);
     return node;
