@@ -39,20 +39,20 @@ final class ClientOptions {
   @Option(
       names = "--endpoints",
       paramLabel = "HOST:PORT[,HOST:PORT]",
-      defaultValue = "${env:ETCDCTL_ENDPOINTS:-127.0.0.1:2379}",
+      defaultValue = "127.0.0.1:2379",
       description = "Members to ask, the first that answers (default: ${DEFAULT-VALUE}).")
-  private String endpoints = "";
+  private List<String> endpoints = new ArrayList<>();
 
   @Option(
       names = {"-w", "--write-out"},
-      defaultValue = "${env:ETCDCTL_WRITE_OUT:-simple}",
+      defaultValue = "simple",
       description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
   private Format format = Format.simple;
 
   @Option(
       names = "--dial-timeout",
       paramLabel = "TIME",
-      defaultValue = "${env:ETCDCTL_DIAL_TIMEOUT:-2s}",
+      defaultValue = "2s",
       converter = GoTime.class,
       description = "Longest wait for a connection (default: ${DEFAULT-VALUE}).")
   private Duration dialTimeout = Duration.ZERO;
@@ -60,7 +60,7 @@ final class ClientOptions {
   @Option(
       names = "--command-timeout",
       paramLabel = "TIME",
-      defaultValue = "${env:ETCDCTL_COMMAND_TIMEOUT:-5s}",
+      defaultValue = "5s",
       converter = GoTime.class,
       description = "Longest wait for the answer (default: ${DEFAULT-VALUE}).")
   private Duration commandTimeout = Duration.ZERO;
@@ -127,7 +127,7 @@ final class ClientOptions {
 
   /// The endpoints as `host:port`, or `https://host:port` with TLS, or `unix:///path`.
   List<String> endpoints() {
-    return endpoints("--endpoints", endpoints, security.isOn());
+    return endpoints("--endpoints", String.join(",", endpoints), security.isOn());
   }
 
   /// Reads the endpoints of a flag.
@@ -139,7 +139,7 @@ final class ClientOptions {
 
   /// The endpoints as the user has written them.
   List<String> given() {
-    return given("--endpoints", endpoints);
+    return given("--endpoints", String.join(",", endpoints));
   }
 
   private List<String> given(String flag, String text) {
@@ -206,7 +206,10 @@ final class ClientOptions {
       return written;
     }
     try {
-      return Endpoint.parse(written, tls).toString();
+      // Without a host, Go connects to this machine.
+      return Endpoint.parse(
+              written.replaceFirst("^(?<scheme>\\w+://|):", "${scheme}127.0.0.1:"), tls)
+          .toString();
     } catch (IllegalArgumentException malformed) {
       throw misuse("an endpoint is host:port or unix:///path, not \"" + written + "\"");
     }

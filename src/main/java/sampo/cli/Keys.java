@@ -13,14 +13,14 @@ final class Keys {
   private static final int LAST_BYTE = 0xff;
 
   @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first of a range.")
-  private String key = "";
+  private ByteString key = ByteString.EMPTY;
 
   @Parameters(
       index = "1",
       paramLabel = "END",
       arity = "0..1",
       description = "The end of the range, itself not in it.")
-  private @Nullable String end;
+  private @Nullable ByteString end;
 
   @Option(names = "--prefix", description = "All keys that begin with KEY.")
   private boolean prefix;
@@ -34,15 +34,18 @@ final class Keys {
   record Range(ByteString first, ByteString end) {}
 
   static Range range(String key, @Nullable String end, boolean prefix, boolean fromKey) {
-    var first =
-        key.isEmpty() && (prefix || fromKey) ? KeyRange.ZERO_BYTE : ByteString.copyFromUtf8(key);
+    return range(RawText.bytes(key), end == null ? null : RawText.bytes(end), prefix, fromKey);
+  }
+
+  static Range range(ByteString key, @Nullable ByteString end, boolean prefix, boolean fromKey) {
+    var first = key.isEmpty() && (prefix || fromKey) ? KeyRange.ZERO_BYTE : key;
     if (prefix) {
-      return new Range(first, afterPrefix(ByteString.copyFromUtf8(key)));
+      return new Range(first, afterPrefix(key));
     }
     if (fromKey) {
       return new Range(first, KeyRange.ZERO_BYTE);
     }
-    return new Range(first, end == null ? ByteString.EMPTY : ByteString.copyFromUtf8(end));
+    return new Range(first, end == null ? ByteString.EMPTY : end);
   }
 
   /// The `key` of the request.

@@ -87,7 +87,8 @@ public final class Main {
 
   /// Runs one command and exits with its code: 0 for success, 1 for failure, 2 if no member
   /// answers, 128 for wrong arguments.
-  public static void main(String[] args) {
+  public static void main(String[] decoded) {
+    String[] args = Invocation.arguments(decoded);
     String called = System.getenv(CALLED);
     if (called != null) {
       ProcessName.change(called, args.length > 0 && args[0].equals(Server.AS_ETCD) ? 1 : 0);
@@ -109,15 +110,16 @@ public final class Main {
       Logging.start(log);
     }
     var program = commandLine(args);
-    var words = LeadingOptions.moved(program, args);
     libraries.join();
-    return program.execute(words);
+    return program.execute(args);
   }
 
   /// Whether a command line begins with a client command, or with an option before one.
   private static boolean isClientCommand(String... args) {
     return args.length > 0
-        && (OneCommand.named(args[0]) != null || (args[0].startsWith("-") && args.length > 1));
+        && (args[0].startsWith("-")
+            ? args.length > 1
+            : OneCommand.named(LeadingOptions.command(args)) != null);
   }
 
   /// Sets the system properties that the JDK and Netty read when they are first used.
@@ -133,6 +135,10 @@ public final class Main {
   /// other command, because loading all of them takes a tenth of the start of a member, and more of
   /// that of a client.
   static CommandLine commandLine(String... args) {
+    return commandLine(Invocation.variables(), args);
+  }
+
+  static CommandLine commandLine(Map<String, String> environment, String... args) {
     boolean member =
         args.length > 0 && (args[0].equals(Server.NAME) || args[0].equals(Server.AS_ETCD));
     if (Outline.answers(args)) {
@@ -140,9 +146,9 @@ public final class Main {
     }
     var client = OneCommand.named(LeadingOptions.command(args));
     if (client != null) {
-      return withHelp(new CommandLine(new OnlyOne()).addSubcommand(client));
+      var program = new CommandLine(new OnlyOne()).addSubcommand(client);
+      return withHelp(FlagSyntax.install(program, environment));
     }
-    Map<String, String> environment = System.getenv();
     return member
         ? commandLine(new OnlyOne(), SampoNode::start, environment)
         : commandLine(SampoNode::start, environment);
@@ -157,7 +163,8 @@ public final class Main {
     Environment variables = new Environment(environment);
     CommandLine server = new CommandLine(new Server(start, variables));
     UnsupportedFlags.addTo(server.getCommandSpec());
-    CommandLine sampo = new CommandLine(program).addSubcommand(server);
+    CommandLine sampo =
+        FlagSyntax.install(new CommandLine(program).addSubcommand(server), environment);
     server.setDefaultValueProvider(variables);
     return program instanceof OnlyOne ? withErrors(sampo) : withHelp(sampo);
   }

@@ -22,10 +22,10 @@ public final class Put implements Callable<Integer> {
   @Mixin private ClientOptions options = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
-  private String key = "";
+  private ByteString key = ByteString.EMPTY;
 
   @Parameters(index = "1", paramLabel = "VALUE", arity = "0..1", description = "The value.")
-  private @Nullable String value;
+  private @Nullable ByteString value;
 
   @Option(
       names = "--lease",
@@ -47,14 +47,13 @@ public final class Put implements Callable<Integer> {
   public Integer call() throws IOException {
     PutRequest.Builder request =
         PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(key))
+            .setKey(key)
             .setLease(leaseId())
             .setPrevKv(prevKv)
             .setIgnoreValue(ignoreValue)
             .setIgnoreLease(ignoreLease);
     if (!ignoreValue) {
-      request.setValue(
-          value == null ? ByteString.readFrom(System.in) : ByteString.copyFromUtf8(value));
+      request.setValue(value == null ? ByteString.readFrom(System.in) : value);
     }
     try (Connection cluster = options.connect()) {
       options.output().put(cluster.write(KVGrpc.getPutMethod(), request.build()));

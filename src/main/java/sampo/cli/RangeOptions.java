@@ -17,14 +17,14 @@ final class RangeOptions {
       paramLabel = "KEY",
       arity = "0..1",
       description = "The key to read; without it, one of the key space at random.")
-  private @Nullable String key;
+  private @Nullable ByteString key;
 
   @Parameters(
       index = "1",
       paramLabel = "END",
       arity = "0..1",
       description = "The end of the range to read.")
-  private @Nullable String end;
+  private @Nullable ByteString end;
 
   @Option(
       names = "--consistency",
@@ -56,11 +56,11 @@ final class RangeOptions {
     if (fromKey) {
       shape.setRangeEnd(KeyRange.ZERO_BYTE);
     } else if (end != null) {
-      shape.setRangeEnd(ByteString.copyFromUtf8(end));
+      shape.setRangeEnd(end);
     }
     return key == null
         ? Workload.range(space, shape.build())
-        : Workload.sameRange(shape.setKey(ByteString.copyFromUtf8(key)).build());
+        : Workload.sameRange(shape.setKey(key).build());
   }
 
   private boolean serializable() {

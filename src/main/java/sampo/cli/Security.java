@@ -18,27 +18,17 @@ final class Security {
   @Option(
       names = "--cacert",
       paramLabel = "PEM",
-      defaultValue = "${env:ETCDCTL_CACERT}",
       description = "CAs that members' certificates must come from; implies https.")
   private @Nullable Path trusted;
 
-  @Option(
-      names = "--cert",
-      paramLabel = "PEM",
-      defaultValue = "${env:ETCDCTL_CERT}",
-      description = "Certificate to show; implies https.")
+  @Option(names = "--cert", paramLabel = "PEM", description = "Certificate to show; implies https.")
   private @Nullable Path certificate;
 
-  @Option(
-      names = "--key",
-      paramLabel = "PEM",
-      defaultValue = "${env:ETCDCTL_KEY}",
-      description = "Its private key.")
+  @Option(names = "--key", paramLabel = "PEM", description = "Its private key.")
   private @Nullable Path key;
 
   @Option(
       names = "--insecure-skip-tls-verify",
-      defaultValue = "${env:ETCDCTL_INSECURE_SKIP_TLS_VERIFY:-false}",
       description = "Do not verify the certificates of members; implies https.")
   private boolean believesAnybody;
 

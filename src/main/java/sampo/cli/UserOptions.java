@@ -11,14 +11,12 @@ final class UserOptions {
   @Option(
       names = "--user",
       paramLabel = "NAME[:PASSWORD]",
-      defaultValue = "${env:ETCDCTL_USER}",
       description = "User to log in as; without a password it is asked for.")
   private @Nullable String user;
 
   @Option(
       names = "--password",
       paramLabel = "PASSWORD",
-      defaultValue = "${env:ETCDCTL_PASSWORD}",
       description = "The user's password; then --user is the whole name.")
   private @Nullable String password;
 

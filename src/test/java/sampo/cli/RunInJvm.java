@@ -39,7 +39,7 @@ final class RunInJvm {
             .setErr(new PrintWriter(err, true));
     var all = new ArrayList<>(List.of("--endpoints", endpoint));
     all.addAll(words);
-    var arranged = LeadingOptions.moved(program, all.toArray(String[]::new));
+    var arranged = all.toArray(String[]::new);
     var console = System.out;
     try (var out = new Lines()) {
       System.setOut(new PrintStream(out, true, UTF_8));

@@ -26,7 +26,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
   /// @throws InvalidSettings if a flag is unknown or a value is wrong
   public static Configuration parse(String... arguments) {
     Flags flags = new Flags();
-    CommandLine command = new CommandLine(flags);
+    CommandLine command = new CommandLine(flags).setExpandAtFiles(false);
     UnsupportedFlags.addTo(command.getCommandSpec());
     ParseResult parsed;
     try {

@@ -36,7 +36,8 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
       return null;
     }
     var values = values(option);
-    return values.isEmpty() ? null : String.join(",", values);
+    // Picocli expands variables in a default value unless their dollar signs are doubled.
+    return values.isEmpty() ? null : String.join(",", values).replace("$", "$$");
   }
 
   /// Checks that no flag is set both on the command line and in the environment.

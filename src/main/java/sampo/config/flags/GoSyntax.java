@@ -10,7 +10,7 @@ import sampo.config.Urls;
 
 /// The values of flags as Go reads them (`strconv`), which etcd uses for command-line flags,
 /// environment variables, feature gates and configuration files.
-final class GoSyntax {
+public final class GoSyntax {
 
   private static final Pattern INTEGER =
       Pattern.compile(
@@ -21,7 +21,7 @@ final class GoSyntax {
   /// Rewrites a value so that picocli reads it as Go does: booleans become `true` or `false`,
   /// integers become decimal, and lists lose their empty parts. Other values stay as they are, and
   /// so do malformed ones, which picocli refuses.
-  static String translate(OptionSpec option, String value) {
+  public static String translate(OptionSpec option, String value) {
     var type = option.type();
     if (option.splitRegex().equals(",")) {
       return String.join(",", Urls.parts(value));
@@ -34,7 +34,7 @@ final class GoSyntax {
   }
 
   /// The value of `strconv.ParseBool`; null if the text is no boolean.
-  static @Nullable Boolean parseBoolean(String text) {
+  public static @Nullable Boolean parseBoolean(String text) {
     return switch (text) {
       case "1", "t", "T", "true", "TRUE", "True" -> true;
       case "0", "f", "F", "false", "FALSE", "False" -> false;
