@@ -78,7 +78,7 @@ final class CompactionSweep {
     /// Takes a key in two slices only if it has more revisions to remove than fit into one.
     @Override
     public boolean visit(byte[] key, KeyHistory history) {
-      int dead = history.dead(target);
+      int dead = removable(history);
       if (rows <= 0 || visits <= 0 || (dead > rows && !trims.isEmpty())) {
         next = key;
         return false;
@@ -93,6 +93,16 @@ final class CompactionSweep {
         next = key;
       }
       return count == dead;
+    }
+
+    /// A transaction can change a key twice. No read sees the first change, but a watcher that
+    /// starts at the compact revision receives both.
+    private int removable(KeyHistory history) {
+      int count = history.dead(target);
+      while (count > 0 && history.get(count - 1).main() == target) {
+        count--;
+      }
+      return count;
     }
   }
 }

@@ -39,7 +39,8 @@ public sealed interface KeyHistory permits KeyRevision, DeletedKey, PackedHistor
   /// be appended to. If an appended revision is undone, the next one overwrites it.
   KeyHistory append(KeyRevision next);
 
-  /// The number of oldest revisions that no read or watch at `compacted` or later can see.
+  /// The number of oldest revisions that no read at `compacted` or later can see. They do not count
+  /// in the hash of the store, which members of different releases compare.
   ///
   /// The newest revision up to `compacted` stays visible, unless it is a tombstone of an earlier
   /// store revision.
