@@ -63,7 +63,7 @@ public final class Recovering extends ExtensibleBehavior<Message> {
       throw LostData.ofJournal(recovered.lastApplied());
     }
     if (raftContext.bootstrap().isForced() && !recovered.hasNoTerm()) {
-      var state = new RaftState(raftContext, timers, recovered);
+      var state = state(recovered);
       state.giveOthersUp();
       return follow(context, state, early);
     }
@@ -72,7 +72,18 @@ public final class Recovering extends ExtensibleBehavior<Message> {
     if (recovered.hasNoTerm() && hasPeers && mayHaveVoted) {
       return Bootstrapping.begin(raftContext, timers, recovered, early);
     }
-    return follow(context, new RaftState(raftContext, timers, recovered), early);
+    return follow(context, state(recovered), early);
+  }
+
+  /// Invariant: no entry of the log has a later term than the member. A snapshot can bring one,
+  /// because its sender may have entered a later term since it offered the snapshot. In its old
+  /// term the member would acknowledge the snapshot to a deposed leader, whose log is different.
+  private RaftState state(Raft.Recovered recovered) {
+    var state = new RaftState(raftContext, timers, recovered);
+    if (recovered.base().term() > state.term()) {
+      state.startTerm(recovered.base().term(), null, List.of());
+    }
+    return state;
   }
 
   /// Enters the first role and hands it the requests that arrived before.
