@@ -92,7 +92,7 @@ public final class AutoCompaction {
         }
       }
       case Since(Duration period) -> {
-        Duration between = Duration.ofNanos(shorter(period).toNanos() / SAMPLES);
+        Duration between = Duration.ofNanos(Math.max(1, shorter(period).toNanos() / SAMPLES));
         if (samples.isEmpty() || isDue(now, between)) {
           sample(period, between, now);
         }

@@ -78,6 +78,14 @@ final class AutoCompactionTest {
   }
 
   @Test
+  void aPeriodOfAFewNanosecondsKeepsNextToNothing() {
+    var compaction = keeping(new AutoCompaction.Since(Duration.ofNanos(5)));
+    write();
+    pass(compaction, Duration.ofSeconds(1), Duration.ofMillis(100));
+    assertThat(compacted).containsExactly(2L);
+  }
+
+  @Test
   void aLongPeriodIsCompactedHourly() {
     var compaction = keeping(new AutoCompaction.Since(Duration.ofHours(5)));
     compaction.tend();
