@@ -325,15 +325,53 @@ public final class Auth {
         header -> AuthRoleDeleteResponse.newBuilder().setHeader(header).build());
   }
 
+  /// Grants a permission, in place of all that the role has for the same range ([#copies]).
   public CompletableFuture<AuthRoleGrantPermissionResponse> grantPermission(
       AuthRoleGrantPermissionRequest request, Caller caller) {
+    var revoke =
+        AuthRoleRevokePermissionRequest.newBuilder()
+            .setRole(request.getName())
+            .setKey(request.getPerm().getKey())
+            .setRangeEnd(request.getPerm().getRangeEnd())
+            .build();
+    var inside = Caller.inside(caller.thread());
     return change(
-        Proposal.newBuilder().setRoleGrantPermission(request),
-        caller,
-        header -> AuthRoleGrantPermissionResponse.newBuilder().setHeader(header).build());
+            Proposal.newBuilder().setRoleGrantPermission(request),
+            caller,
+            header -> AuthRoleGrantPermissionResponse.newBuilder().setHeader(header).build())
+        .thenCompose(
+            response ->
+                copies(revoke) > 1
+                    ? revokeFirst(revoke, inside).thenCompose(_ -> grantPermission(request, inside))
+                    : CompletableFuture.completedFuture(response));
   }
 
+  /// Revokes all permissions that the role has for exactly this range ([#copies]).
   public CompletableFuture<AuthRoleRevokePermissionResponse> revokePermission(
+      AuthRoleRevokePermissionRequest request, Caller caller) {
+    boolean hadDuplicates = copies(request) > 1;
+    return revokeFirst(request, caller)
+        .thenCompose(
+            response ->
+                hadDuplicates && copies(request) > 0
+                    ? revokePermission(request, Caller.inside(caller.thread()))
+                    : CompletableFuture.completedFuture(response));
+  }
+
+  /// How often a role lists a range. Only a role from a backup of etcd can list it more than once.
+  /// A log entry changes just the first copy, and must do so in all releases; therefore the member
+  /// of the caller proposes further entries for the others, once the first has been permitted.
+  private long copies(AuthRoleRevokePermissionRequest range) {
+    Role role = member.permissions().state().roles().get(range.getRole());
+    return role == null
+        ? 0
+        : role.getKeyPermissionList().stream()
+            .filter(one -> one.getKey().equals(range.getKey()))
+            .filter(one -> one.getRangeEnd().equals(range.getRangeEnd()))
+            .count();
+  }
+
+  private CompletableFuture<AuthRoleRevokePermissionResponse> revokeFirst(
       AuthRoleRevokePermissionRequest request, Caller caller) {
     return change(
         Proposal.newBuilder().setRoleRevokePermission(request),

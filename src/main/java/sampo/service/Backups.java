@@ -30,7 +30,7 @@ import sampo.state.backup.EtcdBackup;
 /// writes the bytes of all messages to a file. The last message contains the SHA-256 digest of all
 /// bytes before it.
 ///
-/// 1. The client must have the role root.
+/// 1. The client must have the role root, and keep it until the backup ends.
 /// 2. At most [#MAX_CONCURRENT] backups run at the same time; further ones fail with
 ///    TOO_MANY_REQUESTS.
 /// 3. A [Pump] reads the store and sends the messages at the speed of the client.
@@ -120,7 +120,8 @@ final class Backups {
     private void start() {
       Messages messages;
       try {
-        messages = new Messages(this);
+        messages =
+            new Messages(this, member.permissions().admitStream(caller, AccessCheck::requireRoot));
       } catch (RuntimeException broken) {
         permits.release();
         pump.fail(broken);
@@ -166,17 +167,20 @@ final class Backups {
   private final class Messages implements Pump.Source<SnapshotResponse> {
     private final Stream stream;
     private final long began = System.nanoTime();
+    private final Runnable permitted;
     private final EtcdBackup source = Backups.this.source.backups.get();
 
     /// The bytes that no message has yet, without the digest.
     private long left = source.length();
 
-    Messages(Stream stream) {
+    Messages(Stream stream, Runnable permitted) {
       this.stream = stream;
+      this.permitted = permitted;
     }
 
     @Override
     public List<SnapshotResponse> next() {
+      permitted.run();
       var messages = new ArrayList<SnapshotResponse>();
       for (int bytes = 0; bytes < BATCH_BYTES; ) {
         boolean isDigest = source.isAtDigest();

@@ -183,17 +183,32 @@ public final class Leases {
         LeaseKeepAliveResponse.newBuilder()
             .setHeader(headers.at(member.views().get().revision()))
             .setID(request.getID());
-    return raftRequests
-        .admit(
-            caller,
-            check -> RequestRules.checkLease(check, context.table.keys(request.getID())),
-            _ -> ask(new LeaseQuestion(LeaseQuestion.Kind.RENEW, request.getID())))
+    return renew(request.getID(), caller)
         .thenApply(
             answer ->
                 switch (answer) {
                   case LeaseAnswer.Alive alive -> response.setTTL(alive.ttl()).build();
                   case LeaseAnswer.Gone _, LeaseAnswer.Busy _ -> response.build();
                 });
+  }
+
+  /// A renewal is not in the log, so no member checks it when it is applied. If the permission
+  /// depends on the keys of the lease, it is checked again at a read index: this member may lag
+  /// behind a key that was attached, or a permission that was revoked.
+  private CompletableFuture<LeaseAnswer> renew(long id, Caller caller) {
+    Consumer<AccessCheck> rule = check -> RequestRules.checkLease(check, context.table.keys(id));
+    var question = new LeaseQuestion(LeaseQuestion.Kind.RENEW, id);
+    return raftRequests.admit(
+        caller,
+        rule,
+        check ->
+            check.isUnlimited()
+                ? ask(question)
+                : raftRequests
+                    .read(
+                        new DeferredRead<>(
+                            () -> member.permissions().admit(caller, rule), caller.thread()))
+                    .thenCompose(_ -> ask(question)));
   }
 
   /// Renews leases. The stream has one response for each request, in the same order.

@@ -115,12 +115,16 @@ public final class Maintenance {
             maintenanceContext.snapshotPatience);
   }
 
-  /// Returns the status of this member. Any user may read it, and no leader is needed.
+  /// Returns the status of this member. Any user may read it. No leader is needed, unless this
+  /// member has yet to apply the entry of the caller's token.
   public CompletableFuture<StatusResponse> status(Caller caller) {
     var read =
         new DeferredRead<>(
             () -> member.permissions().read(caller, AccessCheck::requireUser, this::status),
             Runnable::run);
+    if (member.permissions().isAhead(caller, member.views())) {
+      return raftRequests.read(read);
+    }
     read.run();
     return read;
   }

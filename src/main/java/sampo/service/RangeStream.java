@@ -26,7 +26,7 @@ import sampo.state.mvcc.RangePages;
 /// chunks are read at the same revision.
 ///
 /// 1. Unless the range is serializable, wait for a read index.
-/// 2. Check the permissions and select the revision.
+/// 2. Check the permissions and select the revision. They are checked again before each chunk.
 /// 3. Read and send one chunk after the other, at the speed of the client ([Pump]). The first chunk
 ///    is small, so that the client receives it early. The others are as large as a request may be.
 final class RangeStream implements RequestListener<RangeRequest> {
@@ -67,7 +67,7 @@ final class RangeStream implements RequestListener<RangeRequest> {
       return;
     }
     var begin = new DeferredRead<>(() -> begin(request), caller.thread());
-    CompletableFuture<RangePages> begun = begin;
+    CompletableFuture<Chunks> begun = begin;
     if (request.getSerializable() && !permissions.isAhead(caller, member.views())) {
       begin.run();
     } else {
@@ -75,14 +75,13 @@ final class RangeStream implements RequestListener<RangeRequest> {
     }
     var _ =
         begun.whenComplete(
-            (pages, failure) -> caller.thread().execute(() -> start(pages, failure)));
+            (chunks, failure) -> caller.thread().execute(() -> start(chunks, failure)));
   }
 
-  private RangePages begin(RangeRequest request) {
-    return permissions.read(
-        caller,
-        check -> RequestRules.check(check, request),
-        () -> RangePages.of(member.views().get(), request));
+  private Chunks begin(RangeRequest request) {
+    Runnable permitted =
+        permissions.admitStream(caller, check -> RequestRules.check(check, request));
+    return new Chunks(RangePages.of(member.views().get(), request), permitted);
   }
 
   private static void check(RangeRequest request) {
@@ -100,11 +99,11 @@ final class RangeStream implements RequestListener<RangeRequest> {
     }
   }
 
-  private void start(@Nullable RangePages pages, @Nullable Throwable failure) {
+  private void start(@Nullable Chunks chunks, @Nullable Throwable failure) {
     if (failure != null) {
       pump.fail(failure);
-    } else if (pages != null) {
-      pump.start(new Chunks(pages));
+    } else if (chunks != null) {
+      pump.start(chunks);
     }
   }
 
@@ -123,10 +122,12 @@ final class RangeStream implements RequestListener<RangeRequest> {
 
   private final class Chunks implements Pump.Source<RangeStreamResponse> {
     private final RangePages pages;
+    private final Runnable permitted;
     private boolean begun;
 
-    Chunks(RangePages pages) {
+    Chunks(RangePages pages, Runnable permitted) {
       this.pages = pages;
+      this.permitted = permitted;
     }
 
     @Override
@@ -134,6 +135,7 @@ final class RangeStream implements RequestListener<RangeRequest> {
       if (pages.isDone()) {
         return List.of();
       }
+      permitted.run();
       int maxKeys = begun ? Integer.MAX_VALUE : FIRST_CHUNK_KEYS;
       begun = true;
       var page = pages.next(maxKeys, member.limits().maxRequestBytes());

@@ -275,6 +275,10 @@ public final class LoneMember implements AutoCloseable {
     return services.auth();
   }
 
+  AuthStore authStore() {
+    return authStore;
+  }
+
   public Maintenance maintenance() {
     return services.maintenance();
   }

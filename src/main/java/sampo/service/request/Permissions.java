@@ -115,6 +115,14 @@ public final class Permissions {
     }
   }
 
+  /// Checks whether a stream of stored data may begin. Fails as [#admit] does.
+  ///
+  /// @return the check to run before each chunk, which fails once `rule` no longer allows the call
+  public Runnable admitStream(Caller caller, Consumer<AccessCheck> rule) {
+    var admission = admit(caller, rule);
+    return () -> rule.accept(ofOpenCall(caller, admission));
+  }
+
   /// Calls a listener after each change of users and roles, on the applier's thread. It must not
   /// block.
   public void onChange(Runnable listener) {

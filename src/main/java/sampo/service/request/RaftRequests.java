@@ -139,11 +139,13 @@ public final class RaftRequests {
   /// [AccessCheck], with INVALID_AUTH_TOKEN, or as [#read].
   public <R> CompletableFuture<R> admit(
       Caller caller, Consumer<AccessCheck> rule, Function<AccessCheck, CompletableFuture<R>> goOn) {
+    // Asked first: the entry of the token may be applied right after the check has missed it.
+    boolean isAhead = member.permissions().isAhead(caller, member.views());
     AccessCheck check;
     try {
       check = allowed(caller, rule);
     } catch (EtcdException refused) {
-      return mayPass(refused, caller)
+      return mayPass(refused, isAhead)
           ? read(new DeferredRead<>(() -> allowed(caller, rule), caller.thread())).thenCompose(goOn)
           : CompletableFuture.failedFuture(refused);
     }
@@ -156,10 +158,10 @@ public final class RaftRequests {
     return check;
   }
 
-  private boolean mayPass(EtcdException refused, Caller caller) {
+  private static boolean mayPass(EtcdException refused, boolean isAhead) {
     return switch (refused.error()) {
       case PERMISSION_DENIED, USER_EMPTY -> true;
-      case INVALID_AUTH_TOKEN -> member.permissions().isAhead(caller, member.views());
+      case INVALID_AUTH_TOKEN -> isAhead;
       default -> false;
     };
   }

@@ -18,7 +18,7 @@ import sampo.etcd.KeyRange;
 public record AccessCheck(AuthState state, Principal principal) {
 
   /// Whether the principal may read and write all keys.
-  boolean isUnlimited() {
+  public boolean isUnlimited() {
     return permissions(true).isRoot();
   }
 

@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. The member that authenticates a user creates a token and proposes its digest.
 /// 2. Each member adds the digest and the user when it applies the entry.
-/// 3. A member removes a token that has not been used on this member for some time. A restart
-///    removes all tokens. Clients then authenticate again.
+/// 3. A member removes a token that has not been used on this member for some time. Tokens are not
+///    in the store, as in etcd. So a member knows none of the entries that its store had at its
+///    startup: after a restart, and after it has fetched a snapshot. It rejects them with
+///    INVALID_AUTH_TOKEN, and clients authenticate again.
 ///
 /// Thread-safe.
 public final class SimpleTokens implements Tokens {
