@@ -3,6 +3,7 @@ package sampo.insight;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import sampo.etcd.KeyRange;
+import sampo.text.Utf8;
 
 /// The part of a key by which its load is counted: what it has in common with the keys of its kind.
 ///
@@ -11,6 +12,7 @@ import sampo.etcd.KeyRange;
 /// | `/registry/pods/default/web-1` | `/registry/pods/` |
 /// | `orders/7` | `orders/` |
 /// | `user:17:name` | `user:` |
+/// | `käyttäjä:1` | `käyttäjä:` |
 /// | `key00001234` | `key` |
 /// | bytes that are no text | empty, as for all keys |
 final class KeyPrefix {
@@ -27,8 +29,7 @@ final class KeyPrefix {
 
   /// A copy of the beginning of a key, which does not keep its request in memory.
   static ByteString copy(ByteString key) {
-    return UnsafeByteOperations.unsafeWrap(
-        key.substring(0, Math.min(key.size(), MAX_KEY)).toByteArray());
+    return UnsafeByteOperations.unsafeWrap(Utf8.head(key, MAX_KEY).toByteArray());
   }
 
   /// The bytes that all keys of a request begin with, as far as its range says so.
@@ -46,14 +47,20 @@ final class KeyPrefix {
     }
     // The end of the range of a prefix is the prefix with its last byte increased.
     boolean isPrefix =
-        length == last && last < key.size() && key.byteAt(last) + 1 == rangeEnd.byteAt(last);
-    return copy(key.substring(0, isPrefix ? length + 1 : length));
+        length == last
+            && last < key.size()
+            && (byte) (key.byteAt(last) + 1) == rangeEnd.byteAt(last);
+    return copy(Utf8.head(key, isPrefix ? length + 1 : length));
   }
 
   /// The prefix of a key.
   static ByteString of(ByteString key) {
     int path = afterSegments(key);
-    return key.substring(0, path > 0 ? path : afterWord(key));
+    if (path > 0) {
+      return key.substring(0, path);
+    }
+    var word = key.substring(0, afterWord(key));
+    return word.isValidUtf8() ? word : ByteString.EMPTY;
   }
 
   /// The position after the last `/` that counts; 0 if there is none.
@@ -69,10 +76,11 @@ final class KeyPrefix {
     return end;
   }
 
-  /// The position after the first separator, or that of the first digit; 0 if the key is no text.
+  /// The position after the first separator, or that of the first digit; 0 after a control
+  /// character.
   private static int afterWord(ByteString key) {
     for (int i = 0; i < key.size(); i++) {
-      byte next = key.byteAt(i);
+      int next = Byte.toUnsignedInt(key.byteAt(i));
       if (next < ' ') {
         return 0;
       }

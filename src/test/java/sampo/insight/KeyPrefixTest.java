@@ -21,6 +21,11 @@ final class KeyPrefixTest {
     "user:17:name, user:",
     "key00001234, key",
     "greeting, greeting",
+    "käyttäjä:1, käyttäjä:",
+    "äö7, äö",
+    "사용자_17, 사용자_",
+    "пользователь, пользователь",
+    "😀-1, 😀-",
     "17, ''"
   })
   void aKeyCountsForItsKind(String key, String prefix) {
@@ -30,7 +35,16 @@ final class KeyPrefixTest {
   @Test
   void keysThatAreNoTextCountTogether() {
     assertThat(KeyPrefix.of(ByteString.copyFrom(new byte[] {0, 0, 7, 1}))).isEmpty();
+    assertThat(KeyPrefix.of(ByteString.copyFrom(new byte[] {'a', -1, -2, ':', 'b'}))).isEmpty();
     assertThat(KeyPrefix.of(ByteString.EMPTY)).isEmpty();
+  }
+
+  @Test
+  void noCharacterIsCutInTwo() {
+    assertThat(KeyPrefix.of(KeyPrefix.copy(text("키".repeat(100))))).isEqualTo(text("키".repeat(85)));
+    assertThat(KeyPrefix.common(text("pää"), text("päö"))).isEqualTo(text("pä"));
+    assertThat(KeyPrefix.common(text("pää"), KeyRange.endOfPrefix(text("pää"))))
+        .isEqualTo(text("pää"));
   }
 
   @Test
