@@ -21,6 +21,8 @@ import sampo.state.auth.Passwords;
 import sampo.state.watch.Hub;
 
 /// etcd's services of one member, without threads, ports or metrics.
+///
+/// @param interceptor the way by which transports call the services
 public record MemberServices(
     Kv kv,
     Watches watches,
@@ -29,7 +31,8 @@ public record MemberServices(
     Elections elections,
     Members members,
     Maintenance maintenance,
-    Auth auth) {
+    Auth auth,
+    Interceptor interceptor) {
 
   /// The parts of the member that the services use.
   ///
@@ -73,6 +76,7 @@ public record MemberServices(
         new Elections(locks),
         new Members(member, requests, context.memberList, context.memberRules),
         new Maintenance(member, requests, context.maintenance),
-        new Auth(member, requests, context.passwords));
+        new Auth(member, requests, context.passwords),
+        new Interceptor(member.insight(), member.permissions()));
   }
 }

@@ -35,7 +35,7 @@ public final class AuditLog implements AutoCloseable {
 
   private AuditLog(AuditSettings settings, String member, @Nullable AuditFile file) {
     this.settings = settings;
-    this.member = AuditEntry.quote(member, new StringBuilder(",\"member\":")).toString();
+    this.member = member;
     this.file = file;
     this.worker = file == null ? null : Worker.start("audit-log");
     if (worker != null) {
@@ -81,7 +81,7 @@ public final class AuditLog implements AutoCloseable {
         : null;
   }
 
-  /// The part of a line with the name of the member.
+  /// The name of the member.
   String member() {
     return member;
   }

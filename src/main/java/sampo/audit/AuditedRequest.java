@@ -2,7 +2,9 @@ package sampo.audit;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.KeyRange;
@@ -22,6 +24,7 @@ import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DefragmentRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
+import sampo.etcd.etcdserverpb.DowngradeRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
 import sampo.etcd.etcdserverpb.MemberAddRequest;
@@ -120,6 +123,7 @@ record AuditedRequest(List<Access> keys, String target, String detail) {
       case MemberPromoteRequest r -> other(id(r.getID()));
       case MoveLeaderRequest r -> other(id(r.getTargetID()));
       case DefragmentRequest _ -> other("");
+      case DowngradeRequest r -> other(r.getVersion(), r.getAction().name());
       case AlarmRequest r when r.getAction() != AlarmRequest.AlarmAction.GET ->
           other(r.getAlarm().name(), r.getAction().name());
       default -> null;
@@ -156,8 +160,19 @@ record AuditedRequest(List<Access> keys, String target, String detail) {
     return keys(List.of(access(verb, KeyRange.of(key, end))));
   }
 
+  /// Copies the keys, which may be views of the buffer of their request.
   private static Access access(String verb, KeyRange range) {
-    return new Access(verb, range, Branch.ALWAYS);
+    KeyRange copy =
+        switch (range) {
+          case KeyRange.OneKey(var key) -> new KeyRange.OneKey(copy(key));
+          case KeyRange.Span(var from, var to) ->
+              new KeyRange.Span(copy(from), to == null ? null : copy(to));
+        };
+    return new Access(verb, copy, Branch.ALWAYS);
+  }
+
+  private static ByteString copy(ByteString key) {
+    return UnsafeByteOperations.unsafeWrap(key.toByteArray());
   }
 
   private static AuditedRequest keys(List<Access> keys) {
@@ -177,6 +192,12 @@ record AuditedRequest(List<Access> keys, String target, String detail) {
   }
 
   private static String range(ByteString key, ByteString end) {
-    return end.isEmpty() ? key.toStringUtf8() : key.toStringUtf8() + " to " + end.toStringUtf8();
+    return end.isEmpty() ? text(key) : text(key) + " to " + text(end);
+  }
+
+  private static String text(ByteString key) {
+    return key.isValidUtf8()
+        ? key.toStringUtf8()
+        : "base64:" + Base64.getEncoder().encodeToString(key.toByteArray());
   }
 }

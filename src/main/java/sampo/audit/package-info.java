@@ -1,9 +1,10 @@
 /// The audit log: who did what to which key, as lines of JSON without values. docs/insight.md
 /// describes it for operators.
 ///
-/// 1. [sampo.audit.AuditLog#begin] looks whether a request is to be recorded, and keeps its keys.
-/// 2. When the client has its answer, the line goes into a queue in memory.
-/// 3. A thread writes the queue to an [sampo.audit.AuditFile] ten times a second.
+/// 1. Every transport passes its requests through `sampo.api.Interceptor`.
+/// 2. [sampo.audit.AuditLog#begin] decides whether a request is recorded, and keeps its keys.
+/// 3. When the request has ended, its line goes into a queue in memory.
+/// 4. A thread writes the queue to an [sampo.audit.AuditFile] ten times a second.
 @NullMarked
 package sampo.audit;
 

@@ -90,6 +90,13 @@ public final class Trace {
     answered = System.nanoTime();
   }
 
+  /// Notes one of the responses of a stream.
+  public void sent(MessageLite response) {
+    if (audit != null) {
+      audit.responded(response);
+    }
+  }
+
   /// Ends the trace: the client has the answer, or has gone.
   ///
   /// @param response null if the request has failed

@@ -110,7 +110,7 @@ public final class Frontend {
     open.add(requests::stop);
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, open);
-    serveRemoting(core.actors().system(), services, member);
+    serveRemoting(core.actors().system(), services);
     register(parts, member, requests, maintenance.size(), services.maintenance(), hub);
     var ports = open.add(ClientPorts.open(parts, member, services));
     return new Frontend(services, ports, becomeReady(core, member, requests, timeouts), open);
@@ -161,9 +161,8 @@ public final class Frontend {
   }
 
   /// Serves the processes that reach this member by Pekko remoting, but are no members.
-  private static void serveRemoting(
-      ActorSystem<?> system, MemberServices services, MemberContext member) {
-    AskServer.start(system, services, member);
+  private static void serveRemoting(ActorSystem<?> system, MemberServices services) {
+    AskServer.start(system, services);
     JoinRequests.start(system, services.members()::join);
   }
 

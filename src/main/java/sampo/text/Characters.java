@@ -37,19 +37,40 @@ public final class Characters {
     return shown.toString();
   }
 
+  /// Whether a character has no glyph of its own, or controls a terminal or the direction of text.
+  /// The ordinary space is visible.
+  public static boolean isInvisible(int character) {
+    if (character < 0x7f) {
+      return character < ' ';
+    }
+    return switch (Character.getType(character)) {
+      case Character.CONTROL,
+          Character.FORMAT,
+          Character.LINE_SEPARATOR,
+          Character.PARAGRAPH_SEPARATOR,
+          Character.SPACE_SEPARATOR,
+          Character.SURROGATE,
+          Character.PRIVATE_USE,
+          Character.UNASSIGNED ->
+          true;
+      default -> isBlank(character);
+    };
+  }
+
+  /// The letters and marks that Unicode lists as `Default_Ignorable_Code_Point` (fillers and
+  /// variation selectors), and the empty Braille pattern.
+  private static boolean isBlank(int c) {
+    return switch (c) {
+      case 0x34f, 0x115f, 0x1160, 0x17b4, 0x17b5, 0x2800, 0x3164, 0xffa0 -> true;
+      default ->
+          (c >= 0x180b && c <= 0x180f)
+              || (c >= 0xfe00 && c <= 0xfe0f)
+              || (c >= 0xe0100 && c <= 0xe01ef);
+    };
+  }
+
   private static void append(StringBuilder shown, int character) {
-    boolean isSeen =
-        character == ' '
-            || switch (Character.getType(character)) {
-              case Character.CONTROL,
-                  Character.FORMAT,
-                  Character.LINE_SEPARATOR,
-                  Character.PARAGRAPH_SEPARATOR,
-                  Character.SPACE_SEPARATOR ->
-                  false;
-              default -> true;
-            };
-    if (isSeen) {
+    if (!isInvisible(character)) {
       shown.appendCodePoint(character);
     } else {
       shown.append(

@@ -2,26 +2,46 @@ package sampo.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthUserAddRequest;
+import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
+import sampo.etcd.etcdserverpb.ClusterGrpc;
+import sampo.etcd.etcdserverpb.KVGrpc;
+import sampo.etcd.etcdserverpb.LeaseGrpc;
+import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.etcd.v3electionpb.ElectionGrpc;
+import sampo.etcd.v3lockpb.LockGrpc;
 
 /// The audit log says who did what to which key, and no value.
 final class AuditLogTest {
@@ -81,7 +101,7 @@ final class AuditLogTest {
     assertThat(line.get("client").getAsString()).isEqualTo("10.0.0.7:5");
     assertThat(line.get("member").getAsString()).isEqualTo("m1");
     assertThat(line.getAsJsonArray("keys")).hasToString("[{\"put\":\"a\\\"\\n\\u2028é\"}]");
-    assertThat(line.toString()).doesNotContain("s3cret");
+    assertThat(line.toString()).doesNotContain("s3cret", "czNjcmV0");
   }
 
   @Test
@@ -96,7 +116,7 @@ final class AuditLogTest {
     var add = AuthUserAddRequest.newBuilder().setName("bob").setPassword("s3cret").build();
     var line = lines(settings(true, Set.of()), add).getFirst();
     assertThat(line.get("target").getAsString()).isEqualTo("bob");
-    assertThat(line.toString()).doesNotContain("s3cret");
+    assertThat(line.toString()).doesNotContain("s3cret", "czNjcmV0");
   }
 
   @Test
@@ -118,7 +138,9 @@ final class AuditLogTest {
   @Test
   void theFilterChoosesByKindUserAndPrefix() throws Exception {
     var requests = new Message[] {put("/a/1"), get("/a/1", ""), put("/b"), get("/", "0")};
-    assertThat(lines(settings(false, Set.of()), requests)).hasSize(2);
+    assertThat(lines(settings(false, Set.of()), requests))
+        .extracting(line -> line.get("keys").toString())
+        .containsExactly("[{\"put\":\"/a/1\"}]", "[{\"put\":\"/b\"}]");
     assertThat(lines(settings(false, Set.of("bob")), requests)).as("nothing new").hasSize(2);
     Files.delete(folder.resolve("log/audit.json"));
     assertThat(lines(settings(true, Set.of("ann"), "/a/"), requests))
@@ -148,14 +170,103 @@ final class AuditLogTest {
         .isEqualTo("rw-------");
   }
 
-  /// The device fails each write as a full disk does.
   @Test
+  void bothBranchesAreRecordedIfItIsNotKnownWhichOneRan() throws Exception {
+    var txn =
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestRange(get("yes", "")))
+            .addFailure(RequestOp.newBuilder().setRequestPut(put("no")));
+    assertThat(lines(settings(true, Set.of()), txn.build()).getFirst().get("keys"))
+        .hasToString("[{\"read\":\"yes\"},{\"put\":\"no\"}]");
+  }
+
+  /// Control characters, bidi controls, zero-width characters, fillers, variation selectors, tags,
+  /// special spaces and half of a surrogate pair.
+  @ParameterizedTest
+  @ValueSource(
+      ints = {
+        0, 0x1b, 0x7f, 0x85, 0x9b, 0xa0, 0xad, 0x34f, 0x61c, 0x115f, 0x180e, 0x200b, 0x200f, 0x2028,
+        0x202e, 0x2066, 0x3164, 0xd800, 0xfe0f, 0xfeff, 0xe0041, 0xe0100
+      })
+  void invisibleCharactersAreEscapedInEveryField(int character) throws Exception {
+    var text = "a" + Character.toString(character) + "z";
+    var grant = AuthUserGrantRoleRequest.newBuilder().setUser(text).setRole(text).build();
+    try (var log = AuditLog.open(settings(true, Set.of()), text)) {
+      log.begin(text, grant, text, text).ended(null, text);
+      record(log, get(text, text), null);
+    }
+    assertThat(Files.readString(folder.resolve("log/audit.json"))).matches("([ -~]+\n){2}");
+    for (var field : List.of("member", "user", "client", "request", "target", "detail", "result")) {
+      assertThat(read().getFirst().get(field).getAsString()).as(field).isEqualTo(text);
+    }
+  }
+
+  @Test
+  void lettersOfAllScriptsStayReadable() throws Exception {
+    var _ = lines(settings(true, Set.of()), put("käyttäjä/사용자/مستخدم/😀"));
+    assertThat(folder.resolve("log/audit.json")).content().contains("käyttäjä/사용자/مستخدم/😀");
+  }
+
+  /// A method that is added to the API fails this test until somebody has decided about it.
+  @Test
+  void everyMethodOfTheApiIsRecordedOrExempt() {
+    var unrecorded =
+        Stream.of(
+                KVGrpc.getServiceDescriptor(),
+                LeaseGrpc.getServiceDescriptor(),
+                ClusterGrpc.getServiceDescriptor(),
+                MaintenanceGrpc.getServiceDescriptor(),
+                AuthGrpc.getServiceDescriptor(),
+                LockGrpc.getServiceDescriptor(),
+                ElectionGrpc.getServiceDescriptor())
+            .flatMap(service -> service.getMethods().stream())
+            .filter(method -> AuditedRequest.of(emptyRequest(method)) == null)
+            .map(MethodDescriptor::getBareMethodName);
+    // An empty request of Alarm lists the alarms.
+    assertThat(unrecorded.sorted().collect(Collectors.joining(" ")))
+        .isEqualTo(
+            "Alarm AuthStatus Hash HashKV LeaseKeepAlive LeaseLeases LeaseTimeToLive MemberList"
+                + " RoleGet RoleList Status UserGet UserList");
+  }
+
+  private static Message emptyRequest(MethodDescriptor<?, ?> method) {
+    return (Message) method.parseRequest(InputStream.nullInputStream());
+  }
+
+  /// The device fails each write as a full disk does. The thread of the log is then blocked in the
+  /// middle of that write, while it reports the failure, and more lines arrive than its queue
+  /// holds.
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aFullDiskLosesLinesAndHoldsUpNobody() {
+    var blocked = new CompletableFuture<String>();
+    var resume = new CompletableFuture<Void>();
+    var blocker =
+        new AppenderBase<ILoggingEvent>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            blocked.complete(event.getFormattedMessage());
+            resume.join();
+          }
+        };
+    var logger = (Logger) LoggerFactory.getLogger("sampo.audit");
+    blocker.start();
+    logger.addAppender(blocker);
     var full = new AuditSettings(Path.of("/dev/full"), true, true, Set.of(), List.of(), 1 << 20, 1);
     var log = AuditLog.open(full, "m1");
-    record(log, put("a"), null);
-    log.close();
-    assertThat(log.lost()).isEqualTo(1);
+    try {
+      record(log, put("a"), null);
+      assertThat(blocked.join()).contains("/dev/full cannot be written");
+      for (int i = 0; i < 100; i++) {
+        record(log, put("k".repeat(100_000)), null);
+      }
+      assertThat(log.lost()).as("the first line, and those beyond the queue").isBetween(2L, 100L);
+    } finally {
+      resume.complete(null);
+      logger.detachAppender(blocker);
+      log.close();
+    }
+    assertThat(log.lost()).isEqualTo(101);
     assertThat(log.recorded()).isZero();
   }
 }

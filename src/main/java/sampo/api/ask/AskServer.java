@@ -1,8 +1,12 @@
 package sampo.api.ask;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -15,6 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.api.Interceptor;
 import sampo.api.MemberServices;
 import sampo.api.ask.wire.WriterResponse;
 import sampo.etcd.EtcdException;
@@ -30,10 +35,10 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.memory.LimitExceeded;
 import sampo.service.request.Caller;
-import sampo.service.request.MemberContext;
 import sampo.threads.Failures;
 
 /// The actor that serves requests from other actor systems: the same services as over gRPC, for
@@ -46,69 +51,48 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.door");
 
   private final MemberServices services;
-  private final @Nullable MemberContext member;
   private final int maxAnswerBytes;
   private final Executor executor;
 
   private AskServer(
-      ActorContext<AskProtocol.Ask> context,
-      MemberServices services,
-      @Nullable MemberContext member,
-      int maxAnswerBytes) {
+      ActorContext<AskProtocol.Ask> context, MemberServices services, int maxAnswerBytes) {
     super(context);
-    this.member = member;
     this.services = services;
     this.maxAnswerBytes = maxAnswerBytes;
     this.executor = context.getExecutionContext();
   }
 
   /// Starts the actor of a member at [AskProtocol#PATH]. Call this once for each actor system.
-  ///
-  /// @param member observes the requests
-  public static void start(ActorSystem<?> system, MemberServices services, MemberContext member) {
+  public static void start(ActorSystem<?> system, MemberServices services) {
     var _ =
         system.systemActorOf(
-            Behaviors.supervise(create(services, member, FrameLimit.of(system).maxPayload()))
+            Behaviors.supervise(create(services, FrameLimit.of(system).maxPayload()))
                 .onFailure(SupervisorStrategy.resume()),
             AskProtocol.NAME,
             Props.empty());
   }
 
-  /// The behavior of an actor whose requests are not observed.
-  public static Behavior<AskProtocol.Ask> create(MemberServices services, int maxAnswerBytes) {
-    return create(services, null, maxAnswerBytes);
-  }
-
   /// The behavior of the actor.
   ///
-  /// @param member observes the requests; null for none
   /// @param maxAnswerBytes the largest response that fits a frame of remoting
-  static Behavior<AskProtocol.Ask> create(
-      MemberServices services, @Nullable MemberContext member, int maxAnswerBytes) {
-    return Behaviors.setup(context -> new AskServer(context, services, member, maxAnswerBytes));
+  public static Behavior<AskProtocol.Ask> create(MemberServices services, int maxAnswerBytes) {
+    return Behaviors.setup(context -> new AskServer(context, services, maxAnswerBytes));
   }
 
-  /// Responses are sent from Pekko's own threads, because a write completes on the thread that
-  /// applies entries, which must not be held up.
+  /// Responses are sent from Pekko's own threads, on which the [Interceptor] completes them.
   @Override
   @SuppressWarnings("CatchingUnchecked") // the client must get any failure
   public Behavior<AskProtocol.Ask> onMessage(AskProtocol.Ask ask) {
     var caller =
         new Caller(executor, new Caller.Credentials(ask.token(), null))
             .withWrite(ask.write())
-            .from(AskTrace.address(ask));
-    var trace = new AskTrace(member, ask.kind(), caller);
+            .from(address(ask));
     try {
-      var served = serve(ask, caller, trace);
-      trace.awaits(served);
       var _ =
-          served
-              .handleAsync(
-                  (response, failure) -> {
-                    trace.ended(response, failure);
-                    return failure == null ? done(response) : failed(ask, Failures.cause(failure));
-                  },
-                  executor)
+          serve(ask.kind(), ask.request(), caller)
+              .handle(
+                  (response, failure) ->
+                      failure == null ? done(response) : failed(ask, Failures.cause(failure)))
               .thenAccept(ask.replyTo()::tell);
     } catch (InvalidProtocolBufferException malformed) {
       ask.replyTo()
@@ -121,52 +105,104 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
     return this;
   }
 
+  /// The address of the system that waits for the response.
+  private static @Nullable SocketAddress address(AskProtocol.Ask ask) {
+    var address = ask.replyTo().path().address();
+    return address.getHost().isPresent() && address.getPort().isPresent()
+        ? InetSocketAddress.createUnresolved(address.getHost().get(), address.getPort().get())
+        : null;
+  }
+
+  /// A request has the name of its gRPC method in the load and in the audit log.
   private CompletableFuture<? extends MessageLite> serve(
-      AskProtocol.Ask ask, Caller caller, AskTrace trace) throws InvalidProtocolBufferException {
-    var request = ask.request();
-    return switch (ask.kind()) {
-      case RANGE -> services.kv().range(trace.of(RangeRequest.parseFrom(request)), caller);
-      case PUT -> services.kv().put(trace.of(PutRequest.parseFrom(request)), caller);
+      AskProtocol.Kind kind, ByteString bytes, Caller caller)
+      throws InvalidProtocolBufferException {
+    var via = services.interceptor();
+    var kv = services.kv();
+    var leases = services.leases();
+    return switch (kind) {
+      case RANGE -> via.call("Range", RangeRequest.parseFrom(bytes), caller, true, kv::range);
+      case PUT -> via.call("Put", PutRequest.parseFrom(bytes), caller, true, kv::put);
       case DELETE_RANGE ->
-          services.kv().deleteRange(trace.of(DeleteRangeRequest.parseFrom(request)), caller);
-      case TXN -> services.kv().txn(trace.of(TxnRequest.parseFrom(request)), caller);
+          via.call(
+              "DeleteRange", DeleteRangeRequest.parseFrom(bytes), caller, true, kv::deleteRange);
+      case TXN -> via.call("Txn", TxnRequest.parseFrom(bytes), caller, true, kv::txn);
       case COMPACTION ->
-          services.kv().compact(trace.of(CompactionRequest.parseFrom(request)), caller);
-      case STATUS -> {
-        var _ = StatusRequest.parseFrom(request);
-        yield services.maintenance().status(caller);
-      }
+          via.call("Compact", CompactionRequest.parseFrom(bytes), caller, true, kv::compact);
+      case STATUS -> status(StatusRequest.parseFrom(bytes), caller);
       case MEMBER_LIST ->
-          services.members().list(trace.of(MemberListRequest.parseFrom(request)), caller);
+          via.call(
+              "MemberList",
+              MemberListRequest.parseFrom(bytes),
+              caller,
+              true,
+              services.members()::list);
       case MEMBERSHIP -> CompletableFuture.completedFuture(services.members().membership());
-      case AUTHENTICATE ->
-          services.auth().authenticate(trace.of(AuthenticateRequest.parseFrom(request)), caller);
-      case WATCH -> next(WatchPoll.parseFrom(request), caller, trace);
+      case AUTHENTICATE -> authenticate(AuthenticateRequest.parseFrom(bytes), caller);
+      case WATCH -> next(WatchPoll.parseFrom(bytes), caller);
       case LEASE_GRANT ->
-          services.leases().grant(trace.of(LeaseGrantRequest.parseFrom(request)), caller);
+          via.call("LeaseGrant", LeaseGrantRequest.parseFrom(bytes), caller, true, leases::grant);
       case LEASE_REVOKE ->
-          services.leases().revoke(trace.of(LeaseRevokeRequest.parseFrom(request)), caller);
-      case LEASE_KEEP_ALIVE ->
-          services.leases().keepAliveOnce(LeaseKeepAliveRequest.parseFrom(request), caller);
-      case LEASE_TIME_TO_LIVE ->
-          services.leases().timeToLive(LeaseTimeToLiveRequest.parseFrom(request), caller);
-      case REGISTER_WRITER ->
-          services
-              .kv()
-              .registerWriter(caller)
-              .thenApply(writer -> WriterResponse.newBuilder().setWriter(writer).build());
+          via.call(
+              "LeaseRevoke", LeaseRevokeRequest.parseFrom(bytes), caller, true, leases::revoke);
+      case LEASE_KEEP_ALIVE -> keepAlive(LeaseKeepAliveRequest.parseFrom(bytes), caller);
+      case LEASE_TIME_TO_LIVE -> timeToLive(LeaseTimeToLiveRequest.parseFrom(bytes), caller);
+      case REGISTER_WRITER -> registerWriter(caller);
     };
   }
 
+  private CompletableFuture<? extends MessageLite> authenticate(
+      AuthenticateRequest request, Caller caller) {
+    return services
+        .interceptor()
+        .call("Authenticate", request, caller, true, services.auth()::authenticate);
+  }
+
+  private CompletableFuture<? extends MessageLite> status(StatusRequest request, Caller caller) {
+    var maintenance = services.maintenance();
+    return services
+        .interceptor()
+        .call("Status", request, caller, false, (_, by) -> maintenance.status(by));
+  }
+
+  private CompletableFuture<? extends MessageLite> keepAlive(
+      LeaseKeepAliveRequest request, Caller caller) {
+    return services
+        .interceptor()
+        .call("LeaseKeepAlive", request, caller, false, services.leases()::keepAliveOnce);
+  }
+
+  private CompletableFuture<? extends MessageLite> timeToLive(
+      LeaseTimeToLiveRequest request, Caller caller) {
+    return services
+        .interceptor()
+        .call("LeaseTimeToLive", request, caller, true, services.leases()::timeToLive);
+  }
+
+  private CompletableFuture<WriterResponse> registerWriter(Caller caller) {
+    Interceptor.Method<Empty, WriterResponse> register =
+        (_, by) ->
+            services
+                .kv()
+                .registerWriter(by)
+                .thenApply(writer -> WriterResponse.newBuilder().setWriter(writer).build());
+    return services
+        .interceptor()
+        .call("RegisterWriter", Empty.getDefaultInstance(), caller, false, register);
+  }
+
   /// A watcher needs a thread that runs one task after the other.
-  private CompletableFuture<WatchResponse> next(WatchPoll poll, Caller caller, AskTrace trace) {
+  private CompletableFuture<WatchResponse> next(WatchPoll poll, Caller caller) {
     var inTurn =
         new Caller(MoreExecutors.newSequentialExecutor(executor), caller.identity())
             .from(caller.address());
-    return services
-        .watches()
-        .next(trace.of(poll.create()), poll.patience(), inTurn)
-        .thenApply(found -> poll.part(found, maxAnswerBytes));
+    Interceptor.Method<WatchCreateRequest, WatchResponse> next =
+        (create, _) ->
+            services
+                .watches()
+                .next(create, poll.patience(), inTurn)
+                .thenApply(found -> poll.part(found, maxAnswerBytes));
+    return services.interceptor().call("Watch", poll.create(), caller, false, next);
   }
 
   /// Remoting would drop a response that is larger than a frame, and the client would wait for its

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import sampo.api.ClientAddress;
 import sampo.api.MemberServices;
 import sampo.api.http.AccessRules;
 import sampo.api.http.Endpoint;
@@ -27,7 +28,8 @@ import sampo.service.request.MemberContext;
 import sampo.state.auth.AccessCheck;
 
 /// The web page of a member, and the requests by which it gets its data. The requests have the
-/// permissions of the user whose token is in their `Authorization` header.
+/// permissions of the user whose token is in their `Authorization` header. They are audited, but do
+/// not count as load: the page would show its own polling.
 public final class Dashboard {
 
   private static final String PAGE = "/dashboard";
@@ -60,21 +62,22 @@ public final class Dashboard {
     this.member = member;
     this.services = services;
     this.reports = reports;
-    this.session = new Session(member, services.auth(), settings.editableWithoutAuth());
+    this.session = new Session(member, services, settings.editableWithoutAuth());
     this.checks = new BrowserChecks(() -> knownHosts(settings), member.permissions()::areEnforced);
-    var keys = new KeyPages(member);
-    var values = new KeyValues(member, services.kv());
-    var leases = new LeaseList(member, services.leases());
+    var store = new StoreReads(member, services.interceptor());
+    var keys = new KeyPages(store);
+    var values = new KeyValues(services, store, session::isEditable);
+    var leases = new LeaseList(member, services);
     this.operations =
         Map.of(
-            "login", (request, _) -> session.login(request),
+            "login", session::login,
             "session", (_, caller) -> session.describe(caller),
             "members", (_, caller) -> now(members(caller)),
-            "tree", (request, caller) -> now(keys.tree(request, caller)),
-            "search", (request, caller) -> now(keys.search(request, caller)),
+            "tree", keys::tree,
+            "search", keys::search,
             "value", values::value,
-            "history-of", (request, caller) -> now(values.history(request, caller)),
-            "write", (request, caller) -> write(values, request, caller),
+            "history-of", values::history,
+            "write", values::write,
             "leases", (_, caller) -> leases.next(caller));
   }
 
@@ -137,21 +140,12 @@ public final class Dashboard {
         .exceptionally(Answers::failure);
   }
 
-  /// The user of a request.
+  /// The user and the address of a request.
   private Caller caller(Request request) {
     var header = request.headers().get(HttpHeaderNames.AUTHORIZATION);
     var token = header == null ? null : header.replaceFirst("^Bearer ", "");
-    return new Caller(member.bulkReads(), new Caller.Credentials(token, null));
-  }
-
-  private CompletionStage<JsonObject> write(KeyValues values, Request request, Caller caller) {
-    if (!session.isEditable()) {
-      throw new Refusal(
-          HttpResponseStatus.FORBIDDEN,
-          "This page only reads while authentication is off, unless"
-              + " sampo.dashboard.edit-without-auth is on.");
-    }
-    return values.write(request, caller);
+    return new Caller(member.bulkReads(), new Caller.Credentials(token, null))
+        .from(ClientAddress.parse(request.headers().get(ClientAddress.HEADER)));
   }
 
   private JsonArray members(Caller caller) {

@@ -4,14 +4,13 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import java.util.Locale;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import sampo.api.http.Request;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.service.request.Caller;
-import sampo.service.request.MemberContext;
 import sampo.state.mvcc.View;
 
 /// Lists keys, one page at a time, for the tree and the search of the page. No request reads more
@@ -31,35 +30,41 @@ final class KeyPages {
   /// Larger values are not searched.
   private static final long SEARCHED_BYTES = 64 << 10;
 
-  private final MemberContext member;
+  private final StoreReads store;
 
-  KeyPages(MemberContext member) {
-    this.member = member;
+  KeyPages(StoreReads store) {
+    this.store = store;
   }
 
-  /// The keys of a request: those with a prefix, from `after` on and before `end`.
+  /// The keys of a request: those that have a prefix, and are from `after` on and before `end`. The
+  /// permission is checked for these keys, so no part of a response may depend on another key.
+  ///
+  /// @param end as `range_end` of etcd's API
   private record Place(ByteString prefix, ByteString from, ByteString end) {
 
     static Place of(Request request) {
-      var prefix = Bytes64.of(request, "prefix");
       var after = Bytes64.of(request, "after");
       var end = Bytes64.of(request, "end");
-      var first = prefix.isEmpty() ? KeyRange.ZERO_BYTE : prefix;
       return new Place(
-          prefix,
-          after.isEmpty() ? first : after,
-          end.isEmpty() ? KeyRange.endOfPrefix(prefix) : end);
+              ByteString.EMPTY,
+              after.isEmpty() ? KeyRange.ZERO_BYTE : after,
+              end.isEmpty() ? KeyRange.ZERO_BYTE : end)
+          .below(Bytes64.of(request, "prefix"));
     }
 
-    KeyRange range(ByteString begin) {
-      return KeyRange.of(begin, end);
+    /// The part of these keys that has a prefix.
+    Place below(ByteString branch) {
+      var last = KeyRange.endOfPrefix(branch);
+      boolean endsEarlier =
+          end.equals(KeyRange.ZERO_BYTE)
+              || (!last.equals(KeyRange.ZERO_BYTE) && KeyRange.isLess(last, end));
+      return new Place(
+          branch, KeyRange.isLess(from, branch) ? branch : from, endsEarlier ? last : end);
     }
-  }
 
-  private <R> R read(Caller caller, Place place, Supplier<R> read) {
-    return member
-        .permissions()
-        .read(caller, check -> check.requireRead(place.range(place.from)), read);
+    KeyRange range() {
+      return KeyRange.of(from, end);
+    }
   }
 
   private static @Nullable KeyValue first(View view, ByteString from, ByteString end) {
@@ -81,13 +86,14 @@ final class KeyPages {
 
   /// The branches and keys below a prefix. A branch is all keys that are equal up to the next
   /// separator. Its count and size come from the index, without reading its keys.
-  JsonObject tree(Request request, Caller caller) {
+  CompletionStage<JsonObject> tree(Request request, Caller caller) {
     var place = Place.of(request);
     var separator = Bytes64.of(request, "separator");
-    return read(caller, place, () -> tree(member.views().get(), place, separator));
+    return store.read(
+        place.from, place.end, caller, (view, page) -> tree(view, place, separator, page));
   }
 
-  private static JsonObject tree(View view, Place place, ByteString separator) {
+  private static int tree(View view, Place place, ByteString separator, JsonObject page) {
     var entries = new JsonArray();
     var next = place.from;
     var found = first(view, next, place.end);
@@ -99,17 +105,16 @@ final class KeyPages {
         next = key.concat(KeyRange.ZERO_BYTE);
       } else {
         var branch = key.substring(0, end + separator.size());
-        entries.add(branch(view, branch));
+        entries.add(branch(view, place.below(branch)));
         next = KeyRange.endOfPrefix(branch);
       }
       found = next.equals(KeyRange.ZERO_BYTE) ? null : first(view, next, place.end);
     }
-    var page = new JsonObject();
     page.addProperty("revision", view.revision());
-    page.addProperty("keys", count(view, place.range(place.from)));
+    page.addProperty("keys", count(view, place.range()));
     page.add("entries", entries);
     page.addProperty("next", found == null ? null : Bytes64.of(next));
-    return page;
+    return entries.size();
   }
 
   private static JsonObject key(View view, KeyValue found) {
@@ -122,10 +127,10 @@ final class KeyPages {
     return entry;
   }
 
-  private static JsonObject branch(View view, ByteString branch) {
-    var keys = KeyRange.of(branch, KeyRange.endOfPrefix(branch));
+  private static JsonObject branch(View view, Place branch) {
+    var keys = branch.range();
     var entry = new JsonObject();
-    entry.addProperty("key", Bytes64.of(branch));
+    entry.addProperty("key", Bytes64.of(branch.prefix));
     entry.addProperty("branch", true);
     entry.addProperty("keys", count(view, keys));
     entry.addProperty("bytes", view.bytes(keys));
@@ -155,14 +160,15 @@ final class KeyPages {
 
   /// The keys with a text in them, or in their values. The answer has the place where to continue,
   /// also if nothing was found yet.
-  JsonObject search(Request request, Caller caller) {
+  CompletionStage<JsonObject> search(Request request, Caller caller) {
     var place = Place.of(request);
     var text = request.first("text").toLowerCase(Locale.ROOT);
     boolean values = request.first("values").equals("true");
-    return read(caller, place, () -> search(member.views().get(), place, text, values));
+    return store.read(
+        place.from, place.end, caller, (view, page) -> search(view, place, text, values, page));
   }
 
-  private static JsonObject search(View view, Place place, String text, boolean values) {
+  private static int search(View view, Place place, String text, boolean values, JsonObject page) {
     var entries = new JsonArray();
     var next = place.from;
     int scanned = 0;
@@ -178,11 +184,10 @@ final class KeyPages {
       }
       more = step.getMore() && !KeyRange.of(next, place.end).isEmpty();
     }
-    var page = new JsonObject();
     page.addProperty("scanned", scanned);
     page.add("entries", entries);
     page.addProperty("next", more ? Bytes64.of(next) : null);
-    return page;
+    return entries.size();
   }
 
   private static boolean hasValueWith(View view, KeyValue found, String text) {

@@ -7,8 +7,13 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import sampo.api.Interceptor;
+import sampo.api.MemberServices;
 import sampo.api.http.Request;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
@@ -20,7 +25,8 @@ import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.service.Kv;
 import sampo.service.request.Caller;
-import sampo.service.request.MemberContext;
+import sampo.state.mvcc.View;
+import sampo.text.Utf8;
 
 /// One key: its value now and at earlier revisions, and changes of it.
 final class KeyValues {
@@ -30,12 +36,16 @@ final class KeyValues {
 
   private static final int SHOWN_REVISIONS = 100;
 
-  private final MemberContext member;
+  private final Interceptor interceptor;
   private final Kv kv;
+  private final StoreReads store;
+  private final BooleanSupplier isEditable;
 
-  KeyValues(MemberContext member, Kv kv) {
-    this.member = member;
-    this.kv = kv;
+  KeyValues(MemberServices services, StoreReads store, BooleanSupplier isEditable) {
+    this.interceptor = services.interceptor();
+    this.kv = services.kv();
+    this.store = store;
+    this.isEditable = isEditable;
   }
 
   /// A key with its value, at a revision if the request names one.
@@ -43,12 +53,13 @@ final class KeyValues {
     var key = Bytes64.of(request, "key");
     var revision = request.first("revision");
     boolean whole = request.first("whole").equals("true");
-    return kv.range(
-            RangeRequest.newBuilder()
-                .setKey(key)
-                .setRevision(revision.isEmpty() ? 0 : Long.parseLong(revision))
-                .build(),
-            caller)
+    var range =
+        RangeRequest.newBuilder()
+            .setKey(key)
+            .setRevision(revision.isEmpty() ? 0 : Long.parseLong(revision))
+            .build();
+    return interceptor
+        .call("Range", range, caller, false, kv::range)
         .thenApply(found -> found.getKvsCount() == 0 ? missing(key) : json(found.getKvs(0), whole));
   }
 
@@ -68,7 +79,7 @@ final class KeyValues {
     json.addProperty("exists", true);
     json.addProperty("size", value.size());
     json.addProperty("cut", cut);
-    json.addProperty("value", Bytes64.of(cut ? value.substring(0, SHOWN_BYTES) : value));
+    json.addProperty("value", Bytes64.of(cut ? Utf8.head(value, SHOWN_BYTES) : value));
     json.addProperty("revision", found.getModRevision());
     json.addProperty("created", found.getCreateRevision());
     json.addProperty("version", found.getVersion());
@@ -78,27 +89,26 @@ final class KeyValues {
   }
 
   /// The revisions of a key that no compaction has removed, the newest first.
-  JsonObject history(Request request, Caller caller) {
+  CompletionStage<JsonObject> history(Request request, Caller caller) {
     var key = Bytes64.of(request, "key");
+    return store.read(key, ByteString.EMPTY, caller, (view, json) -> history(view, key, json));
+  }
+
+  private static int history(View view, ByteString key, JsonObject json) {
     var revisions = new JsonArray();
-    member
-        .permissions()
-        .read(
-            caller,
-            check -> check.requireRead(key, ByteString.EMPTY),
-            () -> member.views().get().history(key, SHOWN_REVISIONS))
-        .forEach(
-            one -> {
-              var revision = new JsonObject();
-              revision.addProperty("revision", one.revision());
-              revision.addProperty("version", one.version());
-              revision.addProperty("bytes", one.bytes());
-              revisions.add(revision);
-            });
-    var json = new JsonObject();
+    for (var one : view.history(key, SHOWN_REVISIONS)) {
+      var revision = new JsonObject();
+      revision.addProperty("revision", one.revision());
+      revision.addProperty("version", one.version());
+      revision.addProperty("bytes", one.bytes());
+      revisions.add(revision);
+      if (one.revision() <= view.compactRevision()) {
+        break; // Older ones cannot be read, even if they are still in the index.
+      }
+    }
     json.add("revisions", revisions);
-    json.addProperty("compacted", member.views().get().compactRevision());
-    return json;
+    json.addProperty("compacted", view.compactRevision());
+    return revisions.size();
   }
 
   /// Changes or deletes a key if nobody else has changed it since the user has read it. Otherwise
@@ -129,7 +139,22 @@ final class KeyValues {
             .addSuccess(write)
             .addFailure(
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)));
-    return kv.txn(txn.build(), caller).thenApply(done -> written(key, done));
+    return interceptor
+        .call(
+            "Txn",
+            txn.build(),
+            caller,
+            false,
+            isEditable.getAsBoolean() ? kv::txn : KeyValues::reject)
+        .thenApply(done -> written(key, done));
+  }
+
+  /// Rejects a change in place of the service, so that the attempt is audited.
+  private static CompletableFuture<TxnResponse> reject(TxnRequest change, Caller caller) {
+    throw new Refusal(
+        HttpResponseStatus.FORBIDDEN,
+        "This page only reads while authentication is off, unless"
+            + " sampo.dashboard.edit-without-auth is on.");
   }
 
   /// The JSON object in the body of a POST.

@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import sampo.api.Interceptor;
+import sampo.api.MemberServices;
 import sampo.etcd.etcdserverpb.LeaseLeasesRequest;
 import sampo.etcd.etcdserverpb.LeaseLeasesResponse;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
@@ -24,16 +26,18 @@ final class LeaseList {
   private static final int ASKED = 500;
 
   private final MemberContext member;
+  private final Interceptor interceptor;
   private final Leases leases;
 
-  LeaseList(MemberContext member, Leases leases) {
+  LeaseList(MemberContext member, MemberServices services) {
     this.member = member;
-    this.leases = leases;
+    this.interceptor = services.interceptor();
+    this.leases = services.leases();
   }
 
   CompletionStage<JsonObject> next(Caller caller) {
-    return leases
-        .leases(LeaseLeasesRequest.getDefaultInstance(), caller)
+    return interceptor
+        .call("LeaseLeases", LeaseLeasesRequest.getDefaultInstance(), caller, false, leases::leases)
         .thenCompose(all -> next(all, caller));
   }
 
@@ -42,14 +46,11 @@ final class LeaseList {
     var times =
         all.getLeasesList().stream()
             .limit(asked)
+            .map(lease -> LeaseTimeToLiveRequest.newBuilder().setID(lease.getID()).setKeys(true))
             .map(
-                lease ->
-                    leases.timeToLive(
-                        LeaseTimeToLiveRequest.newBuilder()
-                            .setID(lease.getID())
-                            .setKeys(true)
-                            .build(),
-                        caller))
+                ttl ->
+                    interceptor.call(
+                        "LeaseTimeToLive", ttl.build(), caller, false, leases::timeToLive))
             .toList();
     return CompletableFuture.allOf(times.toArray(CompletableFuture[]::new))
         .thenApply(

@@ -4,6 +4,8 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import sampo.api.Interceptor;
+import sampo.api.MemberServices;
 import sampo.api.http.Request;
 import sampo.config.SampoVersion;
 import sampo.etcd.EtcdException;
@@ -23,12 +25,14 @@ import sampo.state.auth.Principal;
 final class Session {
 
   private final MemberContext member;
+  private final Interceptor interceptor;
   private final Auth auth;
   private final boolean editableWithoutAuth;
 
-  Session(MemberContext member, Auth auth, boolean editableWithoutAuth) {
+  Session(MemberContext member, MemberServices services, boolean editableWithoutAuth) {
     this.member = member;
-    this.auth = auth;
+    this.interceptor = services.interceptor();
+    this.auth = services.auth();
     this.editableWithoutAuth = editableWithoutAuth;
   }
 
@@ -38,14 +42,15 @@ final class Session {
   }
 
   /// Exchanges a password for the token that the page sends with its other requests.
-  CompletionStage<JsonObject> login(Request request) {
+  CompletionStage<JsonObject> login(Request request, Caller caller) {
     var credentials = KeyValues.body(request);
-    return auth.authenticate(
-            AuthenticateRequest.newBuilder()
-                .setName(KeyValues.text(credentials, "name"))
-                .setPassword(KeyValues.text(credentials, "password"))
-                .build(),
-            Caller.inside(member.bulkReads()))
+    var login =
+        AuthenticateRequest.newBuilder()
+            .setName(KeyValues.text(credentials, "name"))
+            .setPassword(KeyValues.text(credentials, "password"))
+            .build();
+    return interceptor
+        .call("Authenticate", login, caller, false, auth::authenticate)
         .thenApply(
             done -> {
               var json = new JsonObject();
@@ -87,13 +92,15 @@ final class Session {
 
   /// Adds the keys that a user may read, with which the tree of keys begins.
   private CompletionStage<JsonObject> withRanges(JsonObject json, String name, Caller caller) {
-    return auth.getUser(AuthUserGetRequest.newBuilder().setName(name).build(), caller)
+    var request = AuthUserGetRequest.newBuilder().setName(name).build();
+    return interceptor
+        .call("UserGet", request, caller, false, auth::getUser)
         .thenCompose(
             user -> {
               var roles =
                   user.getRolesList().stream()
                       .map(role -> AuthRoleGetRequest.newBuilder().setRole(role).build())
-                      .map(role -> auth.getRole(role, caller))
+                      .map(role -> interceptor.call("RoleGet", role, caller, false, auth::getRole))
                       .toList();
               return CompletableFuture.allOf(roles.toArray(CompletableFuture[]::new))
                   .thenApply(
@@ -112,7 +119,9 @@ final class Session {
         var range = new JsonObject();
         range.addProperty("key", Bytes64.of(permission.getKey()));
         range.addProperty("end", Bytes64.of(permission.getRangeEnd()));
-        ranges.add(range);
+        if (!ranges.contains(range)) {
+          ranges.add(range);
+        }
       }
     }
   }

@@ -7,6 +7,7 @@
 /// - [Reports]: what a member says about itself, and who may read it
 /// - `Session`: the user of the page
 /// - `KeyPages`, `KeyValues`, `KubernetesObject`: the tree of keys, and one key
+/// - `StoreReads`: the reads of the store that etcd's API has no request for
 /// - `LeaseList`, [WatcherList]: the leases that end next, and the slowest watchers
 /// - `Answers`: JSON responses, and the errors of the services as such
 @NullMarked

@@ -5,11 +5,12 @@ import com.google.protobuf.MessageLite;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
+import sampo.api.Interceptor;
 import sampo.insight.Trace;
 import sampo.service.request.Caller;
 import sampo.service.request.MemberContext;
 
-/// Observes the calls of clients.
+/// Passes the calls of gRPC and of the JSON gateway through the [Interceptor].
 final class CallTraces {
 
   private CallTraces() {}
@@ -28,12 +29,12 @@ final class CallTraces {
       int bytes,
       long began,
       boolean waits) {
-    if (!member.insight().isOn()) {
+    var interceptor = new Interceptor(member.insight(), member.permissions());
+    if (!interceptor.observes(!waits)) {
       return null;
     }
     var kind = String.valueOf(call.getMethodDescriptor().getBareMethodName());
-    var client = Trace.Client.of(caller.address(), member.permissions().userOf(caller));
-    return member.insight().begin(kind, request, client, bytes, began, waits);
+    return interceptor.begin(kind, request, caller, bytes, began, !waits);
   }
 
   /// Ends a trace.

@@ -52,7 +52,12 @@ final class StreamTraces {
   /// A response was sent. Watchers are created in the order of their requests.
   void sent(MessageLite response) {
     sentBytes += response.getSerializedSize();
-    if (response instanceof WatchResponse watch && watch.getCreated() && !open.isEmpty()) {
+    if (open.isEmpty()) {
+      return;
+    }
+    if (!(response instanceof WatchResponse watch)) {
+      open.element().sent(response);
+    } else if (watch.getCreated()) {
       open.remove().ended(watch, watch.getCanceled() ? watch.getCancelReason() : Trace.OK, 0);
     }
   }

@@ -81,9 +81,9 @@ final class DashboardTest {
     assertThat(as("ann", "mood").statusCode()).isEqualTo(200);
     assertThat(as("ann", "load").statusCode()).isEqualTo(403);
     assertThat(as("root", "load").statusCode()).isEqualTo(200);
-    assertThat(JsonParser.parseString(as("ann", "session").body()).getAsJsonObject())
-        .hasToString(
-            as("ann", "session").body().replaceAll("\"user\":\"[^\"]*\"", "\"user\":\"ann\""));
+    var session = JsonParser.parseString(as("ann", "session").body()).getAsJsonObject();
+    assertThat(session.get("user").getAsString()).isEqualTo("ann");
+    assertThat(session.get("root").getAsBoolean()).isFalse();
   }
 
   private HttpResponse<String> as(String user, String report) throws Exception {

@@ -16,7 +16,6 @@ import sampo.api.grpc.ClientPort;
 import sampo.api.http.TestHttpClient;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
-import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// The tree, the search and the history of keys, as the page asks for them.
 final class KeysTest {
@@ -114,8 +113,17 @@ final class KeysTest {
     var response = http.post("/dashboard/api/write", body);
     assertThat(response.statusCode()).isEqualTo(403);
     assertThat(response.body()).contains("sampo.dashboard.edit-without-auth");
-    assertThat(port.member().kv().range(RangeRequest.newBuilder().setKey(SLASH).build()).join())
-        .returns(0L, found -> found.getCount());
+    assertThat(get("value?key=YQ").get("exists").getAsBoolean()).isFalse();
+    put("a", "by gRPC");
+    assertThat(get("value?key=YQ").get("exists").getAsBoolean()).isTrue();
+  }
+
+  @Test
+  void aLargeTextIsCutBetweenCharacters() throws Exception {
+    put("a", "키".repeat(100_000));
+    var shown = get("value?key=YQ");
+    assertThat(shown.get("cut").getAsBoolean()).isTrue();
+    assertThat(Bytes64.parse(shown.get("value").getAsString()).isValidUtf8()).isTrue();
   }
 
   private void put(String key, String value) {
