@@ -1,0 +1,6 @@
+// ESLint's recommended rules, for the modules of the web page.
+
+import js from "@eslint/js";
+import globals from "globals";
+
+export default [js.configs.recommended, { languageOptions: { globals: globals.browser } }];
