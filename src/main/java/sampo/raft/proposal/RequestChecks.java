@@ -1,5 +1,6 @@
 package sampo.raft.proposal;
 
+import com.google.protobuf.ByteString;
 import java.util.Base64;
 import java.util.List;
 import sampo.etcd.EtcdError;
@@ -25,13 +26,17 @@ public final class RequestChecks {
   /// The maximum time to live of a lease, in seconds.
   public static final long MAX_TTL = 9_000_000_000L;
 
+  /// The maximum size of the name of a new user or role. The name is a key of bbolt in a backup.
+  private static final int MAX_NAME_BYTES = 32_768;
+
   private RequestChecks() {}
 
   /// Validates a proposal. The limit of operations in a transaction is a setting of the member that
   /// receives the request, so it does not count here.
   ///
-  /// Fails with the errors of the other methods, with LEASE_TTL_TOO_LARGE, and with
-  /// INVALID_AUTH_MANAGEMENT if the hash of a password is not in base64.
+  /// Fails with the errors of the other methods, with LEASE_TTL_TOO_LARGE, with REQUEST_TOO_LARGE
+  /// if a new name is too long, and with INVALID_AUTH_MANAGEMENT if the hash of a password is not
+  /// in base64.
   static void check(Proposal proposal) {
     switch (proposal.getRequestCase()) {
       case PUT -> check(proposal.getPut());
@@ -40,7 +45,11 @@ public final class RequestChecks {
       case LEASE_GRANT ->
           refuseIf(proposal.getLeaseGrant().getTTL() > MAX_TTL, EtcdError.LEASE_TTL_TOO_LARGE);
       case MEMBER_CHANGE -> check(proposal.getMemberChange());
-      case USER_ADD -> checkHash(proposal.getUserAdd().getHashedPassword());
+      case USER_ADD -> {
+        checkName(proposal.getUserAdd().getNameBytes());
+        checkHash(proposal.getUserAdd().getHashedPassword());
+      }
+      case ROLE_ADD -> checkName(proposal.getRoleAdd().getNameBytes());
       case USER_CHANGE_PASSWORD -> checkHash(proposal.getUserChangePassword().getHashedPassword());
       case COMPACTION,
           PUBLISH_MEMBER,
@@ -56,7 +65,6 @@ public final class RequestChecks {
           USER_DELETE,
           USER_GRANT_ROLE,
           USER_REVOKE_ROLE,
-          ROLE_ADD,
           ROLE_DELETE,
           ROLE_GRANT_PERMISSION,
           ROLE_REVOKE_PERMISSION,
@@ -74,6 +82,10 @@ public final class RequestChecks {
             || change.getMembersCount() > 0
             || !change.getRefusal().isEmpty(),
         EtcdError.PERMISSION_DENIED);
+  }
+
+  private static void checkName(ByteString name) {
+    refuseIf(name.size() > MAX_NAME_BYTES, EtcdError.REQUEST_TOO_LARGE);
   }
 
   private static void checkHash(String base64) {

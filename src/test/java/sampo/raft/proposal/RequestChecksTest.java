@@ -14,6 +14,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.raft.proposal.wire.Proposal;
 
 /// Tests the validation of requests against the rules of etcd's `api/v3rpc/key.go`.
 final class RequestChecksTest {
@@ -26,6 +27,23 @@ final class RequestChecksTest {
     refuses(
         EtcdError.KEY_NOT_PROVIDED,
         () -> RequestChecks.check(DeleteRangeRequest.getDefaultInstance()));
+  }
+
+  /// The limit counts bytes, and a longer name of an earlier release can still be deleted.
+  @Test
+  void newUsersAndRolesHaveNamesThatABackupOfEtcdCanHold() {
+    String longest = "ä".repeat(16_384);
+    var proposal = Proposal.newBuilder();
+    proposal.getUserAddBuilder().setName(longest);
+    passes(() -> ProposalGate.admit(proposal.build()));
+    proposal.getUserAddBuilder().setName(longest + "n");
+    refuses(EtcdError.REQUEST_TOO_LARGE, () -> ProposalGate.admit(proposal.build()));
+    proposal.getRoleAddBuilder().setName(longest);
+    passes(() -> ProposalGate.admit(proposal.build()));
+    proposal.getRoleAddBuilder().setName(longest + "n");
+    refuses(EtcdError.REQUEST_TOO_LARGE, () -> ProposalGate.admit(proposal.build()));
+    proposal.getRoleDeleteBuilder().setRole(longest + "n");
+    passes(() -> ProposalGate.admit(proposal.build()));
   }
 
   @Test
