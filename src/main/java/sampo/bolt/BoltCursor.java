@@ -100,7 +100,7 @@ public final class BoltCursor {
     path.push(new Position(page, end));
   }
 
-  private void read(Position at) {
+  private void read(Position at) throws IOException {
     int i = at.next++;
     byte[] found = at.page.key(i);
     if (Arrays.compareUnsigned(found, key) <= 0) {

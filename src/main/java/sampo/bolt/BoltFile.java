@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A file of bbolt, open for reading. It may go on after its last page, for example with a digest.
@@ -17,12 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// All methods raise [BoltException] if the file is damaged. Only one thread at a time may use it.
 public final class BoltFile implements Closeable {
 
-  /// The largest page that is read, with all that belong to it. bbolt puts up to four rows into a
-  /// page, however large they are.
-  private static final int MAX_NODE_BYTES = 64 << 20;
+  /// The largest value of bbolt, as far as an array can hold it.
+  private static final int MAX_VALUE_BYTES = Integer.MAX_VALUE - 8;
 
-  /// The largest branch page. It holds at least four keys of the greatest length.
-  private static final int MAX_BRANCH_BYTES = 1 << 20;
+  /// A value is in memory up to three times while it is restored.
+  private static final int COPIES_OF_VALUE = 3;
 
   /// The sizes of pages that bbolt looks for, as powers of two.
   private static final int MIN_PAGE_SHIFT = 10;
@@ -63,13 +63,27 @@ public final class BoltFile implements Closeable {
   ///
   /// @throws BoltException if it is no file of bbolt, damaged, or shorter than it was
   public static BoltFile open(Path file) throws IOException {
-    FileChannel channel = FileChannel.open(file);
+    return open(FileChannel.open(file));
+  }
+
+  /// As [#open(Path)]. The channel is closed with the result, or if this method fails.
+  public static BoltFile open(FileChannel channel) throws IOException {
     try {
       return new BoltFile(channel, meta(channel));
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
     }
+  }
+
+  /// Whether the first bytes of a file have the magic number of a meta page, in any byte order.
+  public static boolean hasMagic(byte[] head) {
+    var bytes = ByteBuffer.wrap(head);
+    return IntStream.concat(
+            IntStream.of(0), IntStream.rangeClosed(MIN_PAGE_SHIFT, MAX_PAGE_SHIFT).map(n -> 1 << n))
+        .filter(page -> page + Page.HEADER_BYTES + Integer.BYTES <= head.length)
+        .map(page -> bytes.getInt(page + Page.HEADER_BYTES))
+        .anyMatch(magic -> magic == Meta.MAGIC || magic == Integer.reverseBytes(Meta.MAGIC));
   }
 
   private static Meta meta(FileChannel file) throws IOException {
@@ -133,7 +147,9 @@ public final class BoltFile implements Closeable {
 
   /// Fills a buffer from a position in the file on. Returns false if the file ends before.
   private static boolean read(FileChannel file, ByteBuffer into, long from) throws IOException {
-    while (into.hasRemaining()) {
+    while (into.position() < into.capacity()) {
+      // The JDK reads through a direct buffer of the same size, and keeps it.
+      into.limit((int) Math.min(into.capacity(), (long) into.position() + Page.HEAD_BYTES));
       if (file.read(into, from + into.position()) < 0) {
         return false;
       }
@@ -169,7 +185,7 @@ public final class BoltFile implements Closeable {
       throw new BoltException(offset, "the bucket " + name + " is cut off");
     }
     try {
-      return new BoltCursor(this, new Page(inline, offset), false);
+      return new BoltCursor(this, new Page(inline, offset, inline.limit(), this), false);
     } catch (Page.Damage damage) {
       throw damage.report();
     }
@@ -186,17 +202,17 @@ public final class BoltFile implements Closeable {
 
   /// The number of pages that a page takes.
   int span(Page page) {
-    return Math.ceilDiv(page.bytes().limit(), meta.pageSize());
+    return (int) Math.ceilDiv(page.size(), meta.pageSize());
   }
 
-  /// Reads a page and all that belong to it.
+  /// Reads the beginning of a page.
   Page page(long id) throws IOException {
     if (id < 2 || id >= meta.pages()) {
       throw new BoltException(
           0, "page %s is not one of %d".formatted(Long.toUnsignedString(id), meta.pages()));
     }
     long offset = id * meta.pageSize();
-    ByteBuffer first = read(offset, meta.pageSize());
+    ByteBuffer first = read(offset, Math.min(meta.pageSize(), Page.HEAD_BYTES));
     if (first.getLong(0) != id) {
       throw new BoltException(
           offset,
@@ -207,21 +223,25 @@ public final class BoltFile implements Closeable {
     if (id + more >= meta.pages()) {
       throw new BoltException(offset + 12, "page %d goes on after the end".formatted(id));
     }
-    boolean isBranch = first.getShort(8) == Page.BRANCH;
-    if (bytes > (isBranch ? MAX_BRANCH_BYTES : MAX_NODE_BYTES)) {
-      throw new BoltException(
-          offset + 12,
-          "page %d has %d bytes, which is more than any can have".formatted(id, bytes));
-    }
     try {
-      return new Page(more == 0 ? first : read(offset, (int) bytes), offset);
+      var head = more == 0 ? first : read(offset, Math.min(bytes, Page.HEAD_BYTES));
+      return new Page(head, offset, bytes, this);
     } catch (Page.Damage damage) {
       throw damage.report();
     }
   }
 
-  private ByteBuffer read(long offset, int bytes) throws IOException {
-    var page = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
+  /// Reads a part of the file into a buffer of its own.
+  ByteBuffer read(long offset, long bytes) throws IOException {
+    if (bytes > MAX_VALUE_BYTES) {
+      throw new BoltException(offset, "a value of %d bytes".formatted(bytes));
+    }
+    if (bytes > Runtime.getRuntime().maxMemory() / COPIES_OF_VALUE) {
+      throw new IOException(
+          "the value at byte %d of the backup has %d MiB: set SAMPO_JAVA_OPTS=-Xmx%dm"
+              .formatted(offset, bytes >> 20, 2 * COPIES_OF_VALUE * (bytes >> 20)));
+    }
+    var page = ByteBuffer.allocate((int) bytes).order(ByteOrder.LITTLE_ENDIAN);
     if (!read(channel, page, offset)) {
       throw new BoltException(channel.size(), "the file has become shorter");
     }

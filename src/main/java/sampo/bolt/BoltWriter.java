@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// splits it when it first writes to it.
 public final class BoltWriter {
 
+  /// The longest key that bbolt accepts.
+  public static final int MAX_KEY_BYTES = Page.MAX_KEY_BYTES;
+
   static final int PAGE_BYTES = 4096;
 
   /// A page ends after the row with which its rows have this size.

@@ -1,5 +1,6 @@
 package sampo.bolt;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /// A branch or leaf page, with the pages that belong to it.
@@ -14,9 +15,13 @@ import java.nio.ByteBuffer;
 ///
 /// Positions count from the start of the element.
 ///
-/// @param bytes the whole page, in little-endian order
+/// A page holds up to four rows of any size, so only its beginning is in memory. Keys and values
+/// after that are read one at a time.
+///
+/// @param bytes the beginning of the page with all elements, in little-endian order
 /// @param offset the position of the page in the file
-record Page(ByteBuffer bytes, long offset) {
+/// @param size the size of the whole page in bytes
+record Page(ByteBuffer bytes, long offset, long size, BoltFile file) {
 
   static final int HEADER_BYTES = 16;
   static final int ELEMENT_BYTES = 16;
@@ -32,6 +37,9 @@ record Page(ByteBuffer bytes, long offset) {
 
   /// The most elements that the header can count.
   static final int MAX_ELEMENTS = 65_534;
+
+  /// The most bytes of a page that stay in memory: its header and as many elements as it can have.
+  static final int HEAD_BYTES = 1 << 20;
 
   /// Checks what is the same for all elements.
   Page {
@@ -81,13 +89,17 @@ record Page(ByteBuffer bytes, long offset) {
     return bytes.getInt(element(i) + field);
   }
 
-  byte[] key(int i) {
+  private long unsigned(int i, int field) {
+    return Integer.toUnsignedLong(field(i, field));
+  }
+
+  byte[] key(int i) throws IOException {
     boolean branch = isBranch();
     int length = field(i, branch ? 4 : 8);
     if (length <= 0 || length > MAX_KEY_BYTES) {
       throw damaged(i, "a key of %d bytes".formatted(Integer.toUnsignedLong(length)));
     }
-    return part(i, field(i, branch ? 0 : 4), length);
+    return part(i, element(i) + unsigned(i, branch ? 0 : 4), length);
   }
 
   /// The page with the keys from `key(i)` on.
@@ -99,22 +111,32 @@ record Page(ByteBuffer bytes, long offset) {
     return field(i, 0) == BUCKET;
   }
 
-  byte[] value(int i) {
-    return part(i, field(i, 4) + field(i, 8), field(i, 12));
+  byte[] value(int i) throws IOException {
+    long from = valueOffset(i) - offset;
+    long length = unsigned(i, 12);
+    // Without this, a corrupt length could claim the memory of the whole page.
+    if (from + length <= size
+        && i + 1 < count()
+        && from + length > element(i + 1) + unsigned(i + 1, 4)) {
+      throw damaged(i, "%d bytes overlap the next row".formatted(length));
+    }
+    return part(i, from, length);
   }
 
   /// The position of a value in the file.
   long valueOffset(int i) {
-    return offset + element(i) + field(i, 4) + field(i, 8);
+    return offset + element(i) + unsigned(i, 4) + unsigned(i, 8);
   }
 
-  private byte[] part(int i, int position, int length) {
-    long from = (long) element(i) + position;
-    if (position < 0 || length < 0 || from + length > bytes.limit()) {
-      throw damaged(
-          i, "%d bytes lie outside of their page".formatted(Integer.toUnsignedLong(length)));
+  /// @param from counted from the start of the page
+  private byte[] part(int i, long from, long length) throws IOException {
+    if (from + length > size) {
+      throw damaged(i, "%d bytes lie outside of their page".formatted(length));
     }
-    byte[] part = new byte[length];
+    if (from + length > bytes.limit()) {
+      return file.read(offset + from, length).array();
+    }
+    byte[] part = new byte[(int) length];
     bytes.get((int) from, part);
     return part;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -70,6 +71,47 @@ final class BoltFileTest {
         }
       }
     }
+  }
+
+  /// bbolt keeps up to four rows in one page, however large they are. The file is sparse.
+  @Test
+  void aPageCanHaveAnySize() throws IOException {
+    int size = 20 << 20;
+    int rows = 4;
+    long pages = 3 + (long) rows * size / 4096 + 1;
+    var begin = ByteBuffer.allocate(4 * 4096).order(ByteOrder.LITTLE_ENDIAN);
+    new Meta(4096, 2, pages, 1).to(begin.position(16));
+    begin.position(2 * 4096).putLong(2).putShort((short) Page.LEAF).putShort((short) 1).putInt(0);
+    begin.putInt(Page.BUCKET).putInt(16).putInt(1).putInt(16).put((byte) 'b').putLong(3);
+    begin.position(3 * 4096).putLong(3).putShort((short) Page.LEAF).putShort((short) rows);
+    begin.putInt((int) pages - 4);
+    for (int i = 0; i < rows; i++) {
+      begin.putInt(0).putInt(16 * (rows - i) + i * size).putInt(1).putInt(size - 1);
+    }
+    long first = begin.position();
+    Path file = folder.resolve("large");
+    try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+      out.write(begin.array());
+      out.setLength(pages * 4096);
+      for (int i = 1; i <= rows; i++) {
+        out.seek(first + (long) i * size - 1);
+        out.write(i); // the last byte of a value
+        out.write(i); // the next key
+      }
+      try (var bolt = BoltFile.open(file)) {
+        var row = bolt.rows("b");
+        for (int i = 0; i < rows; i++) {
+          assertThat(row.next()).isTrue();
+          assertThat(row.key()).containsExactly(i);
+          assertThat(row.value().length).isEqualTo(size - 1);
+          assertThat(row.value()[size - 2]).isEqualTo((byte) (i + 1));
+        }
+        assertThat(row.next()).isFalse();
+      }
+      out.seek(3 * 4096 + 16 + 12);
+      out.writeInt(Integer.reverseBytes(3 * size));
+    }
+    assertThatThrownBy(() -> hash(file)).hasMessageContaining("overlap the next row");
   }
 
   /// bbolt uses the other meta page, whatever the page size is.
