@@ -80,12 +80,13 @@ spec:
         - name: start-from-snapshot
           image: {{ include "sampo.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          # Only a member that begins the cluster restores the backup, if it has no data.
+          # Only a member that begins the cluster restores the backup, if it has no data. A restore creates
+          # data/member as its last step, so an interrupted one runs again.
           command: [bash, -euc]
           args:
             - |
               case ",$FIRST" in *",$POD_NAME="*) ;; *) exit 0 ;; esac
-              [[ ! -e /var/lib/etcd/data ]] || exit 0
+              [[ -z $(ls -A /var/lib/etcd/data/member 2>/dev/null) ]] || exit 0
               exec sampo snapshot restore "/snapshots/$FILE" --data-dir=/var/lib/etcd/data --name="$POD_NAME" \
                 --initial-cluster="$FIRST" --initial-cluster-token="$TOKEN" --initial-advertise-peer-urls="$URL"
           env:

@@ -7,5 +7,5 @@ import sampo.raft.Membership;
 /// The ids of a member that does not compute them from `--initial-cluster`, because its data folder
 /// or the other members know them.
 ///
-/// @param members the members when this one joined; null if the data folder has named the ids
+/// @param members the members when this one joined or was restored; null if the flags name them
 public record Identity(long clusterId, MemberId member, @Nullable Membership members) {}

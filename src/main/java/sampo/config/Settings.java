@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -123,6 +124,15 @@ public record Settings(
     return with(initialCluster, state);
   }
 
+  /// These settings with other peer URLs of this member.
+  public Settings advertising(List<HttpUrl> peerUrls) {
+    var members = new LinkedHashMap<>(initialCluster.members());
+    members.put(name, peerUrls);
+    return with(
+        new InitialCluster(
+            members, initialCluster.token(), initialCluster.origin(), initialCluster.identity()));
+  }
+
   private Settings with(InitialCluster cluster) {
     return with(cluster, initialClusterState);
   }
@@ -134,7 +144,7 @@ public record Settings(
         listenClientUrls,
         advertiseClientUrls,
         listenPeerUrls,
-        initialAdvertisePeerUrls,
+        cluster.urls(name),
         cluster,
         state,
         heartbeatInterval,

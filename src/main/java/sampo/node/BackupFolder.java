@@ -46,6 +46,9 @@ final class BackupFolder {
   /// would wait for that.
   private static final long SYNC_BYTES = 8 << 20;
 
+  /// The most bytes of one write. The JDK copies them to a direct buffer, and keeps it.
+  private static final int WRITE_BYTES = 1 << 20;
+
   private final Path folder;
   private final String prefix;
   private final Path dataDir;
@@ -160,8 +163,8 @@ final class BackupFolder {
       long begun = System.nanoTime();
       long synced = 0;
       for (byte[] piece = backup.next(); piece != null; piece = backup.next()) {
-        for (var bytes = ByteBuffer.wrap(piece); bytes.hasRemaining(); ) {
-          out.write(bytes);
+        for (int at = 0; at < piece.length; ) {
+          at += out.write(ByteBuffer.wrap(piece, at, Math.min(piece.length - at, WRITE_BYTES)));
         }
         if (out.position() - synced >= SYNC_BYTES) {
           out.force(false);

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,17 @@ final class CheckedText {
       }
       channel.truncate(length).force(true);
     }
+  }
+
+  /// Writes a file of any length durably, and replaces the old one atomically.
+  ///
+  /// @param text ends with a line break
+  static void replace(Path file, String text) throws IOException {
+    Path next = file.resolveSibling(file.getFileName() + ".part");
+    Files.writeString(next, text + checksum(text));
+    PrivateFiles.sync(next);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    PrivateFiles.sync(file.resolveSibling("."));
   }
 
   private static String checksum(String text) {

@@ -39,8 +39,10 @@ public final class DataFolder implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
+  static final String LOCK = "lock";
+
   /// The names that a folder without data may contain.
-  private static final Set<String> NO_DATA = Set.of("lock", FolderManifest.FILE, "lost+found");
+  private static final Set<String> NO_DATA = Set.of(LOCK, FolderManifest.FILE, "lost+found");
 
   static final String LOST = "see docs/operations.md, \"When a member has lost its data\"";
 
@@ -48,9 +50,16 @@ public final class DataFolder implements AutoCloseable {
   private final Settings settings;
   private final FileChannel lock;
   private final ReceivedStore received;
+  private final @Nullable RestoredMembers restored;
   private FolderManifest manifest;
 
-  private DataFolder(Path folder, Settings settings, FileChannel lock, FolderManifest manifest) {
+  private DataFolder(
+      Path folder,
+      Settings settings,
+      FileChannel lock,
+      FolderManifest manifest,
+      @Nullable RestoredMembers restored) {
+    this.restored = restored;
     this.folder = folder;
     this.settings = settings;
     this.lock = lock;
@@ -97,20 +106,35 @@ public final class DataFolder implements AutoCloseable {
     FileChannel lock = null;
     try {
       new EtcdFolder(folder).takeOver(settings);
+      RestoredFolder.requireFinished(folder);
       if (Files.isDirectory(folder) && !Files.exists(folder.resolve(FolderManifest.FILE))) {
         requireUnused(folder);
       }
       PrivateFiles.createFolder(folder);
-      lock = lock(folder);
+      lock = lock(folder, "another member");
       FolderManifest found = manifest(folder);
+      var restored = found.origin() == 0 || found.isRemoved() ? null : restoredMembers(folder);
+      if (restored != null && found.isAsRestored() && !Files.exists(journal(folder))) {
+        restored = beginWith(restored, settings, folder);
+        found = restored.identify(found);
+      }
       Settings own;
       if (found.isRemoved()) {
         own = joinAgain(folder, settings, found, joining);
         found = FolderManifest.EMPTY;
+      } else if (restored != null) {
+        var members = restored.cluster().membership();
+        own =
+            restored
+                .complete(settings)
+                .beganWith(found.origin())
+                .identifiedAs(
+                    new Identity(
+                        clusterId(settings, found), new MemberId(found.member()), members));
       } else {
         own = belonging(settings, found, joining);
       }
-      var claimed = new DataFolder(folder, own, lock, found.of(own));
+      var claimed = new DataFolder(folder, own, lock, found.of(own), restored);
       claimed.received.putInPlace();
       claimed.manifest = new FolderRepair(folder, own, claimed.manifest).run();
       PrivateFiles.restrictAll(folder);
@@ -125,8 +149,34 @@ public final class DataFolder implements AutoCloseable {
     }
   }
 
-  private static FileChannel lock(Path folder) throws IOException {
-    Path file = folder.resolve("lock");
+  private static @Nullable RestoredMembers restoredMembers(Path folder) throws IOException {
+    try {
+      return RestoredMembers.read(folder);
+    } catch (CheckedText.Damaged corrupt) {
+      throw new InvalidSettings(
+          "%s is %s: remove that file, and give the member the --initial- flags of its restore"
+              .formatted(folder, corrupt.getMessage()));
+    }
+  }
+
+  /// Decides at the first startup after a restore who the members are.
+  private static RestoredMembers beginWith(RestoredMembers restored, Settings flags, Path folder)
+      throws IOException {
+    var first = restored.startedWith(flags, folder);
+    first.write(folder);
+    var listed = flags.initialCluster().members();
+    if (listed.size() > 1 && !listed.equals(first.cluster().members())) {
+      LOGGER.warn(
+          "the cluster begins with the members of the restore, {}, and not with those of"
+              + " --initial-cluster. Add others with \"sampo member add\"",
+          first.text());
+    }
+    return first;
+  }
+
+  /// @param holder names the process that may hold the lock, for the error
+  static FileChannel lock(Path folder, String holder) throws IOException {
+    Path file = folder.resolve(LOCK);
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     FileLock lock = null;
@@ -141,7 +191,7 @@ public final class DataFolder implements AutoCloseable {
     }
     if (lock == null) {
       throw new InvalidSettings(
-          folder + " is in use by another member: stop it, or give another --data-dir");
+          folder + " is in use by " + holder + ": stop it, or give another --data-dir");
     }
     return channel;
   }
@@ -208,6 +258,7 @@ public final class DataFolder implements AutoCloseable {
         new FolderPart(data).delete();
       }
     }
+    Files.deleteIfExists(folder.resolve(RestoredMembers.FILE));
     FolderManifest.EMPTY.write(folder);
   }
 
@@ -249,7 +300,10 @@ public final class DataFolder implements AutoCloseable {
   /// @throws InvalidSettings if the folder belongs to another member, or this one was removed
   void requireOwn(Settings given, @Nullable Membership membership, @Nullable String name) {
     boolean isOwn =
-        membership == null ? isOwnByFlags(given) : isOwnByMembership(given, membership, name);
+        membership == null
+            ? isOwnByFlags(given)
+            : isOwnByMembership(
+                restored == null ? given : restored.complete(given), membership, name);
     if (!isOwn) {
       Settings flags = given.beganWith(manifest.origin());
       throw new InvalidSettings(
@@ -264,8 +318,11 @@ public final class DataFolder implements AutoCloseable {
 
   /// Until the store names the members, the flags must describe the member and the cluster in the
   /// manifest. A member that joins a cluster has its ids from the others, so its flags prove
-  /// nothing.
+  /// nothing. If a restore has named the members, the flags must only describe this one.
   private boolean isOwnByFlags(Settings given) {
+    if (restored != null) {
+      return restored.isOwner(given) || given.name().equals(restored.name());
+    }
     Settings flags = given.beganWith(manifest.origin());
     boolean joins = given.initialClusterState() != Settings.ClusterState.NEW;
     boolean isSameCluster = manifest.cluster() == flags.initialCluster().clusterId();

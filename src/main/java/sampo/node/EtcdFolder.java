@@ -5,14 +5,18 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.HttpUrl;
+import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
+import sampo.config.Urls;
+import sampo.config.flags.Flags;
 import sampo.state.backup.BackupFile;
 import sampo.state.backup.BackupFile.Digest;
 
@@ -27,6 +31,9 @@ import sampo.state.backup.BackupFile.Digest;
 /// 3. The database is restored like any backup. All members that `etcdutl` has restored from one
 ///    backup have the same, so they agree on the cluster that begins with it.
 /// 4. The folder of etcd stays, as `member.etcd`.
+///
+/// The members of the restore become [RestoredMembers]. The log does not contain the token, so the
+/// ids are computed with that of the flags.
 final class EtcdFolder {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
@@ -42,15 +49,16 @@ final class EtcdFolder {
 
   /// Makes a folder of Sampo if this is the folder of an etcd.
   ///
-  /// @throws InvalidSettings if an etcd has run with it, or if the flags describe other members
+  /// @throws InvalidSettings if an etcd has run with it, if its restore has not finished, or if the
+  ///   flags describe none of its members
   void takeOver(Settings settings) throws IOException {
     if (Files.exists(folder.resolve("wal")) || Files.exists(folder.resolve("snap"))) {
-      requireUnused(settings);
+      var _ = members(folder, settings);
       Files.move(folder, unfinished);
     }
     if (Files.exists(unfinished)) {
       if (!Files.exists(folder)) {
-        restore(settings.dataDir());
+        restore(settings);
       }
       Path kept = folder.resolveSibling("member.etcd");
       new FolderPart(kept).delete();
@@ -59,47 +67,62 @@ final class EtcdFolder {
     }
   }
 
-  private void requireUnused(Settings settings) throws IOException {
-    var members = EtcdWal.unusedMembers(folder.resolve("wal"));
-    if (members == null) {
-      throw new InvalidSettings(
-          "%s has the data of an etcd member: give another --data-dir, and make it with \"%s\""
-              .formatted(
-                  folder, "sampo snapshot restore --skip-hash-check " + folder.resolve("snap/db")));
+  /// The members that a restore has named; null if it has used etcdutl's defaults.
+  private @Nullable RestoredMembers members(Path directory, Settings flags) throws IOException {
+    return switch (EtcdWal.read(directory.resolve("wal"))) {
+      case EtcdWal.Restored(var members) -> members(members, flags);
+      case EtcdWal.Incomplete _ when !hasSnapFile(directory) ->
+          throw new InvalidSettings(
+              ("%s has no complete log: its restore by etcdutl has failed or was interrupted."
+                   + " Remove the directory, and restore the backup again. If it is that of an etcd"
+                   + " member with a --wal-dir instead, %s")
+                  .formatted(folder, conversion()));
+      case EtcdWal.Incomplete _, EtcdWal.Used _ ->
+          throw new InvalidSettings(
+              "%s has the data of an etcd member: %s".formatted(folder, conversion()));
+    };
+  }
+
+  private String conversion() {
+    return "give another --data-dir, and make it with \"sampo snapshot restore --skip-hash-check %s\""
+        .formatted(folder.resolve("snap/db"));
+  }
+
+  /// Whether etcdutl has written its Raft snapshot, which it does after the log.
+  private static boolean hasSnapFile(Path directory) throws IOException {
+    Path snap = directory.resolve("snap");
+    if (!Files.isDirectory(snap)) {
+      return false;
     }
-    // In etcd, the flags have no effect if there are data.
-    if (!members.equals(members(settings))) {
-      throw new InvalidSettings(
-          "%s was restored for other members than these flags describe: give --initial-cluster=%s,"
-                  .formatted(folder, text(members))
-              + " and the --name and the --initial-advertise-peer-urls of this member");
+    try (Stream<Path> files = Files.list(snap)) {
+      return files.anyMatch(file -> file.toString().endsWith(".snap"));
     }
   }
 
-  private static SortedMap<String, List<String>> members(Settings settings) {
-    var members = new TreeMap<String, List<String>>();
-    settings
-        .initialCluster()
-        .members()
-        .forEach((name, urls) -> members.put(name, urls.stream().map(HttpUrl::text).toList()));
-    return members;
+  /// The directories of one restore have equal data, so each member can start with any of them.
+  private @Nullable RestoredMembers members(Map<String, List<String>> named, Settings flags) {
+    if (named.equals(Map.of("default", List.of(Flags.PEER_URL)))) {
+      return null;
+    }
+    var members = new TreeMap<String, List<HttpUrl>>();
+    named.forEach(
+        (name, urls) -> members.put(name, Urls.parseForPeers("peerURLs", String.join(",", urls))));
+    var own = RestoredMembers.peerUrls(members, flags);
+    String owner =
+        members.entrySet().stream()
+            .filter(member -> member.getValue().containsAll(own))
+            .map(Map.Entry::getKey)
+            .findFirst()
+            .orElse(members.containsKey(flags.name()) ? flags.name() : members.firstKey());
+    return new RestoredMembers(new InitialCluster(members, flags.initialCluster().token()), owner)
+        .startedWith(flags, folder);
   }
 
-  private static String text(SortedMap<String, List<String>> members) {
-    return members.entrySet().stream()
-        .flatMap(member -> member.getValue().stream().map(url -> member.getKey() + "=" + url))
-        .collect(Collectors.joining(","));
-  }
-
-  private void restore(Path dataDir) throws IOException {
+  private void restore(Settings settings) throws IOException {
     try (var backup = BackupFile.open(unfinished.resolve("snap").resolve("db"), Digest.IGNORED)) {
       var content = backup.verify();
-      try (var restored = RestoredFolder.begin(dataDir, identity(content), 0, null)) {
-        restored.requireSpace(content.rowBytes());
-        try (var store = restored.store().open(ApplicationConf.load())) {
-          backup.restore(store, 0);
-        }
-        restored.finish();
+      try (var restored = RestoredFolder.begin(settings.dataDir())) {
+        restored.fill(backup, content, identity(content), 0, members(unfinished, settings));
       }
       LOGGER.info(
           "{} was restored for an etcd. This member begins with its data, at revision {}",

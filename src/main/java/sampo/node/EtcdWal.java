@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The log of an etcd (etcd: `server/storage/wal`), as far as it shows whether an etcd has written
 /// it, or only `etcdutl snapshot restore`.
@@ -42,21 +41,37 @@ final class EtcdWal {
 
   private final SortedMap<String, List<String>> members = new TreeMap<>();
 
+  /// Whether the log has a hard state, which `etcdutl` writes after the members.
+  private boolean hasState;
+
+  /// What a log says about its member.
+  sealed interface Content {}
+
+  /// A restore has written the log, and no etcd has run.
+  ///
+  /// @param members the sorted peer URLs of each member by its name
+  record Restored(SortedMap<String, List<String>> members) implements Content {}
+
+  /// The log is missing, elsewhere, or ends before the restore has written all members.
+  record Incomplete() implements Content {}
+
+  /// An etcd has run, or the log is unreadable.
+  record Used() implements Content {}
+
   private EtcdWal() {}
 
-  /// The members in the log of an etcd that has never run.
-  ///
   /// @param folder the folder `wal`
-  /// @return the sorted peer URLs of each member by its name; null if an etcd has run, or if the
-  ///   log is elsewhere or unreadable
-  static @Nullable SortedMap<String, List<String>> unusedMembers(Path folder) throws IOException {
+  static Content read(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
-      return null;
+      return new Incomplete();
     }
     try (Stream<Path> files = Files.list(folder)) {
       List<Path> logs = files.filter(file -> file.toString().endsWith(".wal")).toList();
       var wal = new EtcdWal();
-      return logs.size() == 1 && wal.isUnused(logs.getFirst()) ? wal.members : null;
+      if (logs.size() > 1 || (logs.size() == 1 && !wal.isUnused(logs.getFirst()))) {
+        return new Used();
+      }
+      return wal.hasState && !wal.members.isEmpty() ? new Restored(wal.members) : new Incomplete();
     }
   }
 
@@ -73,7 +88,7 @@ final class EtcdWal {
           return false;
         }
       }
-      return !members.isEmpty();
+      return true;
     } catch (InvalidProtocolBufferException | JsonParseException | IllegalStateException damaged) {
       return false;
     }
@@ -95,6 +110,7 @@ final class EtcdWal {
     }
     var data = UnknownFieldSet.parseFrom(bytes(record, 3));
     if (kind == STATE) {
+      hasState = true;
       return number(data, 1) == FIRST_TERM;
     }
     if (number(data, 1) != CONF_CHANGE || number(data, 2) != FIRST_TERM) {

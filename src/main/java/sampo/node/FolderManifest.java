@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import sampo.config.Settings;
+import sampo.raft.MemberId;
 
 /// The file in a data folder that says what belongs together. Each number is 0 as long as there is
 /// no such thing.
@@ -98,14 +99,13 @@ record FolderManifest(
 
   /// This manifest, for the member of some settings.
   FolderManifest of(Settings settings) {
+    return of(settings.initialCluster().clusterId(), settings.memberId());
+  }
+
+  /// This manifest with other ids.
+  FolderManifest of(long clusterId, MemberId memberId) {
     return new FolderManifest(
-        settings.initialCluster().clusterId(),
-        settings.memberId().value(),
-        origin,
-        log,
-        store,
-        hasLostJournal,
-        isRemoved);
+        clusterId, memberId.value(), origin, log, store, hasLostJournal, isRemoved);
   }
 
   /// This manifest with new numbers of its parts.

@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import sampo.bolt.Samples;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.node.RestoredFolder;
 import sampo.state.mvcc.ReleasedBackup;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
@@ -50,9 +50,9 @@ final class SnapshotCommandTest {
     }
   }
 
-  private record Ran(int exit, String out, String err) {}
+  record Ran(int exit, String out, String err) {}
 
-  private static Ran run(String... words) {
+  static Ran run(String... words) {
     var out = new StringWriter();
     var err = new StringWriter();
     int exit =
@@ -157,9 +157,56 @@ final class SnapshotCommandTest {
   }
 
   @Test
-  void anUnfinishedRestoreDeletesOnlyWhatItHasCreated() throws IOException {
+  void aFailedRestoreDeletesOnlyWhatItHasCreated() throws IOException {
     var existing = Files.createDirectory(folder.resolve("existing"));
-    RestoredFolder.begin(existing.resolve("new"), new byte[32], 0, null).close();
+    var ran = run("snapshot", "restore", file + ".none", "--data-dir=" + existing.resolve("a/b"));
+    assertThat(ran.err()).contains("there is no file");
     assertThat(existing).isEmptyDirectory();
+  }
+
+  /// Run books give the same flags to `save`, `status` and `restore`.
+  @Test
+  void theFlagsOfAConnectionHaveNoEffect() {
+    String flags =
+        " --endpoints=https://127.0.0.1:1 --cacert=none --cert none --key=none --user=root"
+            + " --dial-timeout=1s --command-timeout 1s --insecure-skip-tls-verify --debug"
+            + " --insecure-transport=false --timeout=3s -w simple";
+    assertThat(run(("snapshot status " + file + flags).split(" ", -1)).out())
+        .isEqualTo(status("simple"));
+    String restore = "snapshot restore " + file + " --data-dir=" + folder.resolve("data");
+    assertThat(run((restore + flags).split(" ", -1)).out()).startsWith("restored revision 2");
+  }
+
+  /// The variable of a script was not set.
+  @Test
+  void anEmptyDataDirFlagIsRejected() {
+    for (String flag : List.of("--data-dir=", "--name=")) {
+      var ran = run("snapshot", "restore", file + ".none", flag);
+      assertThat(ran.exit()).isEqualTo(128);
+      assertThat(ran.err()).contains(flag.replace("=", " is empty"));
+    }
+  }
+
+  @Test
+  void anEmptyMemberDirectoryIsReplaced() throws IOException {
+    Path member = Files.createDirectories(folder.resolve("data/member"));
+    var ran = run("snapshot", "restore", file.toString(), "--data-dir=" + member.getParent());
+    assertThat(ran.exit()).as(ran.err()).isZero();
+    assertThat(member.resolve("manifest")).exists();
+  }
+
+  @Test
+  void aBumpThatLeavesNoRevisionsIsRejected() {
+    Path data = folder.resolve("data");
+    String bump = "--bump-revision=" + (Long.MAX_VALUE - 5);
+    assertThat(run("snapshot", "restore", file.toString(), "--data-dir=" + data, bump).err())
+        .contains("--bump-revision can be at most");
+    assertThat(data).doesNotExist();
+  }
+
+  @Test
+  void fileErrorsNameTheirCause() {
+    assertThat(run("snapshot", "restore", file.toString(), "--data-dir=" + file + "/data").err())
+        .containsIgnoringCase(file + ": not a directory");
   }
 }

@@ -14,12 +14,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import sampo.bolt.Samples;
 import sampo.config.Identity;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.flags.Flags;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
+import sampo.state.backup.BackupFile;
+import sampo.state.backup.BackupFile.Digest;
 import sampo.storage.NativeLevelDb;
 
 /// A data folder belongs to one member of one cluster, and is used as a whole or not at all.
@@ -134,26 +137,31 @@ class DataFolderTest {
   /// clients.
   @Test
   void aFolderThatWasRestoredForAClusterBeginsNoOther() throws IOException {
-    var owner = new RestoredFolder.Owner(settings("a", "t").initialCluster(), "a");
-    var restored = RestoredFolder.begin(folder, new byte[32], 0, owner);
-    restored.store().open(ApplicationConf.load()).close();
-    restored.finish();
-    try (var claimed = claim()) {
-      requireOwn(claimed, settings("a", "t"), null);
-      assertThatThrownBy(() -> requireOwn(claimed, settings("a", "u"), null))
-          .isInstanceOf(InvalidSettings.class)
-          .hasMessageContaining("--initial-cluster-token");
-      var alone =
-          Flags.parse(
-              "--name=a",
-              "--data-dir=" + folder,
-              "--initial-cluster-token=t",
-              "--initial-advertise-peer-urls=http://127.0.0.1:2380",
-              "--initial-cluster=a=http://127.0.0.1:2380");
-      assertThatThrownBy(() -> requireOwn(claimed, alone, null))
-          .isInstanceOf(InvalidSettings.class)
-          .hasMessageContaining("--initial-cluster");
+    var first = settings("a", "t").initialCluster();
+    try (var backup = BackupFile.open(Samples.etcd("3.4.db", folder), Digest.REQUIRED);
+        var restored = RestoredFolder.begin(folder)) {
+      assertThatThrownBy(() -> RestoredFolder.begin(folder))
+          .hasMessageContaining("another restore");
+      restored.fill(backup, backup.verify(), backup.digest(), 0, new RestoredMembers(first, "a"));
     }
+    var alone =
+        Flags.parse(
+            "--name=a",
+            "--data-dir=" + folder,
+            "--initial-advertise-peer-urls=http://127.0.0.1:2380");
+    try (var claimed = DataFolder.claim(alone, NOBODY)) {
+      requireOwn(claimed, alone, null);
+      assertThat(claimed.settings().initialCluster().membership()).isEqualTo(first.membership());
+      assertThat(claimed.settings().memberId()).isEqualTo(first.memberId("a"));
+    }
+  }
+
+  /// Sampo 0.2 has started in such a directory, and its member may have acknowledged writes.
+  @Test
+  void aMemberWithDataStartsBesideAnInterruptedRestore() throws IOException {
+    live();
+    Files.createDirectory(folder.resolve("member.restoring"));
+    live();
   }
 
   @Test

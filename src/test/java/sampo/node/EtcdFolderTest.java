@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -123,8 +124,36 @@ final class EtcdFolderTest {
 
   /// A member that began a cluster of its own with the data would answer its clients.
   @Test
-  void flagsForOtherMembersAreRefused() {
-    refuses("c", "c=http://127.0.0.1:2380", "give --initial-cluster=" + CLUSTER);
+  void theMembersOfTheRestoreReplaceThoseOfTheFlags() {
+    assertThat(claim("c", "c=http://127.0.0.1:2380")).isEqualTo(claim("d", CLUSTER));
+  }
+
+  @Test
+  void aMemberThatTheRestoreHasNotNamedIsRejected() throws IOException {
+    restore("e");
+    var flags =
+        Flags.parse(
+            "--name=e",
+            "--data-dir=" + folder.resolve("e"),
+            "--initial-advertise-peer-urls=http://127.0.0.1:2580");
+    assertThatThrownBy(() -> DataFolder.claim(flags, _ -> null))
+        .hasMessageContainingAll("was restored for another member", CLUSTER);
+    assertThat(wal("e")).exists();
+  }
+
+  /// etcdutl copies the database, verifies it, and then writes the log: the members, then a state.
+  @Test
+  void anInterruptedRestoreOfEtcdutlIsRejectedAtEachStep() throws IOException {
+    String remedy = "Remove the directory, and restore the backup again";
+    var log = ByteBuffer.wrap(Files.readAllBytes(wal("c"))).order(ByteOrder.LITTLE_ENDIAN);
+    int cuts = 0;
+    for (int at = 0; at < END - 64; at += Long.BYTES + (log.getInt(at) + 7) / 8 * 8, cuts++) {
+      Files.write(wal("c"), Arrays.copyOf(log.array(), at));
+      refuses("c", CLUSTER, remedy);
+    }
+    assertThat(cuts).isGreaterThan(3);
+    new FolderPart(folder.resolve("c/member/wal")).delete();
+    assertThatThrownBy(() -> claim("c", CLUSTER)).hasMessageContaining(remedy);
   }
 
   @Test

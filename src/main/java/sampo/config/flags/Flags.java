@@ -22,7 +22,9 @@ import sampo.config.Urls;
 public final class Flags {
 
   private static final String CLIENT_URL = "http://localhost:2379";
-  private static final String PEER_URL = "http://localhost:2380";
+
+  /// The default of both flags for peer URLs.
+  public static final String PEER_URL = "http://localhost:2380";
 
   @Option(
       names = "--name",

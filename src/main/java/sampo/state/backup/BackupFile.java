@@ -2,13 +2,12 @@ package sampo.state.backup;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.List;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.Backend;
 
@@ -18,8 +17,8 @@ import sampo.storage.Backend;
 /// damaged or no backup. They need the memory of a few rows, however large the file is.
 public abstract sealed class BackupFile implements Closeable permits EtcdFile, ReleasedFile {
 
-  private static final byte[] GZIP = {0x1f, (byte) 0x8b};
-  private static final byte[] ZSTD = {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd};
+  /// The highest revision to which a restore may skip. It leaves 2^48 revisions for later writes.
+  public static final long MAX_BUMPED_REVISION = Long.MAX_VALUE - (1L << 48);
 
   /// The treatment of the digest at the end of a file of etcd. A copy of the database of a member
   /// (`member/snap/db`) has none.
@@ -50,43 +49,33 @@ public abstract sealed class BackupFile implements Closeable permits EtcdFile, R
   public record Content(
       Status status, long revision, long compactRevision, long rows, long rowBytes, long bytes) {}
 
-  /// Opens a backup.
+  /// Opens a backup, with the system's directory for temporary files.
   public static BackupFile open(Path file, Digest digest) throws IOException {
-    byte[] begin = begin(file);
-    if (ReleasedFile.isOne(begin)) {
-      return new ReleasedFile(file);
-    }
-    for (var packed : List.of(GZIP, ZSTD)) {
-      if (startsWith(begin, packed)) {
-        String packer = packed == GZIP ? "gzip" : "zstd";
-        throw new IOException(file + " is packed with " + packer + ": unpack it first");
-      }
-    }
-    return new EtcdFile(file, digest);
+    String chosen = System.getenv().getOrDefault("TMPDIR", "");
+    return open(
+        file, digest, Path.of(chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen));
   }
 
-  private static byte[] begin(Path file) throws IOException {
-    if (!Files.exists(file)) {
-      throw new IOException("there is no file " + file);
+  /// Opens a backup.
+  ///
+  /// @param file a file or a pipe, plain or packed with gzip or zip; `-` for the standard input
+  /// @param scratch the directory for a temporary copy of anything but a plain file
+  public static BackupFile open(Path file, Digest digest, Path scratch) throws IOException {
+    var input = new BackupInput(file, scratch);
+    FileChannel bytes = input.open();
+    try {
+      return ReleasedFile.isOne(read(bytes, 0, Long.BYTES))
+          ? new ReleasedFile(bytes, input.name())
+          : new EtcdFile(bytes, input.name(), digest);
+    } catch (IOException | RuntimeException failed) {
+      bytes.close();
+      throw failed;
     }
-    if (Files.isDirectory(file)) {
-      Path database = Path.of("member", "snap", "db");
-      throw new IOException(
-          Files.exists(file.resolve(database))
-              ? "%s is the data folder of an etcd: stop it, and give %s and --skip-hash-check"
-                  .formatted(file, file.resolve(database))
-              : file + " is a folder, and not the file of a backup");
-    }
-    if (!Files.isReadable(file)) {
-      throw new IOException("this user may not read " + file);
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] begin = in.readNBytes(8);
-      if (begin.length == 0) {
-        throw new IOException(file + " is empty");
-      }
-      return begin;
-    }
+  }
+
+  /// Reads a few bytes; fewer if the file ends before.
+  static byte[] read(FileChannel file, long from, int bytes) throws IOException {
+    return Channels.newInputStream(file.position(from)).readNBytes(bytes);
   }
 
   static boolean startsWith(byte[] bytes, byte[] prefix) {

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import sampo.bolt.BoltWriter;
 import sampo.state.lease.Lease;
 import sampo.state.lease.LeaseTable;
 
@@ -26,8 +27,14 @@ record Bucket(String name, String table) {
   static final Bucket USERS = new Bucket("authUsers", "authUsers");
   static final Bucket ROLES = new Bucket("authRoles", "authRoles");
 
+  /// The users and roles whose names are too long for keys of bbolt, by a running number. Sampo 0.2
+  /// has accepted such names. A file has these buckets only if they have rows; etcd ignores them.
+  static final Bucket LONG_USERS = new Bucket("sampoLongUsers", USERS.table);
+
+  static final Bucket LONG_ROLES = new Bucket("sampoLongRoles", ROLES.table);
+
   /// The buckets whose rows come from tables.
-  static final List<Bucket> TABLES = List.of(LEASE, AUTH, USERS, ROLES);
+  static final List<Bucket> TABLES = List.of(LEASE, AUTH, USERS, ROLES, LONG_USERS, LONG_ROLES);
 
   /// The buckets that a new cluster begins without rows.
   private static final List<Bucket> OF_ONE_CLUSTER =
@@ -44,8 +51,8 @@ record Bucket(String name, String table) {
 
   private static final int REVISION_BYTES = 17;
 
-  /// No store gets so far. A higher one would leave no room for later revisions.
-  private static final long MAX_REVISION = Long.MAX_VALUE / 2;
+  /// A higher one would leave no room for later revisions.
+  private static final long MAX_REVISION = Long.MAX_VALUE - (1 << 20);
 
   private static final int ID = 1 << 3;
   private static final int TTL = 2 << 3;
@@ -92,6 +99,21 @@ record Bucket(String name, String table) {
   }
 
   // -- the rows of tables
+
+  boolean isForLongNames() {
+    return equals(LONG_USERS) || equals(LONG_ROLES);
+  }
+
+  /// The key in the bucket for a row of the table; null if the row belongs to another bucket.
+  ///
+  /// @param number the position of the row in the table
+  byte @Nullable [] keyFor(byte[] key, long number) {
+    boolean isLong = key.length > BoltWriter.MAX_KEY_BYTES;
+    if (isLong != isForLongNames()) {
+      return null;
+    }
+    return isLong ? ByteBuffer.allocate(Long.BYTES).putLong(number).array() : key;
+  }
 
   /// The value in the bucket for a row of the table.
   byte[] fromTable(byte[] key, byte[] value) {

@@ -32,8 +32,12 @@ public final class EtcdBackup implements AutoCloseable {
   private final MessageDigest digest = BackupFile.sha256();
   private final Deque<byte[]> ready = new ArrayDeque<>();
   private final BoltWriter file;
-  private final Iterator<Bucket> buckets = Bucket.all().iterator();
+  private final Iterator<Bucket> buckets;
   private @Nullable Bucket bucket;
+
+  /// The number of rows that were read from the current table.
+  private long tableRows;
+
   private long newest = 1;
   private boolean finished;
   private boolean ended;
@@ -42,7 +46,9 @@ public final class EtcdBackup implements AutoCloseable {
   public EtcdBackup(Store store) {
     this.image = store.image();
     try {
-      this.file = new BoltWriter(sizes(), ready::add);
+      Map<String, Size> sizes = sizes();
+      this.file = new BoltWriter(sizes, ready::add);
+      this.buckets = Bucket.all().filter(each -> sizes.containsKey(each.name())).iterator();
     } catch (RuntimeException | Error failed) {
       image.close();
       throw failed;
@@ -67,10 +73,16 @@ public final class EtcdBackup implements AutoCloseable {
       image.seekTable(table.table());
       while (image.visit(
           (key, value) -> {
-            size[0] = size[0].plus(key, table.fromTable(key, value));
+            byte[] row = table.keyFor(key, 0);
+            if (row != null) {
+              size[0] = size[0].plus(row, table.fromTable(key, value));
+            }
             return true;
           })) {}
       sizes.put(table.name(), size[0]);
+      if (table.isForLongNames() && size[0].rows() == 0) {
+        sizes.remove(table.name());
+      }
     }
     return sizes;
   }
@@ -119,6 +131,7 @@ public final class EtcdBackup implements AutoCloseable {
         image.seekRevisions();
       } else if (!bucket.table().isEmpty()) {
         image.seekTable(bucket.table());
+        tableRows = 0;
       }
     } else {
       file.finish();
@@ -144,7 +157,10 @@ public final class EtcdBackup implements AutoCloseable {
     return !from.table().isEmpty()
         && image.visit(
             (key, value) -> {
-              file.row(key, from.fromTable(key, value));
+              byte[] row = from.keyFor(key, tableRows++);
+              if (row != null) {
+                file.row(row, from.fromTable(key, value));
+              }
               return ready.isEmpty();
             });
   }

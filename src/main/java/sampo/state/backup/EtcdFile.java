@@ -1,17 +1,19 @@
 package sampo.state.backup;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import sampo.bolt.BoltCursor;
 import sampo.bolt.BoltException;
 import sampo.bolt.BoltFile;
@@ -29,15 +31,18 @@ final class EtcdFile extends BackupFile {
   private static final int DIGEST_BYTES = 32;
   private static final int COPY_BYTES = 1 << 20;
 
-  private final Path file;
+  private final FileChannel file;
+  private final String name;
   private final Digest check;
   private final BoltFile bolt;
 
   /// The SHA-256 of the file without the digest at its end; null until it is needed.
   private byte @Nullable [] digest;
 
-  EtcdFile(Path file, Digest check) throws IOException {
+  /// @param name names the file in messages
+  EtcdFile(FileChannel file, String name, Digest check) throws IOException {
     this.file = file;
+    this.name = name;
     this.check = check;
     try {
       this.bolt = BoltFile.open(file);
@@ -51,7 +56,7 @@ final class EtcdFile extends BackupFile {
   }
 
   private IOException damaged(String what) {
-    return new IOException(file + " is no backup, or a damaged one: " + what);
+    return new IOException(name + " is no backup, or a damaged one: " + what);
   }
 
   @Override
@@ -68,12 +73,7 @@ final class EtcdFile extends BackupFile {
               bolt.bytes(),
               reading.version);
       return new Content(
-          status,
-          reading.revision,
-          reading.compacted,
-          reading.rows,
-          reading.rowBytes,
-          Files.size(file));
+          status, reading.revision, reading.compacted, reading.rows, reading.rowBytes, file.size());
     } catch (BoltException damage) {
       throw explain(damage);
     }
@@ -100,22 +100,19 @@ final class EtcdFile extends BackupFile {
   }
 
   private void checkDigest(Throttle throttle) throws IOException {
-    long size = Files.size(file);
+    long size = file.size();
     if (check == Digest.IGNORED || (check == Digest.CHECKED && !hasDigest(size))) {
       return;
     }
     if (!hasDigest(size)) {
       throw new IOException(
           "%s has no digest at its end: if it is the copied database of a member (member/snap/db),"
-                  .formatted(file)
+                  .formatted(name)
               + " give --skip-hash-check; otherwise it is not whole");
     }
-    try (InputStream in = Files.newInputStream(file)) {
-      in.skipNBytes(size - DIGEST_BYTES);
-      digest = computeDigest(throttle);
-      if (!Arrays.equals(in.readNBytes(DIGEST_BYTES), digest)) {
-        throw damaged("its SHA-256 is another, so some bytes have changed");
-      }
+    digest = computeDigest(throttle);
+    if (!Arrays.equals(read(file, size - DIGEST_BYTES, DIGEST_BYTES), digest)) {
+      throw damaged("its SHA-256 is another, so some bytes have changed");
     }
   }
 
@@ -128,21 +125,17 @@ final class EtcdFile extends BackupFile {
   }
 
   private byte[] computeDigest(Throttle throttle) throws IOException {
-    long size = Files.size(file);
+    long size = file.size();
     MessageDigest sha = sha256();
-    byte[] buffer = new byte[COPY_BYTES];
-    try (InputStream in = Files.newInputStream(file)) {
-      long left = hasDigest(size) ? size - DIGEST_BYTES : size;
-      while (left > 0) {
-        long begun = System.nanoTime();
-        int read = in.read(buffer, 0, (int) Math.min(left, buffer.length));
-        if (read < 0) {
-          throw damaged("it has become shorter");
-        }
-        sha.update(buffer, 0, read);
-        left -= read;
-        throttle.rest(System.nanoTime() - begun);
+    var buffer = ByteBuffer.allocate(COPY_BYTES);
+    long end = hasDigest(size) ? size - DIGEST_BYTES : size;
+    for (long at = 0; at < end; at += buffer.limit()) {
+      long begun = System.nanoTime();
+      if (file.read(buffer.clear().limit((int) Math.min(end - at, COPY_BYTES)), at) < 0) {
+        throw damaged("it has become shorter");
       }
+      sha.update(buffer.flip());
+      throttle.rest(System.nanoTime() - begun);
     }
     return sha.digest();
   }
@@ -178,9 +171,9 @@ final class EtcdFile extends BackupFile {
       readMeta();
       long begun = System.nanoTime();
       long rested = 0;
-      for (String name : bolt.buckets()) {
-        hash.update(name.getBytes(StandardCharsets.UTF_8));
-        for (var row = bolt.rows(name); row.next(); rows++) {
+      for (String bucket : bolt.buckets()) {
+        hash.update(bucket.getBytes(StandardCharsets.UTF_8));
+        for (var row = bolt.rows(bucket); row.next(); rows++) {
           hash.update(row.key());
           hash.update(row.value());
           rowBytes += row.key().length + row.value().length;
@@ -188,7 +181,7 @@ final class EtcdFile extends BackupFile {
             // Otherwise a small file could keep its reader busy for days.
             throw row.damaged("the rows have more bytes than the file, so some pages are shared");
           }
-          read(name, row);
+          readRow(bucket, row);
           if (rowBytes - rested > COPY_BYTES) {
             rested = rowBytes;
             throttle.rest(System.nanoTime() - begun);
@@ -216,13 +209,15 @@ final class EtcdFile extends BackupFile {
       revision = Math.max(revision, compacted);
     }
 
-    private void read(String bucket, BoltCursor row) throws IOException {
+    private void readRow(String bucket, BoltCursor row) throws IOException {
       switch (bucket) {
         case "key" -> readRevision(row);
         case "lease" -> readLease(row);
         case "auth" -> readAuth(row);
-        case "authUsers" -> readNamed(bucket, row, User.parser());
-        case "authRoles" -> readNamed(bucket, row, Role.parser());
+        case "authUsers", "sampoLongUsers" ->
+            readNamed(Bucket.USERS, row, User.parser(), User::getNameBytes);
+        case "authRoles", "sampoLongRoles" ->
+            readNamed(Bucket.ROLES, row, Role.parser(), Role::getNameBytes);
         default -> {}
       }
     }
@@ -273,20 +268,34 @@ final class EtcdFile extends BackupFile {
       if (row.value().length != (isRevision ? Long.BYTES : 1)) {
         throw row.damaged("a number of another size");
       }
-      put(Bucket.AUTH.table(), row);
-    }
-
-    private void readNamed(String table, BoltCursor row, Parser<?> parser) throws IOException {
-      var _ = parse(parser, row);
-      put(table, row);
-    }
-
-    private void put(String table, BoltCursor row) {
       if (into != null) {
         into.row(
-            table,
-            UnsafeByteOperations.unsafeWrap(row.key()),
-            UnsafeByteOperations.unsafeWrap(row.value()));
+            Bucket.AUTH.table(), ByteString.copyFrom(row.key()), ByteString.copyFrom(row.value()));
+      }
+    }
+
+    /// Reads a user or a role. Its name is the key in the table.
+    private <T> void readNamed(
+        Bucket bucket, BoltCursor row, Parser<T> parser, Function<T, ByteString> nameOf)
+        throws IOException {
+      try {
+        ByteString value = Utf8Names.inMessage(UnsafeByteOperations.unsafeWrap(row.value()));
+        ByteString key = nameOf.apply(parser.parseFrom(value));
+        if (key.isEmpty()) {
+          throw row.damaged("a user or role without a name");
+        }
+        if (into != null) {
+          into.row(bucket.table(), key, value);
+          if (value.size() != row.value().length) {
+            LoggerFactory.getLogger(EtcdFile.class)
+                .warn(
+                    "{} of {} has a name or role that is not UTF-8, which is restored with \\xNN",
+                    key.toStringUtf8(),
+                    bucket.name());
+          }
+        }
+      } catch (InvalidProtocolBufferException unreadable) {
+        throw unreadable(row, unreadable);
       }
     }
 

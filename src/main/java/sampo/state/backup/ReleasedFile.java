@@ -2,8 +2,8 @@ package sampo.state.backup;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Set;
 import sampo.etcd.EtcdVersion;
 import sampo.state.apply.AlarmMachine;
@@ -21,10 +21,13 @@ final class ReleasedFile extends BackupFile {
   /// The tables that are only valid in the old cluster.
   private static final Set<String> OLD_CLUSTER = Set.of(MemberTable.TABLE, AlarmMachine.TABLE);
 
+  private final FileChannel file;
   private final Backup backup;
 
-  ReleasedFile(Path file) {
-    this.backup = new Backup(file);
+  /// @param name names the file in messages
+  ReleasedFile(FileChannel file, String name) {
+    this.file = file;
+    this.backup = new Backup(file, name);
   }
 
   static boolean isOne(byte[] begin) {
@@ -55,5 +58,7 @@ final class ReleasedFile extends BackupFile {
   }
 
   @Override
-  public void close() {}
+  public void close() throws IOException {
+    file.close();
+  }
 }

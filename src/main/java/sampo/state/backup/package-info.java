@@ -3,6 +3,7 @@
 ///
 /// - [sampo.state.backup.EtcdBackup] makes one from a store.
 /// - [sampo.state.backup.BackupFile] reads one, or one of the format that Sampo 0.1 has written.
+/// - `BackupInput` takes it from a pipe or an archive.
 /// - `Bucket` has the names of etcd's buckets, and converts their rows from and to Sampo's tables.
 ///
 /// | bucket | key | value | table |
@@ -12,6 +13,7 @@
 /// | `lease` | the id, 8 bytes | its id, TTL and remaining TTL | `leases` |
 /// | `auth` | `authEnabled`, `authRevision` | 1 byte, 8 bytes | `auth` |
 /// | `authUsers`, `authRoles` | the name | `authpb.User`, `authpb.Role` | the same names |
+/// | `sampoLongUsers`, `sampoLongRoles` | a number | the same, with long names | the same two |
 /// | `alarm`, `cluster`, `members`, `members_removed` | | | none: they belong to one cluster |
 ///
 /// All numbers are big-endian. The versions of etcd in `meta` and `cluster` are left out, so that

@@ -2,10 +2,8 @@ package sampo.state.mvcc;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -14,10 +12,14 @@ import sampo.storage.Backend;
 /// A backup file ([BackupFormat]), to be verified or restored.
 public final class Backup {
 
-  private final Path file;
+  private final FileChannel file;
+  private final String name;
 
-  public Backup(Path file) {
+  /// @param file stays open
+  /// @param name names the file in messages
+  public Backup(FileChannel file, String name) {
     this.file = file;
+    this.name = name;
   }
 
   /// The content of a backup.
@@ -38,12 +40,8 @@ public final class Backup {
 
   /// The SHA-256 at the end of the file, which identifies the backup.
   public byte[] digest() throws IOException {
-    try (var channel = FileChannel.open(file)) {
-      var digest = ByteBuffer.allocate(BackupFormat.DIGEST_BYTES);
-      channel.position(channel.size() - digest.capacity());
-      while (digest.hasRemaining() && channel.read(digest) >= 0) {}
-      return digest.array();
-    }
+    file.position(file.size() - BackupFormat.DIGEST_BYTES);
+    return Channels.newInputStream(file).readNBytes(BackupFormat.DIGEST_BYTES);
   }
 
   /// Writes the content of the backup into an empty backend. The resulting store belongs to a new
@@ -76,15 +74,14 @@ public final class Backup {
   }
 
   private Content read(BackupReader.Rows rows) throws IOException {
-    try (var in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
-      var reader = new BackupReader(in, file.toString(), BackupSource.sha256());
-      long size = Files.size(file);
-      if (size % BackupFormat.BLOCK != BackupFormat.DIGEST_BYTES) {
-        throw reader.damaged("its length of " + size + " bytes is not that of a whole backup");
-      }
-      BackupReader.Summary all = reader.read(rows);
-      StoreHead head = all.head();
-      return new Content(head.revision(), head.compactRevision(), all.rows(), all.bytes());
+    var in = new BufferedInputStream(Channels.newInputStream(file.position(0)), 1 << 16);
+    var reader = new BackupReader(in, name, BackupSource.sha256());
+    long size = file.size();
+    if (size % BackupFormat.BLOCK != BackupFormat.DIGEST_BYTES) {
+      throw reader.damaged("its length of " + size + " bytes is not that of a whole backup");
     }
+    BackupReader.Summary all = reader.read(rows);
+    StoreHead head = all.head();
+    return new Content(head.revision(), head.compactRevision(), all.rows(), all.bytes());
   }
 }

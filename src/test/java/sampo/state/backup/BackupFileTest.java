@@ -81,8 +81,6 @@ final class BackupFileTest {
     Files.createDirectories(folder.resolve("data/member/snap"));
     Files.createFile(folder.resolve("data/member/snap/db"));
     assertRefused(folder.resolve("data"), Digest.REQUIRED, "is the data folder of an etcd");
-    Path packed = Files.write(folder.resolve("packed"), new byte[] {0x1f, (byte) 0x8b, 8, 0});
-    assertRefused(packed, Digest.REQUIRED, "is packed with gzip: unpack it first");
     Path text = Files.writeString(folder.resolve("text"), "key: value\n");
     assertRefused(text, Digest.REQUIRED, "the file does not begin as one of bbolt");
   }
@@ -107,10 +105,9 @@ final class BackupFileTest {
     assertRefused(file, Digest.IGNORED, "the rows have more bytes than the file");
   }
 
-  /// `sampo snapshot` has little memory, and a value can have 64 MiB: it is in its page, and copied
-  /// once.
+  /// `sampo snapshot` has little memory, and a value can have 64 MiB.
   @Test
-  void aLargeValueIsCopiedOnce() throws IOException {
+  void aLargeValueIsInMemoryOnce() throws IOException {
     int large = 16 << 20;
     var rows = new TreeMap<byte[], byte[]>(Arrays::compareUnsigned);
     var pair = KeyValue.newBuilder().setVersion(1).setKey(ByteString.copyFromUtf8("key"));
@@ -124,7 +121,7 @@ final class BackupFileTest {
       assertThat(backup.verify().status().keys()).isEqualTo(1);
     }
     assertThat(thread.getCurrentThreadAllocatedBytes() - before)
-        .isBetween(2L * large, 5L * large / 2);
+        .isBetween((long) large, 3L * large / 2);
   }
 
   /// Each counter counts a part of the keys.

@@ -8,14 +8,20 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import process.fixture.BoltRows;
 import sampo.bolt.BoltFile;
 import sampo.bolt.Samples;
+import sampo.etcd.authpb.Role;
+import sampo.etcd.authpb.User;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
@@ -158,6 +164,58 @@ final class EtcdBackupTest {
     assertThat(auth.state().revision()).isEqualTo(10);
     assertThat(auth.state().users().keySet()).containsExactly("alice", "carol", "root");
     assertThat(auth.state().roles().get("reader").getKeyPermissionCount()).isEqualTo(3);
+  }
+
+  /// Sampo 0.2 has accepted names that are longer than a key of bbolt can be.
+  @Test
+  void usersAndRolesWithLongNamesAreSavedAndRestored() throws IOException {
+    var store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var batch = store.begin();
+    for (int length : new int[] {1, 32_768, 32_769, 40_000, 1_000_000}) {
+      String name = "n".repeat(length);
+      var key = ByteString.copyFromUtf8(name);
+      batch.putRow("authRoles", key, Role.newBuilder().setName(name).build().toByteString());
+      var user = User.newBuilder().setName(name).addRoles(name);
+      batch.putRow("authUsers", key, user.build().toByteString());
+    }
+    batch.commit(2, 1);
+    Path file = save(store);
+    Store restored = restore(file, 0);
+    for (String table : List.of("authUsers", "authRoles")) {
+      assertThat(restored.rows(table)).hasSize(5).isEqualTo(store.rows(table));
+      assertThat(rows(file, table)).as("the rows that etcd reads").hasSize(2);
+    }
+    if (BoltRows.isInstalled()) {
+      var _ = BoltRows.compare(file);
+    }
+  }
+
+  /// etcd up to 3.6 accepts any bytes as a name.
+  @Test
+  void namesThatAreNotUtf8AreRestoredWithEscapes() throws IOException {
+    byte[] name = {'c', (byte) 0xe9, (byte) 0xc3, (byte) 0xa4};
+    var roles = new TreeMap<byte[], byte[]>(Arrays::compareUnsigned);
+    roles.put(name, HexFormat.of().parseHex("0a0463e9c3a4"));
+    var users = new TreeMap<byte[], byte[]>(Arrays::compareUnsigned);
+    users.put(name, HexFormat.of().parseHex("0a0463e9c3a4" + "1a026364" + "1a0463e9c3a4"));
+    Path file = folder.resolve("latin-1");
+    Samples.write(Map.of("authRoles", roles, "authUsers", users), file);
+    var rows = new MemoryBackend();
+    try (var backup = BackupFile.open(file, Digest.IGNORED)) {
+      backup.restore(rows, 0);
+    }
+    var auth = AuthStore.fresh();
+    AuthMachine.restore(Store.open(rows, StoreLimits.defaults()), auth);
+    String escaped = "c\\xe9ä";
+    assertThat(auth.state().roles()).containsOnlyKeys(escaped);
+    assertThat(auth.state().users().get(escaped).getRolesList()).containsExactly(escaped, "cd");
+  }
+
+  @Test
+  void aStoreWithAVeryHighRevisionIsSavedAndRestored() throws IOException {
+    long bump = 9_000_000_000_000_000_000L;
+    Store store = restore(Samples.etcd("3.7-full.db", folder), bump);
+    assertThat(restore(save(store), 0).view().revision()).isEqualTo(bump + 17);
   }
 
   @Test

@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.etcd.EtcdError;
@@ -52,6 +56,20 @@ class BackupTest {
     return Files.write(folder.resolve("backup"), bytes);
   }
 
+  private final List<FileChannel> opened = new ArrayList<>();
+
+  private Backup backup(Path file) throws IOException {
+    opened.add(FileChannel.open(file));
+    return new Backup(opened.getLast(), file.toString());
+  }
+
+  @AfterEach
+  void closeFiles() throws IOException {
+    for (FileChannel file : opened) {
+      file.close();
+    }
+  }
+
   @Test
   void hasTheLengthThatEtcdClientsRequire() {
     byte[] bytes = bytes(ReleasedBackup.of(store().store()));
@@ -60,7 +78,7 @@ class BackupTest {
 
   @Test
   void anEmptyStoreCanBeBackedUp() throws IOException {
-    var content = new Backup(file(bytes(ReleasedBackup.of(new RandomStore(1).store())))).verify();
+    var content = backup(file(bytes(ReleasedBackup.of(new RandomStore(1).store())))).verify();
     assertThat(content.revision()).isEqualTo(1);
     assertThat(content.rows()).isZero();
   }
@@ -74,7 +92,7 @@ class BackupTest {
     random.compact(random.store().view().revision());
     random.removeCompacted();
     var restored = new MemoryBackend();
-    new Backup(file(bytes(source))).restore(restored, 0, Set.of());
+    backup(file(bytes(source))).restore(restored, 0, Set.of());
     var store = Store.open(restored, StoreLimits.defaults());
     assertThat(store.view().revision()).isEqualTo(then.revision());
     assertThat(store.view().compactRevision()).isEqualTo(100);
@@ -87,8 +105,7 @@ class BackupTest {
   @Test
   void aRestoredStoreIsTheFirstEntryOfANewLogAndHasNoOldMembers() throws IOException {
     var restored = new MemoryBackend();
-    new Backup(file(bytes(ReleasedBackup.of(store().store()))))
-        .restore(restored, 0, Set.of("members"));
+    backup(file(bytes(ReleasedBackup.of(store().store())))).restore(restored, 0, Set.of("members"));
     var store = Store.open(restored, StoreLimits.defaults());
     assertThat(store.installedAt()).isEqualTo(new Store.Installed(1, 0));
     assertThat(store.isAsInstalled()).isTrue();
@@ -103,7 +120,7 @@ class BackupTest {
     var random = store();
     long revision = random.store().view().revision();
     var restored = new MemoryBackend();
-    new Backup(file(bytes(ReleasedBackup.of(random.store())))).restore(restored, 1000, Set.of());
+    backup(file(bytes(ReleasedBackup.of(random.store())))).restore(restored, 1000, Set.of());
     var store = Store.open(restored, StoreLimits.defaults());
     assertThat(store.view().revision()).isEqualTo(revision + 1000);
     assertThatThrownBy(() -> store.view().range(ALL.toBuilder().setRevision(revision).build()))
@@ -126,7 +143,7 @@ class BackupTest {
       byte[] damaged = bytes.clone();
       damaged[at] ^= 0x10;
       Path file = file(damaged);
-      assertThatThrownBy(() -> new Backup(file).verify())
+      assertThatThrownBy(() -> backup(file).verify())
           .as("byte %d", at)
           .isInstanceOf(IOException.class)
           .hasMessageContaining("is no backup, or a damaged one");
@@ -138,7 +155,7 @@ class BackupTest {
     byte[] bytes = bytes(ReleasedBackup.of(store().store()));
     for (int length : new int[] {0, 1, 32, 544, bytes.length - 512, bytes.length - 1}) {
       Path file = file(Arrays.copyOf(bytes, length));
-      assertThatThrownBy(() -> new Backup(file).verify()).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> backup(file).verify()).isInstanceOf(IOException.class);
     }
   }
 
@@ -154,7 +171,7 @@ class BackupTest {
       var rest = new ByteArrayOutputStream();
       rest.writeBytes(first);
       rest.writeBytes(bytes(source));
-      assertThat(new Backup(file(rest.toByteArray())).verify().rows()).isEqualTo(300);
+      assertThat(backup(file(rest.toByteArray())).verify().rows()).isEqualTo(300);
     }
   }
 
