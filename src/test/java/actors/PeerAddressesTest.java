@@ -25,6 +25,15 @@ final class PeerAddressesTest {
     assertThat(addresses.members()).doesNotContainKey(C);
   }
 
+  /// An address can reach the wrong member. The commit index in a heartbeat is only true for the
+  /// log of the member that it is meant for.
+  @Test
+  void aMessageForAnotherMemberIsNotAccepted() {
+    var heartbeat = new Raft.Heartbeat(B, 4, 9, 0);
+    assertThat(addresses.isOfPeer(new PeerMessage(7, A, heartbeat), A)).isTrue();
+    assertThat(addresses.isOfPeer(new PeerMessage(7, C, heartbeat), A)).isFalse();
+  }
+
   @Test
   void whatIsNoAddressIsNotLearned() {
     for (var garbage :

@@ -135,6 +135,18 @@ final class AuthTest {
         "UNKNOWN: bcrypt: password length exceeds 72 bytes");
   }
 
+  /// bcrypt itself ignores all bytes after the 72nd.
+  @Test
+  void anExtensionOfTheLongestPasswordIsWrong() {
+    var longest = "p".repeat(72);
+    anonymous.userAdd(AuthUserAddRequest.newBuilder().setName("u").setPassword(longest).build());
+    auth.enable();
+    assertThat(auth.token("u", longest)).isNotEmpty();
+    refused(
+        () -> auth.token("u", longest + "x"),
+        "INVALID_ARGUMENT: etcdserver: authentication failed, invalid user ID or password");
+  }
+
   // -- permissions
 
   @Test
