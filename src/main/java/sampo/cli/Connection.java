@@ -3,8 +3,11 @@ package sampo.cli;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
@@ -13,26 +16,29 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import java.net.ConnectException;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import sampo.client.LostConnection;
+import sampo.etcd.etcdserverpb.MaintenanceGrpc;
+import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.tools.probe.Login;
 
 /// The connections of a command to the members, which it tries in the given order.
 ///
 /// A read is sent to the next member if one is unavailable. A write is sent to the next member only
-/// if no connection could be opened, because otherwise it might be applied twice.
+/// if no connection could be opened (see [Unreachable]), because otherwise it might be applied
+/// twice.
 final class Connection implements AutoCloseable {
 
   private static final long PAUSE_MILLIS = 500;
@@ -49,7 +55,7 @@ final class Connection implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
   /// Why members could not be reached.
-  private final Map<String, String> unreached = new ConcurrentSkipListMap<>();
+  private final Map<String, Throwable> unreached = new ConcurrentSkipListMap<>();
 
   /// @param endpoints as `host:port` or `https://host:port`
   /// @param dialTimeout time for opening a connection to one member
@@ -70,7 +76,7 @@ final class Connection implements AutoCloseable {
   /// @throws StatusRuntimeException if the request has failed
   /// @throws NoMemberAnswers if no member could be reached
   <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
-    return call(method, request, e -> LostConnection.isUnavailable(e.getStatus()));
+    return call(method, request, Connection::isUnavailable);
   }
 
   /// Sends a write to the first member that can be reached.
@@ -126,9 +132,12 @@ final class Connection implements AutoCloseable {
   /// @throws NoMemberAnswers if no member could be reached
   <Q, A> Iterator<A> stream(MethodDescriptor<Q, A> method, Q request) {
     for (String endpoint : endpoints) {
-      ManagedChannel channel = channel(endpoint);
+      if (isSilent(endpoint)) {
+        continue;
+      }
       Iterator<A> responses =
-          ClientCalls.blockingServerStreamingCall(channel, method, CallOptions.DEFAULT, request);
+          ClientCalls.blockingServerStreamingCall(
+              channel(endpoint), method, CallOptions.DEFAULT, request);
       try {
         boolean unused = responses.hasNext();
         return responses;
@@ -140,6 +149,41 @@ final class Connection implements AutoCloseable {
       }
     }
     throw noMemberAnswers();
+  }
+
+  /// Waits until the connection to a member is open or has failed, and returns true if neither
+  /// happens in time. Streams need this, because they have no deadline.
+  boolean isSilent(String endpoint) {
+    var channel = channel(endpoint);
+    long deadline = System.nanoTime() + dialTimeout.plus(commandTimeout).toNanos();
+    for (var state = channel.getState(true);
+        state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING;
+        state = channel.getState(true)) {
+      var changed = new CountDownLatch(1);
+      channel.notifyWhenStateChanged(state, changed::countDown);
+      try {
+        if (!changed.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          note(endpoint, new Unreachable(endpoint, dial.flags(), Status.DEADLINE_EXCEEDED));
+          return true;
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt(); // cancels the call that follows
+        return false;
+      }
+    }
+    return false;
+  }
+
+  /// Fails unless a member can be reached. For commands that use connections of their own, and
+  /// would otherwise report each failed request.
+  ///
+  /// @throws NoMemberAnswers if no member could be reached
+  void requireMember() {
+    try {
+      var _ = write(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    } catch (StatusRuntimeException rejected) {
+      // A member has responded. The command reports what its own requests get.
+    }
   }
 
   /// Opens a stream of requests and responses at one member. It has no timeout, but fails if the
@@ -160,7 +204,7 @@ final class Connection implements AutoCloseable {
       try {
         return login.token(channel(endpoint));
       } catch (StatusRuntimeException e) {
-        if (!LostConnection.isUnavailable(e.getStatus())) {
+        if (!isUnavailable(e)) {
           throw e;
         }
         note(endpoint, e);
@@ -171,15 +215,17 @@ final class Connection implements AutoCloseable {
 
   /// Keeps why a member could not be reached, for the error if none can.
   void note(String endpoint, Throwable failure) {
-    unreached.put(endpoint, cause(failure));
+    unreached.put(endpoint, failure);
   }
 
   NoMemberAnswers noMemberAnswers() {
-    var why = Set.copyOf(unreached.values());
+    var causes = new TreeMap<String, String>();
+    unreached.forEach((endpoint, failure) -> causes.put(endpoint, cause(failure)));
+    var why = Set.copyOf(causes.values());
     var reasons =
         why.size() == 1
             ? why.iterator().next()
-            : unreached.entrySet().stream()
+            : causes.entrySet().stream()
                 .map(each -> each.getKey() + " " + each.getValue())
                 .collect(Collectors.joining("; "));
     return new NoMemberAnswers(
@@ -210,24 +256,23 @@ final class Connection implements AutoCloseable {
     throw noMemberAnswers();
   }
 
-  static boolean neverReached(StatusRuntimeException failure) {
-    for (Throwable t = failure.getCause(); t != null; t = t.getCause()) {
-      if (t instanceof ConnectException || t instanceof UnknownHostException) {
-        return true;
-      }
-    }
-    return false;
+  private static boolean isUnavailable(StatusRuntimeException failure) {
+    return neverReached(failure) || LostConnection.isUnavailable(failure.getStatus());
   }
 
-  /// Why a member could not be reached, such as `Connection refused`.
+  static boolean neverReached(StatusRuntimeException failure) {
+    return Unreachable.in(failure) != null;
+  }
+
+  /// Why a member could not be reached, such as `Connection refused`, and what to do.
   static String cause(Throwable failure) {
-    Throwable last = failure;
-    while (last.getCause() != null) {
-      last = last.getCause();
+    var unreachable = Unreachable.in(failure);
+    if (unreachable != null) {
+      return unreachable.diagnosis();
     }
-    return last instanceof UnknownHostException
-        ? "unknown host"
-        : String.valueOf(last.getMessage()).replaceFirst(".*error\\(-\\d+\\): ", "");
+    return failure instanceof StatusException rejected
+        ? ExitCodes.text(rejected.getStatus())
+        : Unreachable.rootMessage(failure);
   }
 
   /// The connection to a member, which all requests share. If it has failed, it is opened again.

@@ -14,8 +14,8 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 @Command(
     name = "defrag",
     description = {
-      "Returns the space of deleted data to the disk, one member after the other.",
-      "Members of Sampo do so by themselves."
+      "Reclaims the disk space of deleted data, one member at a time.",
+      "Sampo members also do this automatically."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
@@ -58,7 +58,7 @@ final class Defrag implements Callable<Integer>, Tabular {
               DefragmentRequest.getDefaultInstance());
       return "";
     } catch (StatusRuntimeException e) {
-      return EndpointCommand.reason(e);
+      return ExitCodes.reason(e);
     }
   }
 }

@@ -16,12 +16,18 @@ import sampo.tools.probe.Login;
 ///
 /// @param tls null if no endpoint uses TLS
 /// @param login adds the user's token to each call; null without a user
-record Dial(@Nullable SslContext tls, @Nullable Login login)
+/// @param flags the prefix of the flags that configure TLS for these endpoints, for error messages
+record Dial(@Nullable SslContext tls, @Nullable Login login, String flags)
     implements Function<String, NettyChannelBuilder> {
 
   private static final String HTTPS = "https://";
   private static final String UNIX = "unix://";
   private static final String UNIXS = "unixs://";
+
+  /// For the endpoints of `--endpoints`.
+  Dial(@Nullable SslContext tls, @Nullable Login login) {
+    this(tls, login, "--");
+  }
 
   static boolean isSecure(String endpoint) {
     return endpoint.startsWith(HTTPS) || endpoint.startsWith(UNIXS);
@@ -35,6 +41,8 @@ record Dial(@Nullable SslContext tls, @Nullable Login login)
   @Override
   public NettyChannelBuilder apply(String endpoint) {
     var builder = isSocket(endpoint) ? throughSocket(endpoint) : throughPort(endpoint);
+    // The first interceptor is the innermost, so it also sees the calls of the login.
+    builder.intercept(new TransportErrors(endpoint, flags));
     if (login != null) {
       builder.intercept(login);
     }

@@ -29,7 +29,7 @@ import sampo.etcd.etcdserverpb.StatusResponse;
 /// `sampo endpoint`.
 @Command(
     name = "endpoint",
-    description = "Asks each member for its health, its status or a hash of its keys.",
+    description = "Shows the health, status or key-value hash of members.",
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
@@ -70,24 +70,15 @@ final class EndpointCommand {
 
     /// Why a member did not answer; null if it did.
     final @Nullable String failure(CompletableFuture<A> answer) {
-      return answer.isCompletedExceptionally() ? reason(answer.exceptionNow()) : null;
+      return answer.isCompletedExceptionally() ? ExitCodes.reason(answer.exceptionNow()) : null;
     }
-  }
-
-  /// Why a member did not answer.
-  static String reason(Throwable failure) {
-    if (!(failure instanceof StatusRuntimeException refused)) {
-      return String.valueOf(failure.getMessage());
-    }
-    return Connection.neverReached(refused)
-        ? "no member answers there: " + Connection.cause(refused)
-        : ExitCodes.text(refused.getStatus());
   }
 
   /// `sampo endpoint health`.
   @Command(
       name = "health",
-      description = "Reads a key at each member; fails if one has no leader, or an alarm.")
+      description =
+          "Checks the health of each endpoint. Fails if a member has no leader or has an alarm.")
   static final class Health extends OfEach<Health.Checked> {
 
     /// @param error is empty for a healthy member
@@ -119,7 +110,7 @@ final class EndpointCommand {
         var _ = cluster.at(address, KVGrpc.getRangeMethod(), read);
       } catch (StatusRuntimeException e) {
         if (!EtcdError.PERMISSION_DENIED.text().equals(e.getStatus().getDescription())) {
-          return reason(e);
+          return ExitCodes.reason(e);
         }
       }
       try {
@@ -175,10 +166,10 @@ final class EndpointCommand {
   @Command(
       name = "status",
       description = {
-        "Shows what each member says of itself; fails if one does not answer.",
-        "Endpoint, ID, version, storage version, db size, in use, percentage not in use, quota, is"
-            + " leader, is learner, raft term, raft index, raft applied index, errors, downgrade"
-            + " target version, downgrade enabled"
+        "Shows the status of each endpoint. Fails if one does not respond.",
+        "Columns: endpoint, ID, version, storage version, db size, in use, percentage not in use,"
+            + " quota, is leader, is learner, raft term, raft index, raft applied index, errors,"
+            + " downgrade target version, downgrade enabled."
       })
   static final class Status extends OfEach<StatusResponse> {
     @Override
@@ -209,9 +200,14 @@ final class EndpointCommand {
   /// `sampo endpoint hashkv`.
   @Command(
       name = "hashkv",
-      description = "Shows a hash of all keys at each member, which must be the same.")
+      description =
+          "Shows a hash of the key-value history of each endpoint. The hashes of one revision must"
+              + " be equal.")
   static final class HashKv extends OfEach<HashKVResponse> {
-    @Option(names = "--rev", paramLabel = "REVISION", description = "The keys at this revision.")
+    @Option(
+        names = "--rev",
+        paramLabel = "REVISION",
+        description = "Hash up to this revision (default: the latest).")
     private long revision;
 
     @Override

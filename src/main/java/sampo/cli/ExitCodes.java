@@ -1,9 +1,19 @@
 package sampo.cli;
 
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -54,8 +64,8 @@ final class ExitCodes {
         report(command, "Error: " + oneLine(reason));
         return reason.exitCode();
       }
-      case StatusRuntimeException refused -> report(command, "Error: " + text(refused.getStatus()));
-      default -> report(command, name(command) + ": " + oneLine(failure));
+      case StatusRuntimeException refused -> report(command, "Error: " + reason(refused));
+      default -> report(command, name(command) + ": " + reason(failure));
     }
     return FAILED;
   }
@@ -74,9 +84,39 @@ final class ExitCodes {
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && isOurs(description)) {
       return "no answer in time (--command-timeout)";
     }
-    return description == null
-        ? status.getCode().name()
+    return description == null || description.isBlank()
+        ? "the request failed with gRPC code %d and no message: see the log of the member"
+            .formatted(status.getCode().value())
         : description.lines().findFirst().orElse("");
+  }
+
+  /// Why something failed, in one line. The message of Java's exceptions for files is only a path.
+  static String reason(Throwable failure) {
+    var cause = failure.getCause();
+    return switch (failure) {
+      case CompletionException _, ExecutionException _, UncheckedIOException _ when cause != null ->
+          reason(cause);
+      case StatusRuntimeException rejected ->
+          Connection.neverReached(rejected)
+              ? "no member answers there: " + Connection.cause(rejected)
+              : text(rejected.getStatus());
+      case StatusException rejected -> reason(rejected.getStatus().asRuntimeException());
+      case FileSystemException file when file.getReason() == null ->
+          oneLine(file) + ": " + reasonOfFile(file);
+      case InterruptedException _ -> "interrupted";
+      default -> oneLine(failure);
+    };
+  }
+
+  private static String reasonOfFile(FileSystemException failure) {
+    return switch (failure) {
+      case AccessDeniedException _ -> "permission denied";
+      case NoSuchFileException _ -> "no such file or directory";
+      case FileAlreadyExistsException _ -> "file exists";
+      case NotDirectoryException _ -> "not a directory";
+      case DirectoryNotEmptyException _ -> "directory not empty";
+      default -> "cannot be used";
+    };
   }
 
   /// Whether the deadline ended in this process. gRPC's client then adds a long text about its
@@ -87,9 +127,11 @@ final class ExitCodes {
 
   private static String oneLine(Throwable failure) {
     String message = failure.getMessage();
-    return message == null
-        ? failure.getClass().getSimpleName()
-        : Characters.visible(message.strip());
+    if (message == null) {
+      var cause = failure.getCause();
+      return cause == null ? failure.getClass().getSimpleName() : reason(cause);
+    }
+    return Characters.visible(message.strip());
   }
 
   private static String suggestion(ParameterException misuse) {

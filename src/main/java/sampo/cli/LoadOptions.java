@@ -55,18 +55,23 @@ final class LoadOptions {
   @Option(names = "--no-progress", description = "Show no progress bar.")
   private boolean noProgress;
 
+  /// @throws NoMemberAnswers if no member can be reached
   Load load(ClientOptions options) {
-    try {
-      return new Load(
-          options.endpoints(),
-          options.dial(),
-          connections,
-          clients,
-          threads,
-          Duration.ofSeconds(warmupSeconds),
-          total == null ? Long.MAX_VALUE : total,
-          longest(),
-          ratePerSecond);
+    var dial = options.dial();
+    try (var cluster = options.connect(options.endpoints(), dial)) {
+      var load =
+          new Load(
+              options.endpoints(),
+              dial,
+              connections,
+              clients,
+              threads,
+              Duration.ofSeconds(warmupSeconds),
+              total == null ? Long.MAX_VALUE : total,
+              longest(),
+              ratePerSecond);
+      cluster.requireMember();
+      return load;
     } catch (IllegalArgumentException e) {
       throw options.misuse(String.valueOf(e.getMessage()));
     }

@@ -109,6 +109,7 @@ final class MakeMirror implements Callable<Integer> {
     }
     try (Connection from = options.connect();
         Connection to = options.connect(members(), dial())) {
+      to.requireMember();
       long next = revision > 0 ? revision : copyAll(from, to) + 1;
       var range = Keys.range(prefix, null, true, false);
       var changes =
@@ -139,7 +140,8 @@ final class MakeMirror implements Callable<Integer> {
         secure
             ? Security.forGrpc(ClientContext.of(trusted, certificate, key, false).context())
             : null,
-        UserOptions.login("--dest-user", user, password, options));
+        UserOptions.login("--dest-user", user, password, options),
+        "--dest-");
   }
 
   private void report() {

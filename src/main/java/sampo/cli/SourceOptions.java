@@ -63,6 +63,7 @@ final class SourceOptions {
             ? Security.forGrpc(
                 ClientContext.of(trusted, certificate, key, believesAnybody).context())
             : null,
-        UserOptions.login("--from-user", user, password, options));
+        UserOptions.login("--from-user", user, password, options),
+        "--from-");
   }
 }

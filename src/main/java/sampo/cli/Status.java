@@ -15,48 +15,41 @@ import sampo.etcd.etcdserverpb.StatusResponse;
 /// `sampo status`: etcdctl's `endpoint status`.
 @Command(
     name = "status",
-    hidden = true, // a short form of endpoint status
     description = {
-      "Shows what each endpoint says of itself; fails if one does not answer.",
-      "Endpoint, ID, version, db size, is leader, is learner, raft term, raft index, applied"
-          + " index, errors"
+      "Shows a short form of endpoint status.",
+      "Columns: endpoint, ID, version, db size, is leader, is learner, raft term, raft index, raft"
+          + " applied index, errors. Fails if an endpoint does not respond."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 public final class Status implements Callable<Integer>, Tabular {
 
   @Mixin private ClientOptions options = new ClientOptions();
+  @Mixin private Targets targets = new Targets();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() {
     Map<String, StatusResponse> answers = new LinkedHashMap<>();
     try (Connection cluster = options.connect()) {
-      for (String endpoint : cluster.endpoints()) {
+      int exitCode = 0;
+      for (var target : targets.of(cluster, options)) {
+        var endpoint = target.address();
         try {
           answers.put(
               endpoint,
               cluster.at(
                   endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
         } catch (StatusRuntimeException e) {
+          exitCode = CommandFailed.FAILED;
           spec.commandLine()
               .getErr()
-              .println(
-                  "Failed to get the status of endpoint %s (%s)".formatted(endpoint, reason(e)));
+              .printf(
+                  "Failed to get the status of endpoint %s (%s)%n", endpoint, ExitCodes.reason(e));
         }
       }
       options.output().status(answers);
-      return answers.size() == cluster.endpoints().size() ? 0 : 1;
+      return exitCode;
     }
-  }
-
-  private static String reason(StatusRuntimeException failure) {
-    if (Connection.neverReached(failure)) {
-      return "no member answers";
-    }
-    String description = failure.getStatus().getDescription();
-    return description == null
-        ? failure.getStatus().getCode().name()
-        : description.lines().findFirst().orElse("");
   }
 }

@@ -12,7 +12,9 @@ final class Targets {
   /// @param address for a [Connection]
   record Target(String name, String address) {}
 
-  @Option(names = "--cluster", description = "Ask all members, whose URLs --endpoints tell.")
+  @Option(
+      names = "--cluster",
+      description = "Use the client URLs of all members in the member list.")
   private boolean all;
 
   List<Target> of(Connection cluster, ClientOptions options) {

@@ -83,7 +83,12 @@ public final class Verify implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (Probe probe = start(plan())) {
+    var dial = options.dial();
+    var plan = plan(dial);
+    try (var cluster = options.connect(plan.endpoints(), dial)) {
+      cluster.requireMember();
+    }
+    try (Probe probe = start(plan)) {
       Thread undo = Thread.ofPlatform().unstarted(probe::cleanUp);
       Runtime.getRuntime().addShutdownHook(undo);
       long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
@@ -114,11 +119,11 @@ public final class Verify implements Callable<Integer> {
     }
   }
 
-  private Plan plan() {
+  private Plan plan(Dial dial) {
     try {
       return new Plan(
           options.endpoints(),
-          options.dial(),
+          dial,
           prefix == null ? "sampo-verify/" + UUID.randomUUID() + "/" : prefix,
           clients,
           keys,

@@ -119,7 +119,7 @@ final class Watch implements Callable<Integer> {
                   try {
                     feed.run();
                   } catch (RuntimeException failed) {
-                    complain("Error: " + EndpointCommand.reason(failed));
+                    complain("Error: " + ExitCodes.reason(failed));
                   } catch (InterruptedException ended) {
                     Thread.currentThread().interrupt();
                   }

@@ -59,7 +59,7 @@ final class WatchFeed {
   void run() throws InterruptedException {
     while (true) {
       for (String endpoint : cluster.endpoints()) {
-        if (isDoneAt(endpoint)) {
+        if (!cluster.isSilent(endpoint) && isDoneAt(endpoint)) {
           return;
         }
       }

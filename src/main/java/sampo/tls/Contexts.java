@@ -1,6 +1,7 @@
 package sampo.tls;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -33,6 +34,9 @@ record Contexts(SSLContext server, SSLContext client, Instant expiry) {
           bytes.put(file, Files.readAllBytes(file));
         } catch (NoSuchFileException missing) {
           throw new InvalidTls(file + " does not exist");
+        } catch (AccessDeniedException denied) {
+          throw new InvalidTls(
+              "cannot read %s: permission denied; let this user read it".formatted(file));
         } catch (IOException unreadable) {
           throw new InvalidTls("cannot read %s: %s".formatted(file, unreadable.getMessage()));
         }

@@ -78,7 +78,8 @@ final class ConnectionTest {
   void anErrorSaysThatNoMemberAnswers() {
     assertThatThrownBy(() -> read(NOBODY, "127.0.0.1:2"))
         .isInstanceOf(NoMemberAnswers.class)
-        .hasMessage("no member answers at 127.0.0.1:1, 127.0.0.1:2: Connection refused");
+        .hasMessageStartingWith(
+            "no member answers at 127.0.0.1:1, 127.0.0.1:2: Connection refused");
   }
 
   private static void read(String... endpoints) {
