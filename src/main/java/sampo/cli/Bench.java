@@ -136,8 +136,8 @@ public final class Bench implements Runnable {
 
   private static int run(ClientOptions options, LoadOptions loadOptions, Supplier<Work> what)
       throws InterruptedException {
-    Load load = loadOptions.load(options);
     Work work = work(options, what);
+    Load load = loadOptions.load(options);
     try (var _ = new EarlyEnd(Thread.currentThread())) {
       return report(options, loadOptions, progress -> Generator.run(load, work, progress));
     }

@@ -13,7 +13,6 @@ import sampo.etcd.etcdserverpb.MemberPromoteRequest;
 import sampo.etcd.etcdserverpb.MemberPromoteResponse;
 import sampo.etcd.etcdserverpb.MemberUpdateRequest;
 import sampo.etcd.etcdserverpb.MoveLeaderRequest;
-import sampo.etcd.etcdserverpb.MoveLeaderResponse;
 import sampo.etcd.etcdserverpb.StatusRequest;
 
 /// `sampo member`: lists and changes the members of a running cluster.
@@ -148,18 +147,15 @@ public final class MemberCommand {
           cluster
               .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
               .getLeader();
-      var response = MoveLeaderResponse.getDefaultInstance();
-      if (leader != next.getID()) {
-        // The given endpoints come first: the leader's own URLs may be unreachable from here.
-        var endpoints = new ArrayList<>(cluster.endpoints());
-        members.stream()
-            .filter(member -> member.getID() == leader)
-            .forEach(member -> endpoints.addAll(endpoints(member)));
-        var request = MoveLeaderRequest.newBuilder().setTargetID(next.getID()).build();
-        response =
-            cluster.at(
-                leaderAmong(cluster, endpoints), MaintenanceGrpc.getMoveLeaderMethod(), request);
-      }
+      // The given endpoints come first: the leader's own URLs may be unreachable from here.
+      var endpoints = new ArrayList<>(cluster.endpoints());
+      members.stream()
+          .filter(member -> member.getID() == leader)
+          .forEach(member -> endpoints.addAll(endpoints(member)));
+      var request = MoveLeaderRequest.newBuilder().setTargetID(next.getID()).build();
+      var response =
+          cluster.at(
+              leaderAmong(cluster, endpoints), MaintenanceGrpc.getMoveLeaderMethod(), request);
       say(name(next) + " leads");
       options.print(
           Answer.of(response)

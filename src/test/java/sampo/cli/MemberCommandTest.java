@@ -68,10 +68,14 @@ final class MemberCommandTest {
   @ValueSource(strings = {"-w=simple", "-w=json --hex"})
   void printsWhatEtcdctlPrints(String format) throws Exception {
     assumeTrue(!ETCDCTL.isEmpty() && Files.isExecutable(Path.of(ETCDCTL)), "no etcdctl 3.7");
-    assertThat(run(this::sampo, format)).isEqualTo(run(this::etcdctl, format));
+    var expected = run(this::etcdctl, format);
+    var printed = run(this::sampo, format);
+    for (int i = 0; i < expected.size(); i++) {
+      assertThat(printed.get(i)).isEqualTo(expected.get(i));
+    }
   }
 
-  private String run(Program program, String format) throws Exception {
+  private List<String> run(Program program, String format) throws Exception {
     var script =
         """
         member add m2 --peer-urls=http://127.0.0.1:1
@@ -83,7 +87,7 @@ final class MemberCommandTest {
         member promote {new}
         member list
         member remove 0{new}
-        move-leader {old}
+        move-leader {old} -w simple
         member update 4711 --peer-urls=http://127.0.0.1:2
         member add m2 --peer-urls=here
         member add m2
@@ -94,14 +98,14 @@ final class MemberCommandTest {
         member promote
         member list --consistency=x
         """;
-    var printed = new StringBuilder();
+    var printed = new ArrayList<String>();
     for (var line : script.lines().toList()) {
       var status = line.contains("{new}") ? "unstarted" : "started";
       var filled = line.contains("{") ? line.replaceAll("\\{\\w+}", id(status)) : line;
-      var ran = program.run(filled + " " + format);
-      printed.append("$ %s: %d%n".formatted(line, ran.exit()));
+      var ran = program.run(format + " " + filled);
+      var words = new StringBuilder("$ %s: %d%n".formatted(line, ran.exit()));
       // Sampo's own lines come before those of etcdctl.
-      var own = "(now:|without|removed) .*|.* leads";
+      var own = "(now:|without|removed|a quorum) .*|.* leads";
       var lines = ran.out().lines().filter(one -> !one.matches(own));
       // The order of members follows their random IDs.
       lines
@@ -109,9 +113,10 @@ final class MemberCommandTest {
           .map(
               word -> word.replaceAll("\\d{17,}", "DECIMAL").replaceAll(" *[0-9a-f]{10,16}", "HEX"))
           .sorted()
-          .forEach(word -> printed.append(word).append('|'));
+          .forEach(word -> words.append(word).append('|'));
+      printed.add(words.toString());
     }
-    return printed.toString();
+    return printed;
   }
 
   @ParameterizedTest

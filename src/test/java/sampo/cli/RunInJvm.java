@@ -30,16 +30,10 @@ final class RunInJvm {
   static Ran run(String endpoint, int enough, Action then, List<String> words) throws Exception {
     var err = new StringWriter();
     var exit = new CompletableFuture<Integer>();
-    var program =
-        Main.commandLine(
-                _ -> {
-                  throw new AssertionError("no member is to be started");
-                },
-                Map.of())
-            .setErr(new PrintWriter(err, true));
     var all = new ArrayList<>(List.of("--endpoints", endpoint));
     all.addAll(words);
     var arranged = all.toArray(String[]::new);
+    var program = Main.commandLine(Map.of(), arranged).setErr(new PrintWriter(err, true));
     var console = System.out;
     try (var out = new Lines()) {
       System.setOut(new PrintStream(out, true, UTF_8));
