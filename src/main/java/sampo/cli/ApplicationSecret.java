@@ -12,10 +12,7 @@ import sampo.tls.SharedSecret;
 /// one.
 @Command(
     name = "application-secret",
-    description = {
-      "Prints the secret with which applications ask members that share a secret",
-      "(--peer-secret-file). An application that has it cannot act as a member."
-    },
+    description = {"Derives the secret for applications from the peer secret.", "Applications need it to call members that have --peer-secret-file. It does not let them act as members."},
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 final class ApplicationSecret implements Callable<Integer> {

@@ -16,11 +16,7 @@ import sampo.tools.bench.Workload;
 /// `sampo bench`: the load generator.
 @Command(
     name = "bench",
-    description = {
-      "Puts load on any etcd endpoint, and measures throughput and latency.",
-      "Each client sends its next request when the last one is answered.",
-      "Ctrl+C ends a run early, with a report of what was measured so far."
-    },
+    description = {"Measures the throughput and latency of Sampo or etcd.", "Each client sends its next request when it has the response to the previous one. Ctrl+C stops a run early and prints the report."},
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "put|range|txn|lease|watch")
@@ -35,7 +31,7 @@ public final class Bench implements Runnable {
 
   @Command(
       name = "put",
-      description = "Puts.",
+      description = "Benchmarks puts.",
       exitCodeOnInvalidInput = 128,
       mixinStandardHelpOptions = true)
   int put(
@@ -49,7 +45,7 @@ public final class Bench implements Runnable {
 
   @Command(
       name = "txn",
-      description = "Transactions of puts.",
+      description = "Benchmarks transactions of puts.",
       exitCodeOnInvalidInput = 128,
       mixinStandardHelpOptions = true)
   int txn(
@@ -69,7 +65,7 @@ public final class Bench implements Runnable {
 
   @Command(
       name = "range",
-      description = "Reads of one key, or of a range of keys.",
+      description = "Benchmarks reads of a key or a range.",
       exitCodeOnInvalidInput = 128,
       mixinStandardHelpOptions = true)
   int range(
@@ -83,19 +79,19 @@ public final class Bench implements Runnable {
 
   @Command(
       name = "lease",
-      description = "Grants of leases, or keep-alives of a lease for each client.",
+      description = "Benchmarks lease grants or keep-alives.",
       exitCodeOnInvalidInput = 128,
       mixinStandardHelpOptions = true)
   int lease(
       @Mixin ClientOptions options,
       @Mixin LoadOptions load,
-      @Option(names = "--keep-alive", description = "Keep leases alive instead of granting them.")
+      @Option(names = "--keep-alive", description = "Keep one lease per client alive instead of granting leases.")
           boolean keepAlive,
       @Option(
               names = "--ttl",
               paramLabel = "S",
               defaultValue = "60",
-              description = "Seconds of each lease (default: ${DEFAULT-VALUE}).")
+              description = "TTL of each lease in seconds (default: ${DEFAULT-VALUE}).")
           long ttlSeconds)
       throws InterruptedException {
     return run(
@@ -104,12 +100,7 @@ public final class Bench implements Runnable {
 
   @Command(
       name = "watch",
-      description = {
-        "Events of one key to many watchers, which are the clients of this load.",
-        "Latency is the time from a put until a watcher has its event. Without --rate, a put is"
-            + " sent",
-        "when fewer than --puts earlier ones are still missing at a watcher. --total counts puts."
-      },
+      description = {"Benchmarks the delivery of events to many watchers.", "Each client is a watcher of the same key. Latency is the time from a put until a watcher has its event. Without --rate, at most --puts events are undelivered at a time. --total counts puts."},
       exitCodeOnInvalidInput = 128,
       mixinStandardHelpOptions = true)
   int watch(
@@ -183,7 +174,7 @@ public final class Bench implements Runnable {
         names = "--val-size",
         paramLabel = "BYTES",
         defaultValue = "256",
-        description = "Bytes of each value (default: ${DEFAULT-VALUE}).")
+        description = "Size of each value (default: ${DEFAULT-VALUE}).")
     private int bytes;
   }
 }

@@ -11,7 +11,7 @@ import sampo.tools.bench.Report;
 /// `sampo check`.
 @Command(
     name = "check",
-    description = "Checks whether a cluster is fast and large enough.",
+    description = "Checks the throughput or memory use of a cluster.",
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
@@ -25,11 +25,7 @@ final class CheckCommand {
   /// `sampo check perf`.
   @Command(
       name = "perf",
-      description = {
-        "Writes at a steady rate for a minute, and deletes the keys again. Fails if the cluster",
-        "does not keep up, if a write takes 0.5 s, or if their times vary by 0.1 s.",
-        "s: 150 writes/s of 50 clients; m: 1,000 of 200; l: 8,000 of 500; xl: 15,000 of 1,000."
-      })
+      description = {"Checks whether the cluster sustains a write rate.", "Writes for a minute, and deletes the keys. Fails if the throughput is below 90 percent of the rate, a write takes over 0.5 s, or the standard deviation is over 0.1 s.", "Loads: s is 150 writes/s from 50 clients; m 1,000 from 200; l 8,000 from 500; xl 15,000 from 1,000."})
   static final class Perf extends LoadCheck {
 
     private static final int KEY_BYTES = 256;
@@ -41,14 +37,14 @@ final class CheckCommand {
     @Option(
         names = "--prefix",
         defaultValue = "/etcdctl-check-perf/",
-        description = "The keys; there must be none (default: ${DEFAULT-VALUE}).")
+        description = "Prefix of the keys, which must be unused (default: ${DEFAULT-VALUE}).")
     private String prefix = "";
 
     @Option(
         names = "--seconds",
         paramLabel = "S",
         defaultValue = "60",
-        description = "The time (default: ${DEFAULT-VALUE}).")
+        description = "Duration in seconds (default: ${DEFAULT-VALUE}).")
     private long seconds;
 
     @Override
@@ -115,11 +111,7 @@ final class CheckCommand {
   /// `sampo check datascale`.
   @Command(
       name = "datascale",
-      description = {
-        "Shows how much more memory the first member needs with some data, which are deleted"
-            + " again.",
-        "s: 10,000 pairs of 1 KiB; m: 100,000; l: 1,000,000; xl: 3,000,000."
-      })
+      description = {"Measures the memory that the first endpoint needs for data.", "Writes key-values of 1 KiB, and deletes them. Loads: s is 10,000 key-values; m 100,000; l 1,000,000; xl 3,000,000."})
   static final class Datascale extends LoadCheck {
 
     private static final int KEY_BYTES = 512;
@@ -129,10 +121,10 @@ final class CheckCommand {
     @Option(
         names = "--prefix",
         defaultValue = "/etcdctl-check-datascale/",
-        description = "The keys; there must be none (default: ${DEFAULT-VALUE}).")
+        description = "Prefix of the keys, which must be unused (default: ${DEFAULT-VALUE}).")
     private String prefix = "";
 
-    @Option(names = "--total", paramLabel = "N", description = "Another number of pairs.")
+    @Option(names = "--total", paramLabel = "N", description = "Number of key-values, instead of that of --load.")
     private long total;
 
     @Override

@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "completion",
     description =
-        "Prints a script by which a shell completes commands: source <(sampo completion bash)",
+        {"Prints a shell completion script.", "To load it, run source <(sampo completion bash)."},
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 final class CompletionCommand implements Runnable {

@@ -9,8 +9,7 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 /// `sampo downgrade`.
 @Command(
     name = "downgrade",
-    hidden = true,
-    description = "Prepares a cluster of etcd for the version before; Sampo needs no such thing.",
+    description = {"Manages the downgrade of an etcd cluster.", "A Sampo cluster does not need it: restart each member with the older release."},
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
@@ -34,9 +33,9 @@ final class DowngradeCommand {
   }
 
   /// `sampo downgrade validate`.
-  @Command(name = "validate", description = "Asks whether the cluster can take a version.")
+  @Command(name = "validate", description = "Checks whether the cluster can be downgraded to a version.")
   static final class Validate extends Request {
-    @Parameters(paramLabel = "VERSION", description = "Such as 3.6.")
+    @Parameters(paramLabel = "VERSION", description = "Target version, such as 3.6.")
     private String version = "";
 
     @Override
@@ -46,9 +45,9 @@ final class DowngradeCommand {
   }
 
   /// `sampo downgrade enable`.
-  @Command(name = "enable", description = "Lets members of a version join.")
+  @Command(name = "enable", description = "Starts a downgrade to a version.")
   static final class Enable extends Request {
-    @Parameters(paramLabel = "VERSION", description = "Such as 3.6.")
+    @Parameters(paramLabel = "VERSION", description = "Target version, such as 3.6.")
     private String version = "";
 
     @Override
@@ -58,7 +57,7 @@ final class DowngradeCommand {
   }
 
   /// `sampo downgrade cancel`.
-  @Command(name = "cancel", description = "Takes that back.")
+  @Command(name = "cancel", description = "Cancels a downgrade.")
   static final class Cancel extends Request {
     @Override
     Answer send(Connection cluster) {

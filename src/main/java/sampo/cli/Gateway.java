@@ -15,10 +15,7 @@ import sampo.tools.proxy.TcpProxy;
 /// `sampo gateway start`: etcd's `gateway`.
 @Command(
     name = Gateway.NAME,
-    description = {
-      "Forwards TCP connections to the members of a cluster.",
-      "A member that cannot be reached is left out for a while."
-    },
+    description = {"Forwards TCP connections to the members.", "An unreachable member is skipped for --retry-delay."},
     preprocessor = FlagNames.class,
     exitCodeOnInvalidInput = 1,
     mixinStandardHelpOptions = true)
@@ -34,7 +31,7 @@ final class Gateway implements Callable<Integer> {
       defaultValue = "1m",
       converter = ClientOptions.GoTime.class,
       description =
-          "How long a member that cannot be reached is left out (default: ${DEFAULT-VALUE}).")
+          "Delay before an unreachable member is retried (default: ${DEFAULT-VALUE}).")
   private Duration retryDelay = Duration.ZERO;
 
   @Override

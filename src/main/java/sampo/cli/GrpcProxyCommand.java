@@ -34,10 +34,7 @@ import sampo.tools.proxy.ProxyPort;
 /// that would change them, such as `--namespace`.
 @Command(
     name = GrpcProxyCommand.NAME,
-    description = {
-      "Forwards the requests of clients to the members of a cluster, with TLS on either side.",
-      "The responses are those of the members: none comes from a cache."
-    },
+    description = {"Forwards client requests to the members.", "Supports TLS on either side. Responses are never cached."},
     preprocessor = FlagNames.class,
     sortOptions = false,
     exitCodeOnInvalidInput = 1,
@@ -59,7 +56,7 @@ final class GrpcProxyCommand implements Callable<Integer> {
   @Option(
       names = "--metrics-addr",
       paramLabel = "URL",
-      description = "Another address, for /metrics and /health; http for no TLS.")
+      description = "Additional address for /metrics and /health; use http:// for no TLS.")
   private @Nullable String metricsAddress;
 
   @Option(
@@ -67,7 +64,7 @@ final class GrpcProxyCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "0",
       converter = ClientOptions.GoTime.class,
-      description = "Interval to ask the cluster for its members; 0 for never (default: 0).")
+      description = "Interval to refresh the endpoints from the member list; 0 disables it (default: 0).")
   private Duration syncInterval = Duration.ZERO;
 
   @Mixin private final Security security = new Security();
@@ -75,22 +72,22 @@ final class GrpcProxyCommand implements Callable<Integer> {
   @Option(
       names = "--cert-file",
       paramLabel = "PEM",
-      description = "Certificate shown to clients, then those that lead to its CA.")
+      description = "Server certificate for clients, followed by its intermediate certificates.")
   private @Nullable Path serverCertificate;
 
-  @Option(names = "--key-file", paramLabel = "PEM", description = "Its private key.")
+  @Option(names = "--key-file", paramLabel = "PEM", description = "Private key of --cert-file.")
   private @Nullable Path serverKey;
 
   @Option(
       names = "--trusted-ca-file",
       paramLabel = "PEM",
-      description = "CAs that clients' certificates must come from; clients then need one.")
+      description = "CA bundle that verifies clients; a client certificate is then required.")
   private @Nullable Path clientCas;
 
   @Option(
       names = "--client-crl-file",
       paramLabel = "PEM",
-      description = "Revoked certificates of clients.")
+      description = "Revocation list for client certificates.")
   private @Nullable Path revoked;
 
   @Option(
@@ -105,14 +102,14 @@ final class GrpcProxyCommand implements Callable<Integer> {
       names = "--self-signed-cert-validity",
       paramLabel = "YEARS",
       defaultValue = "1",
-      description = "Validity of that certificate (default: 1).")
+      description = "Validity of the self-signed certificate (default: 1).")
   private int validity;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
       defaultValue = "default.proxy",
-      description = "Folder for that certificate (default: ${DEFAULT-VALUE}).")
+      description = "Directory for the self-signed certificate (default: ${DEFAULT-VALUE}).")
   private Path folder = Path.of("");
 
   @Option(
@@ -125,13 +122,13 @@ final class GrpcProxyCommand implements Callable<Integer> {
   @Option(
       names = "--tls-min-version",
       defaultValue = "TLS1.2",
-      description = "Oldest version of TLS for clients (default: ${DEFAULT-VALUE}).")
+      description = "Minimum TLS version for clients (default: ${DEFAULT-VALUE}).")
   private String minVersion = "";
 
   @Option(
       names = "--tls-max-version",
       defaultValue = "",
-      description = "Newest version of TLS for clients.")
+      description = "Maximum TLS version for clients.")
   private String maxVersion = "";
 
   /// Flags of etcd's proxy about its own client and server of gRPC. This proxy copies bytes and has

@@ -1,5 +1,9 @@
 package sampo.cli;
 
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +22,9 @@ final class HelpText {
 
   private static final String EXAMPLE = "example";
   private static final int COLUMNS = 80;
+
+  /// A synopsis with more options than this says only `[OPTIONS]`.
+  private static final int MAX_IN_SYNOPSIS = 8;
 
   /// The examples, by the words of the command.
   static final Map<String, String> EXAMPLES =
@@ -69,11 +76,11 @@ final class HelpText {
           Map.entry("sampo check datascale", "--load=m"),
           Map.entry("sampo member", "list -w table"),
           Map.entry("sampo member list", "-w table"),
-          Map.entry("sampo member add", "m4 http://host4:2380"),
+          Map.entry("sampo member add", "m4 --peer-urls=http://host4:2380"),
           Map.entry("sampo member remove", "m4 --dry-run"),
           Map.entry("sampo member replace", "m1 http://host4:2380"),
           Map.entry("sampo member promote", "m4"),
-          Map.entry("sampo member update", "m1 http://host5:2380"),
+          Map.entry("sampo member update", "m1 --peer-urls=http://host5:2380"),
           Map.entry("sampo move-leader", "m2"),
           Map.entry("sampo snapshot", "save backup.db"),
           Map.entry("sampo snapshot save", "backup.db"),
@@ -92,31 +99,70 @@ final class HelpText {
           Map.entry("sampo members", "-w json"),
           Map.entry("sampo version", ""));
 
+  /// The groups of the program's commands, as in etcdctl. A command in none of them comes last.
+  private static final List<Map.Entry<String, String>> GROUPS =
+      List.of(
+          Map.entry("Server commands", "server gateway grpc-proxy application-secret"),
+          Map.entry("Key-value commands", "get put del txn watch lease compaction"),
+          Map.entry("Concurrency commands", "lock elect"),
+          Map.entry(
+              "Cluster maintenance commands",
+              "member members move-leader endpoint status alarm defrag downgrade top doctor"),
+          Map.entry("Backup and migration commands", "snapshot import make-mirror"),
+          Map.entry("Authentication commands", "auth user role"),
+          Map.entry("Load test commands", "bench check verify"));
+
   private HelpText() {}
 
   /// Sets the help of a program and its commands.
   static void install(CommandLine program) {
     var sections = new ArrayList<>(program.getHelpSectionKeys());
     sections.addFirst(EXAMPLE);
-    program.getHelpSectionMap().put(EXAMPLE, HelpText::example);
+    program.getHelpSectionMap().put(EXAMPLE, help -> example(help.commandSpec()).map(line -> "Example: " + line + "\n\n").orElse(""));
     program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_SYNOPSIS, HelpText::synopsis);
     program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpText::options);
     program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpText::commands);
+    program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
+    program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, HelpText::description);
     program.setHelpSectionKeys(sections);
     program.setHelpSectionMap(program.getHelpSectionMap());
   }
 
-  private static String example(Help help) {
-    var command = help.commandSpec().qualifiedName();
-    var rest = EXAMPLES.get(command);
-    return rest == null ? "" : "Example: %s %s".formatted(command, rest).strip() + "\n\n";
+  static Optional<String> example(CommandSpec command) {
+    var name = command.qualifiedName();
+    return Optional.ofNullable(EXAMPLES.get(name)).map(rest -> (name + " " + rest).strip());
   }
 
   private static String synopsis(Help help) {
-    return isOfClient(help.commandSpec())
-            && help.commandSpec().usageMessage().customSynopsis().length == 0
-        ? help.abbreviatedSynopsis()
+    return isOfClient(help.commandSpec()) || help.commandSpec().options().size() > MAX_IN_SYNOPSIS
+        ? shortSynopsis(help)
         : help.synopsis(help.synopsisHeadingLength());
+  }
+
+  static String shortSynopsis(Help help) {
+    return help.commandSpec().usageMessage().customSynopsis().length == 0
+        ? help.abbreviatedSynopsis()
+        : help.customSynopsis();
+  }
+
+  private static String description(Help help) {
+    return paragraphs(help.commandSpec()).stream()
+        .map(paragraph -> wrapped("", paragraph))
+        .collect(Collectors.joining());
+  }
+
+  /// The description of a command. A string of it that ends within a sentence is continued by the
+  /// next one.
+  static List<String> paragraphs(CommandSpec command) {
+    var text = String.join("\n", command.usageMessage().description());
+    return text.replaceAll("(?<![.:])\n", " ").lines().filter(line -> !line.isBlank()).toList();
+  }
+
+  /// The header of a command, or the first sentence of its description.
+  static String summary(CommandSpec command) {
+    var usage = command.usageMessage();
+    var text = String.join(" ", usage.header().length > 0 ? usage.header() : usage.description());
+    return text.strip().replaceFirst("(?s)(?<=\\.)\\s.*", "");
   }
 
   private static String options(Help help) {
@@ -124,45 +170,77 @@ final class HelpText {
     if (!isOfClient(command) || command.userObject() instanceof OptionsCommand) {
       return help.optionList();
     }
-    Set<OptionSpec> shared = Set.copyOf(shared(command));
-    List<OptionSpec> own =
-        command.options().stream()
-            .filter(
-                option -> !shared.contains(option) && !option.usageHelp() && !option.versionHelp())
-            .collect(Collectors.toList());
-    own.sort(java.util.Comparator.comparing(OptionSpec::longestName));
     var layout = help.createDefaultLayout();
-    layout.addOptions(own, help.parameterLabelRenderer());
+    layout.addOptions(ownOptions(command), help.parameterLabelRenderer());
     return layout
         + "Also --endpoints, --write-out, --user, --cacert and others: see sampo options\n";
   }
 
-  /// The commands with the beginning of their description, one a line. Help is left out, because
-  /// whoever reads this has found it.
+  /// The options of a command without those that `sampo options` shows.
+  static List<OptionSpec> ownOptions(CommandSpec command) {
+    Set<OptionSpec> shared =
+        command.userObject() instanceof OptionsCommand ? Set.of() : Set.copyOf(shared(command));
+    return command.options().stream()
+        .filter(option -> !shared.contains(option) && !option.usageHelp() && !option.versionHelp())
+        .sorted(Comparator.comparing(OptionSpec::longestName))
+        .toList();
+  }
+
+  /// The visible subcommands, each once.
+  static List<CommandSpec> subcommands(CommandSpec command) {
+    return command.subcommands().values().stream()
+        .map(CommandLine::getCommandSpec)
+        .distinct()
+        .filter(each -> !each.usageMessage().hidden())
+        .toList();
+  }
+
+  /// The subcommands by the titles of their groups.
+  static Map<String, List<CommandSpec>> groups(CommandSpec command) {
+    var groups = new LinkedHashMap<String, List<CommandSpec>>();
+    var rest = new LinkedHashMap<String, CommandSpec>();
+    subcommands(command).forEach(each -> rest.put(each.name(), each));
+    boolean isProgram = command.parent() == null;
+    if (isProgram) {
+      for (var group : GROUPS) {
+        var names = Stream.of(group.getValue().split(" "));
+        groups.put(group.getKey(), names.map(rest::remove).filter(Objects::nonNull).toList());
+      }
+    }
+    groups.put(isProgram ? "Other commands" : "Commands", List.copyOf(rest.values()));
+    groups.values().removeIf(List::isEmpty);
+    return groups;
+  }
+
   private static String commands(Help help) {
-    var commands = new LinkedHashMap<>(help.subcommands());
-    commands.remove("help");
-    int width = commands.keySet().stream().mapToInt(String::length).max().orElse(0);
+    var command = help.commandSpec();
+    int width = subcommands(command).stream().mapToInt(each -> each.name().length()).max().orElse(0);
     var list = new StringBuilder();
-    commands.forEach(
-        (names, command) -> {
-          var usage = command.commandSpec().usageMessage();
-          var text = usage.header().length > 0 ? usage.header() : usage.description();
-          list.append(("  %-" + width + "s  ").formatted(names))
-              .append(text.length == 0 ? "" : beginning(text[0], COLUMNS - width - 4))
-              .append('\n');
-        });
+    groups(command)
+        .forEach(
+            (title, commands) -> {
+              list.append('\n').append(title).append(":\n");
+              for (var each : commands) {
+                list.append(wrapped(("  %-" + width + "s  ").formatted(each.name()), summary(each)));
+              }
+            });
     return list.toString();
   }
 
-  /// As many parts of a sentence as fit.
-  private static String beginning(String sentence, int columns) {
-    if (sentence.length() <= columns) {
-      return sentence;
+  /// Lines that fit the screen: the first after a margin, and the others indented as far.
+  private static String wrapped(String margin, String text) {
+    var lines = new StringBuilder(margin);
+    int column = margin.length();
+    for (var word : text.split(" +", -1)) {
+      if (column > margin.length()) {
+        boolean fits = column + 1 + word.length() <= COLUMNS;
+        lines.append(fits ? " " : "\n" + " ".repeat(margin.length()));
+        column = fits ? column + 1 : margin.length();
+      }
+      lines.append(word);
+      column += word.length();
     }
-    var start = sentence.substring(0, columns);
-    int end = start.indexOf(';') > 0 ? start.indexOf(';') : start.lastIndexOf(',');
-    return end > 0 ? start.substring(0, end) : start.substring(0, start.lastIndexOf(' ')) + " ...";
+    return lines.append('\n').toString();
   }
 
   private static boolean isOfClient(CommandSpec command) {

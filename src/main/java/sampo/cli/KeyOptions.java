@@ -10,17 +10,17 @@ final class KeyOptions {
       names = "--key-size",
       paramLabel = "BYTES",
       defaultValue = "16",
-      description = "Bytes of each key (default: ${DEFAULT-VALUE}).")
+      description = "Size of each key (default: ${DEFAULT-VALUE}).")
   private int keyBytes;
 
   @Option(
       names = "--key-space-size",
       paramLabel = "N",
       defaultValue = "100000",
-      description = "How many keys there are (default: ${DEFAULT-VALUE}).")
+      description = "Number of distinct keys (default: ${DEFAULT-VALUE}).")
   private long keys;
 
-  @Option(names = "--sequential-keys", description = "Take keys in turn, not at random.")
+  @Option(names = "--sequential-keys", description = "Use the keys in sequence, not at random.")
   private boolean sequential;
 
   /// @throws IllegalArgumentException if a key is too short for the number of keys

@@ -32,24 +32,24 @@ final class LoadOptions {
       description = "Threads of the load generator (default: ${DEFAULT-VALUE}).")
   private int threads;
 
-  @Option(names = "--total", paramLabel = "N", description = "Requests to send.")
+  @Option(names = "--total", paramLabel = "N", description = "Total number of requests.")
   private @Nullable Long total;
 
-  @Option(names = "--seconds", paramLabel = "S", description = "Seconds to go on (default: 10).")
+  @Option(names = "--seconds", paramLabel = "S", description = "Duration in seconds (default: 10).")
   private @Nullable Integer seconds;
 
   @Option(
       names = "--warmup",
       paramLabel = "S",
       defaultValue = "0",
-      description = "Seconds under the same load before anything counts (default: 0).")
+      description = "Warm-up time in seconds, which is not measured (default: 0).")
   private int warmupSeconds;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Requests a second at most; latency then counts from when one was due.")
+      description = "Maximum requests per second; latency is then measured from the scheduled time.")
   private long ratePerSecond;
 
   @Option(names = "--no-progress", description = "Show no progress bar.")

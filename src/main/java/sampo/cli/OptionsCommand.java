@@ -8,10 +8,7 @@ import picocli.CommandLine.Spec;
 /// `sampo options`.
 @Command(
     name = "options",
-    description = {
-      "Shows the options that all client commands have, before or behind the command.",
-      "Variables such as ETCDCTL_ENDPOINTS and ETCDCTL_USER set them too."
-    },
+    description = {"Shows the flags that all client commands accept.", "They may come before or after the command. Each has an environment variable, such as ETCDCTL_ENDPOINTS for --endpoints."},
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 final class OptionsCommand implements Runnable {

@@ -33,14 +33,14 @@ final class ProxyOptions {
       names = "--listen-addr",
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:23790",
-      description = "Address for clients (default: ${DEFAULT-VALUE}).")
+      description = "Address to listen on for clients (default: ${DEFAULT-VALUE}).")
   private String address = "";
 
   @Option(
       names = "--endpoints",
       paramLabel = "HOST:PORT[,HOST:PORT]",
       defaultValue = "127.0.0.1:2379",
-      description = "Client ports of the members (default: ${DEFAULT-VALUE}).")
+      description = "Client endpoints of the members (default: ${DEFAULT-VALUE}).")
   private String endpoints = "";
 
   /// @param secure whether endpoints without a scheme use TLS

@@ -36,13 +36,13 @@ final class RangeOptions {
   @Option(names = "--from-key", description = "Read all keys from this one on.")
   private boolean fromKey;
 
-  @Option(names = "--limit", paramLabel = "N", defaultValue = "0", description = "At most N pairs.")
+  @Option(names = "--limit", paramLabel = "N", defaultValue = "0", description = "Return at most N key-values.")
   private long limit;
 
-  @Option(names = "--count-only", description = "Only how many there are.")
+  @Option(names = "--count-only", description = "Return only the count.")
   private boolean countOnly;
 
-  @Option(names = "--keys-only", description = "Only the keys.")
+  @Option(names = "--keys-only", description = "Return only the keys.")
   private boolean keysOnly;
 
   /// @throws IllegalArgumentException if `--consistency` is wrong

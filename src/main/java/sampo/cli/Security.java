@@ -18,13 +18,13 @@ final class Security {
   @Option(
       names = "--cacert",
       paramLabel = "PEM",
-      description = "CAs that members' certificates must come from; implies https.")
+      description = "CA bundle that verifies the members; implies https.")
   private @Nullable Path trusted;
 
-  @Option(names = "--cert", paramLabel = "PEM", description = "Certificate to show; implies https.")
+  @Option(names = "--cert", paramLabel = "PEM", description = "Client certificate; implies https.")
   private @Nullable Path certificate;
 
-  @Option(names = "--key", paramLabel = "PEM", description = "Its private key.")
+  @Option(names = "--key", paramLabel = "PEM", description = "Private key of --cert.")
   private @Nullable Path key;
 
   @Option(

@@ -24,11 +24,7 @@ import sampo.node.PrivateFiles;
 @Command(
     name = Server.NAME,
     aliases = Server.AS_ETCD,
-    description = {
-      "Runs one member of a cluster until SIGTERM or SIGINT.",
-      "Every flag can be given as an environment variable: ETCD_DATA_DIR for --data-dir.",
-      "All flags of etcd are known; one that has no effect here says so in the log."
-    },
+    description = {"Runs a member of a cluster until SIGTERM or SIGINT.", "Each flag has an environment variable, such as ETCD_DATA_DIR for --data-dir.", "All of etcd's flags are recognized; those without effect are logged at startup. sampo etcd is the same command with etcd's log format."},
     preprocessor = FlagNames.class,
     versionProvider = Main.Version.class,
     sortOptions = false,

@@ -18,12 +18,7 @@ import sampo.tools.probe.Probe;
 /// `sampo verify`: checks the guarantees of a running cluster.
 @Command(
     name = "verify",
-    description = {
-      "Runs a short workload under a prefix of its own on a running cluster, of Sampo or of etcd,",
-      "and checks that all answers are linearizable, no acknowledged write is lost, watchers get",
-      "every event once and in order, and leases live exactly as long as granted.",
-      "Deletes the keys that it wrote. Exits with 1 and shows the violation if a check fails."
-    },
+    description = {"Checks the guarantees of a running Sampo or etcd cluster.", "Runs a short workload under its own prefix, and checks that responses are linearizable, no acknowledged write is lost, watchers get every event once and in order, and leases last as long as granted.", "Deletes its keys afterwards. If a check fails, prints the violation and exits with 1."},
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 public final class Verify implements Callable<Integer> {
@@ -34,51 +29,51 @@ public final class Verify implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "S",
       defaultValue = "10",
-      description = "Seconds to go on (default: ${DEFAULT-VALUE}).")
+      description = "Duration in seconds (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(
       names = "--clients",
       paramLabel = "N",
       defaultValue = "8",
-      description = "Clients, three of four at one member each (default: ${DEFAULT-VALUE}).")
+      description = "Number of clients; three in four stay on one member (default: ${DEFAULT-VALUE}).")
   private int clients;
 
   @Option(
       names = "--keys",
       paramLabel = "N",
       defaultValue = "10",
-      description = "Keys that they share (default: ${DEFAULT-VALUE}).")
+      description = "Number of keys (default: ${DEFAULT-VALUE}).")
   private int keys;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       defaultValue = "100",
-      description = "Requests a second of each client at most (default: ${DEFAULT-VALUE}).")
+      description = "Maximum requests per second of each client (default: ${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
       names = "--watchers",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Clients that watch all keys (default: ${DEFAULT-VALUE}).")
+      description = "Number of clients that watch all keys (default: ${DEFAULT-VALUE}).")
   private int watchers;
 
   @Option(
       names = "--leases",
       paramLabel = "N",
       defaultValue = "2",
-      description = "Clients with leases, a few seconds each (default: ${DEFAULT-VALUE}).")
+      description = "Number of clients that hold short leases (default: ${DEFAULT-VALUE}).")
   private int leases;
 
   @Option(
       names = "--prefix",
       paramLabel = "TEXT",
-      description = "Prefix of all keys; nothing may be there (default: sampo-verify/RANDOM/).")
+      description = "Prefix of the keys, which must be unused (default: sampo-verify/RANDOM/).")
   private @Nullable String prefix;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Seed of all that is drawn.")
+  @Option(names = "--seed", paramLabel = "N", description = "Random seed.")
   private @Nullable Long seed;
 
   @Override

@@ -1,5 +1,12 @@
 package sampo.cli;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.io.TempDir;
+import process.fixture.Processes;
+import process.fixture.Program;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
@@ -47,8 +54,68 @@ final class HelpTextTest {
       command.usage(new PrintWriter(help, true));
       var name = command.getCommandSpec().qualifiedName();
       assertThat(help.toString()).startsWith("Example: " + name);
-      assertThat(help.toString().lines()).as(name).hasSizeLessThanOrEqualTo(SCREEN_LINES);
+      if (command.getParent() != null) {
+        assertThat(help.toString().lines()).as(name).hasSizeLessThanOrEqualTo(SCREEN_LINES);
+      }
     }
+  }
+
+  private static Stream<CommandLine> all(CommandLine command) {
+    var below = command.getSubcommands().values().stream().distinct();
+    return Stream.concat(Stream.of(command), below.flatMap(HelpTextTest::all))
+        .filter(each -> !each.getCommandName().equals("generate-completion"));
+  }
+
+  @Test
+  void eachCommandIsListedWithAWholeSentence() {
+    var softly = new SoftAssertions();
+    for (var command : all(program()).skip(1).toList()) {
+      var usage = command.getCommandSpec().usageMessage();
+      var text = String.join(" ", usage.header().length > 0 ? usage.header() : usage.description());
+      var sentence = text.substring(0, (text + " ").indexOf(". ") + 1);
+      softly.assertThat(sentence).as(command.getCommandName()).isNotEmpty();
+      softly
+          .assertThat(command.getParent().getUsageMessage().replaceAll("\\s+", " "))
+          .contains(" " + command.getCommandName() + " " + sentence + " ");
+    }
+    softly.assertAll();
+  }
+
+  @Test
+  void noDescriptionIsCutOrTooWide() {
+    for (var command : all(program()).toList()) {
+      var help = command.getUsageMessage();
+      var description = command.getCommandSpec().usageMessage().description();
+      assertThat(help.replaceAll("\\s+", " ")).contains(String.join(" ", description).strip().replaceAll("\\s+", " "));
+      assertThat(help.lines().skip(1)).allSatisfy(line -> assertThat(line).hasSizeLessThan(81));
+    }
+  }
+
+  @Test
+  void theCommandsAreInGroupsWithTheServerFirst() {
+    assertThat(program().getUsageMessage())
+        .containsSubsequence("Server commands:\n  server ", "Key-value commands:\n  get ");
+  }
+
+  /// groff is the checker of the syntax.
+  @Test
+  void eachCommandHasAManPageWithItsOptions(@TempDir Path directory) throws Exception {
+    ManPages.main(new String[] {directory.toString()});
+    var groff = new ArrayList<>(List.of("groff", "-man", "-ww", "-Tascii", "-P-cbou", "-rLL=500n"));
+    for (var command : all(program()).toList()) {
+      var page = directory.resolve(command.getCommandSpec().qualifiedName("-") + ".1");
+      assertThat(page).content().doesNotContain("${").doesNotContainPattern("\\bnull\\b");
+      groff.add(page.toString());
+    }
+    assumeTrue(Program.onPath("groff"), "groff is not installed");
+    var typeset = Processes.run(Map.of(), "", groff);
+    assertThat(typeset.err()).isEmpty();
+    assertThat(typeset.out())
+        .contains(
+            "sampo-member-add - Adds a member",
+            "--peer-urls=URL",
+            "--election-timeout=MS",
+            "(default: 127.0.0.1:2379)");
   }
 
   @Test

@@ -15,21 +15,21 @@ final class BackupFlags {
 
   @Option(
       names = "--backup-dir",
-      paramLabel = "FOLDER",
-      description = "Folder in which this member saves backups by itself (default: none).")
+      paramLabel = "DIR",
+      description = "Directory in which this member saves backups automatically (default: none).")
   private @Nullable Path folder;
 
   @Option(
       names = "--backup-interval",
       paramLabel = "TIME",
       converter = GoTime.class,
-      description = "Time between two backups in --backup-dir (default: 6h).")
+      description = "Interval between backups in --backup-dir (default: 6h).")
   private @Nullable Duration interval;
 
   @Option(
       names = "--backup-keep",
       paramLabel = "N",
-      description = "Backups of this member that stay in --backup-dir (default: 8).")
+      description = "Number of backups of this member to keep in --backup-dir (default: 8).")
   private @Nullable Integer keep;
 
   /// @throws InvalidSettings if a value is wrong, or has no effect

@@ -35,40 +35,40 @@ public final class Flags {
 
   @Option(
       names = "--data-dir",
-      paramLabel = "FOLDER",
-      description = "Folder of all that the member keeps (default: NAME.etcd).")
+      paramLabel = "DIR",
+      description = "Data directory of the member (default: NAME.etcd).")
   private @Nullable Path dataDir;
 
   @Option(
       names = "--listen-client-urls",
       paramLabel = "URL[,URL]",
-      description = "Where clients are served (default: " + CLIENT_URL + ").")
+      description = "URLs to listen on for clients (default: " + CLIENT_URL + ").")
   private @Nullable String listenClientUrls;
 
   @Option(
       names = "--advertise-client-urls",
       paramLabel = "URL[,URL]",
-      description = "Where clients find this member; required with --listen-client-urls.")
+      description = "Client URLs to advertise; required with --listen-client-urls.")
   private @Nullable String advertiseClientUrls;
 
   @Option(
       names = "--listen-peer-urls",
       paramLabel = "URL",
       defaultValue = PEER_URL,
-      description = "URL to listen at for other members (default: " + PEER_URL + ").")
+      description = "URL to listen on for peers (default: " + PEER_URL + ").")
   private String listenPeerUrls = "";
 
   @Option(
       names = "--initial-advertise-peer-urls",
       paramLabel = "URL",
       defaultValue = PEER_URL,
-      description = "Where other members find this member (default: " + PEER_URL + ").")
+      description = "Peer URL to advertise to other members (default: " + PEER_URL + ").")
   private String initialAdvertisePeerUrls = "";
 
   @Option(
       names = "--initial-cluster",
       paramLabel = "NAME=URL[,NAME=URL]",
-      description = "The members the cluster begins with (default: this one alone).")
+      description = "Initial members of the cluster (default: only this one).")
   private @Nullable String initialCluster;
 
   @Option(
@@ -76,36 +76,34 @@ public final class Flags {
       paramLabel = "new|existing|auto",
       defaultValue = "new",
       description =
-          "What a member without data does. new: it begins the cluster with the others; existing:"
-              + " it joins a running cluster that it was added to; auto: it adds itself to a"
-              + " running cluster, and begins one only if there is none (default: new).")
+          "What a member without data does. new: bootstrap the cluster with the others; existing: join a running cluster that it was added to; auto: add itself to a running cluster, or bootstrap one if there is none (default: new).")
   private String initialClusterState = "";
 
   @Option(
       names = "--initial-cluster-token",
       paramLabel = "TOKEN",
       defaultValue = "etcd-cluster",
-      description = "Keeps clusters with the same addresses apart (default: etcd-cluster).")
+      description = "Token that distinguishes clusters with the same URLs (default: etcd-cluster).")
   private String initialClusterToken = "";
 
   @Option(
       names = "--heartbeat-interval",
       paramLabel = "MS",
       defaultValue = "100",
-      description = "Milliseconds between a leader's heartbeats (default: 100).")
+      description = "Heartbeat interval in milliseconds (default: 100).")
   private int heartbeatIntervalMs;
 
   @Option(
       names = "--election-timeout",
       paramLabel = "MS",
       defaultValue = "1000",
-      description = "Milliseconds without heartbeats until an election (default: 1000).")
+      description = "Election timeout in milliseconds (default: 1000).")
   private int electionTimeoutMs;
 
   @Option(
       names = "--config-file",
       paramLabel = "YAML",
-      description = "File of all settings; other flags and the environment then do not count.")
+      description = "Configuration file; other flags and environment variables are then ignored.")
   private @Nullable Path configFile;
 
   @Mixin private final TlsFlags tls = new TlsFlags();

@@ -12,14 +12,14 @@ final class HttpFlags {
       names = "--listen-metrics-urls",
       paramLabel = "URL[,URL]",
       defaultValue = "",
-      description = "Where only /metrics, /health, /livez and /readyz are served.")
+      description = "Additional URLs that serve only /metrics, /health, /livez and /readyz.")
   private String metricsUrls = "";
 
   @Option(
       names = "--listen-client-http-urls",
       paramLabel = "URL[,URL]",
       defaultValue = "",
-      description = "Where HTTP/1.1 is served, instead of beside gRPC.")
+      description = "URLs that serve HTTP/1.1; --listen-client-urls then serves only gRPC.")
   private String httpUrls = "";
 
   @Option(
@@ -27,7 +27,7 @@ final class HttpFlags {
       paramLabel = "ORIGIN[,ORIGIN]",
       split = ",",
       defaultValue = "*",
-      description = "Origins whose web pages may ask (default: *).")
+      description = "Origins allowed for cross-origin requests (default: *).")
   private List<String> cors = List.of();
 
   @Option(
@@ -35,7 +35,7 @@ final class HttpFlags {
       paramLabel = "HOST[,HOST]",
       split = ",",
       defaultValue = "*",
-      description = "Names under which the member answers without TLS (default: *).")
+      description = "Host names accepted in HTTP requests without TLS (default: *).")
   private List<String> hosts = List.of();
 
   @Option(
@@ -43,14 +43,14 @@ final class HttpFlags {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "true",
-      description = "Take requests as JSON over HTTP/1.1 (default: true).")
+      description = "Serve the JSON gateway over HTTP/1.1 (default: true).")
   private boolean gateway;
 
   @Option(
       names = "--metrics",
       paramLabel = "basic|extensive",
       defaultValue = "basic",
-      description = "How much is counted (default: ${DEFAULT-VALUE}).")
+      description = "Level of detail of the metrics (default: ${DEFAULT-VALUE}).")
   private String metrics = "";
 
   HttpSettings settings() {

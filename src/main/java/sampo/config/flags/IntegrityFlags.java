@@ -17,7 +17,7 @@ final class IntegrityFlags {
       names = "--feature-gates",
       paramLabel = "GATE=true|false[,...]",
       split = ",",
-      description = "Features to switch on or off.")
+      description = "Features to enable or disable.")
   private @Nullable List<String> gates;
 
   @Option(
@@ -25,7 +25,7 @@ final class IntegrityFlags {
       paramLabel = "TIME",
       defaultValue = "0s",
       converter = GoTime.class,
-      description = "Time between comparisons of all members, 0 for never (default: 0).")
+      description = "Interval of the corruption check across members; 0 disables it (default: 0).")
   private Duration corruptCheckTime = Duration.ZERO;
 
   @Option(
@@ -33,7 +33,7 @@ final class IntegrityFlags {
       paramLabel = "TIME",
       defaultValue = "1m",
       converter = GoTime.class,
-      description = "Time between comparisons of what compactions left, 0: never (default: 1m).")
+      description = "Interval of the check of compaction hashes; 0 disables it (default: 1m).")
   private Duration compactHashCheckTime = Duration.ZERO;
 
   @Option(
@@ -41,7 +41,7 @@ final class IntegrityFlags {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "false",
-      description = "For tests: acknowledge writes that are not on the disk yet (default: false).")
+      description = "Acknowledge writes without fsync. Only for tests: it can lose data (default: false).")
   private boolean unsafeNoFsync;
 
   IntegritySettings settings() {

@@ -11,20 +11,20 @@ final class LogFlags {
   @Option(
       names = "--log-level",
       paramLabel = "debug|info|warn|error",
-      description = "How much is logged (default: info).")
+      description = "Log level (default: info).")
   private @Nullable String level;
 
   @Option(
       names = "--log-format",
       paramLabel = "console|json",
-      description = "How a line of the log looks (default: console).")
+      description = "Log format (default: console).")
   private @Nullable String format;
 
   @Option(
       names = "--log-outputs",
       paramLabel = "stderr|stdout|FILE[,...]",
       split = ",",
-      description = "Where the log goes (default: stderr).")
+      description = "Log destinations (default: stderr).")
   private @Nullable List<String> outputs;
 
   /// Scripts leave a flag empty if they have no value for it.

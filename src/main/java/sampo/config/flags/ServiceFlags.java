@@ -19,21 +19,21 @@ final class ServiceFlags {
       names = "--max-request-bytes",
       paramLabel = "BYTES",
       defaultValue = "1572864",
-      description = "Largest request, up to 67108864 (default: ${DEFAULT-VALUE}).")
+      description = "Maximum size of a request, up to 67108864 (default: ${DEFAULT-VALUE}).")
   private int maxRequestBytes;
 
   @Option(
       names = "--max-txn-ops",
       paramLabel = "N",
       defaultValue = "128",
-      description = "Operations for each level of a transaction (default: ${DEFAULT-VALUE}).")
+      description = "Maximum operations in each level of a transaction (default: ${DEFAULT-VALUE}).")
   private int maxTxnOps;
 
   @Option(
       names = "--max-concurrent-streams",
       paramLabel = "N",
       defaultValue = "4294967295",
-      description = "Calls at a time on one connection (default: ${DEFAULT-VALUE}).")
+      description = "Maximum concurrent streams on a connection (default: ${DEFAULT-VALUE}).")
   private long maxConcurrentStreams;
 
   @Option(
@@ -41,7 +41,7 @@ final class ServiceFlags {
       paramLabel = "TIME",
       defaultValue = "5s",
       converter = GoTime.class,
-      description = "Clients that ping more often are sent away (default: ${DEFAULT-VALUE}).")
+      description = "Minimum interval between pings of a client (default: ${DEFAULT-VALUE}).")
   private Duration minPingInterval = Duration.ZERO;
 
   @Option(
@@ -49,7 +49,7 @@ final class ServiceFlags {
       paramLabel = "TIME",
       defaultValue = "2h",
       converter = GoTime.class,
-      description = "Silence after which clients are pinged, 0 for never (default: 2h).")
+      description = "Idle time before a client is pinged; 0 disables it (default: 2h).")
   private Duration pingAfter = Duration.ZERO;
 
   @Option(
@@ -57,49 +57,49 @@ final class ServiceFlags {
       paramLabel = "TIME",
       defaultValue = "20s",
       converter = GoTime.class,
-      description = "Longest wait for the answer to that (default: ${DEFAULT-VALUE}).")
+      description = "Timeout of the response to a ping (default: ${DEFAULT-VALUE}).")
   private Duration pingTimeout = Duration.ZERO;
 
   @Option(
       names = "--quota-backend-bytes",
       paramLabel = "BYTES",
       defaultValue = "0",
-      description = "Size of the store at which writes are refused; 0: 2 GiB, negative: never.")
+      description = "Store size at which writes are rejected; 0: 2 GiB, negative: no quota.")
   private long quota;
 
   @Option(
       names = "--auto-compaction-mode",
       paramLabel = "periodic|revision",
       defaultValue = "periodic",
-      description = "What --auto-compaction-retention counts (default: ${DEFAULT-VALUE}).")
+      description = "Unit of --auto-compaction-retention (default: ${DEFAULT-VALUE}).")
   private String compactionMode = "";
 
   @Option(
       names = "--auto-compaction-retention",
       paramLabel = "HOURS|TIME|REVISIONS",
       defaultValue = "0",
-      description = "History that stays when the rest is removed; 0: all (default: 0).")
+      description = "History that automatic compaction keeps; 0 disables it (default: 0).")
   private String compactionRetention = "";
 
   @Option(
       names = "--auth-token",
       paramLabel = "simple|jwt,...",
       defaultValue = "simple",
-      description = "Kind of token; jwt,pub-key=..,priv-key=..,sign-method=..,ttl=..")
+      description = "Token type: simple, or jwt,pub-key=PEM,priv-key=PEM,sign-method=NAME,ttl=TIME.")
   private String authToken = "";
 
   @Option(
       names = "--bcrypt-cost",
       paramLabel = "N",
       defaultValue = "10",
-      description = "Cost of hashing a password, 4 to 31 (default: ${DEFAULT-VALUE}).")
+      description = "Cost factor of bcrypt for passwords, 4 to 31 (default: ${DEFAULT-VALUE}).")
   private int bcryptCost;
 
   @Option(
       names = "--auth-token-ttl",
       paramLabel = "SECONDS",
       defaultValue = "300",
-      description = "Seconds that a simple token lives unused (default: ${DEFAULT-VALUE}).")
+      description = "Idle time in seconds until a simple token expires (default: ${DEFAULT-VALUE}).")
   private int authTokenTtl;
 
   @Option(
@@ -107,14 +107,14 @@ final class ServiceFlags {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "true",
-      description = "Refuse changes of members that would cost the quorum (default: true).")
+      description = "Reject membership changes that would lose the quorum (default: true).")
   private boolean strictReconfigCheck;
 
   @Option(
       names = "--max-learners",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Learners at a time (default: ${DEFAULT-VALUE}).")
+      description = "Maximum number of learners (default: ${DEFAULT-VALUE}).")
   private int maxLearners;
 
   @Option(
@@ -122,7 +122,7 @@ final class ServiceFlags {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "false",
-      description = "Give all other members up, and go on alone as a new cluster.")
+      description = "Remove all other members, and continue as a cluster of one.")
   private boolean forceNewCluster;
 
   @Option(
@@ -131,8 +131,7 @@ final class ServiceFlags {
       fallbackValue = "true",
       defaultValue = "false",
       description =
-          "In a StatefulSet of Kubernetes that has fewer replicas than before: leave the cluster"
-              + " when the pod is stopped.")
+          "Leave the cluster at shutdown if the Kubernetes StatefulSet was scaled in.")
   private boolean leaveOnScaleIn;
 
   @Option(
@@ -140,7 +139,7 @@ final class ServiceFlags {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "true",
-      description = "Whether a member that starts may stand for election early (default: true).")
+      description = "Shorten the first election timeout after startup (default: true).")
   private boolean electionTickAdvance;
 
   @Option(
@@ -148,7 +147,7 @@ final class ServiceFlags {
       paramLabel = "TIME",
       defaultValue = "10m",
       converter = GoTime.class,
-      description = "Time between notices to quiet watchers (default: ${DEFAULT-VALUE}).")
+      description = "Interval of progress notifications to idle watchers (default: ${DEFAULT-VALUE}).")
   private Duration progressNotifyInterval = Duration.ZERO;
 
   @Option(
@@ -156,7 +155,7 @@ final class ServiceFlags {
       paramLabel = "TIME",
       defaultValue = "100ms",
       converter = GoTime.class,
-      description = "Requests that take longer to apply are logged (default: 100ms).")
+      description = "Log a warning if applying a request takes longer (default: 100ms).")
   private Duration slowApply = Duration.ZERO;
 
   @Option(
@@ -164,7 +163,7 @@ final class ServiceFlags {
       paramLabel = "TIME",
       defaultValue = "300ms",
       converter = GoTime.class,
-      description = "Calls that take longer to answer are logged (default: 300ms).")
+      description = "Log a warning if a unary request takes longer (default: 300ms).")
   private Duration slowUnary = Duration.ZERO;
 
   @Mixin private final HttpFlags http = new HttpFlags();

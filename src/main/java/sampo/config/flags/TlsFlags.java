@@ -19,16 +19,16 @@ final class TlsFlags {
   @Option(
       names = "--cert-file",
       paramLabel = "PEM",
-      description = "Certificate shown to clients, then those that lead to its CA.")
+      description = "Server certificate for clients, followed by its intermediate certificates.")
   private @Nullable Path cert;
 
-  @Option(names = "--key-file", paramLabel = "PEM", description = "Its private key.")
+  @Option(names = "--key-file", paramLabel = "PEM", description = "Private key of --cert-file.")
   private @Nullable Path key;
 
   @Option(
       names = "--trusted-ca-file",
       paramLabel = "PEM",
-      description = "CAs that clients' certificates must come from; clients then need one.")
+      description = "CA bundle that verifies clients; a client certificate is then required.")
   private @Nullable Path trusted;
 
   @Option(
@@ -36,20 +36,20 @@ final class TlsFlags {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "false",
-      description = "Ask clients for a certificate (default: false).")
+      description = "Require client certificates (default: false).")
   private boolean certAuth;
 
   @Option(
       names = "--client-crl-file",
       paramLabel = "PEM",
-      description = "Revoked certificates of clients.")
+      description = "Revocation list for client certificates.")
   private @Nullable Path revoked;
 
   @Option(
       names = "--client-cert-allowed-hostname",
       paramLabel = "HOST[,HOST]",
       split = ",",
-      description = "Host names, one of which a client's certificate must be for.")
+      description = "Host names allowed in client certificates.")
   private @Nullable List<String> allowedHosts;
 
   @Option(
@@ -63,25 +63,25 @@ final class TlsFlags {
   @Option(
       names = "--peer-cert-file",
       paramLabel = "PEM",
-      description = "Certificate shown to other members, then those that lead to its CA.")
+      description = "Certificate for peers, followed by its intermediate certificates.")
   private @Nullable Path peerCert;
 
-  @Option(names = "--peer-key-file", paramLabel = "PEM", description = "Its private key.")
+  @Option(names = "--peer-key-file", paramLabel = "PEM", description = "Private key of --peer-cert-file.")
   private @Nullable Path peerKey;
 
   @Option(
       names = "--peer-client-cert-file",
       paramLabel = "PEM",
-      description = "Another certificate for connections to members (default: the same).")
+      description = "Certificate for outgoing peer connections (default: --peer-cert-file).")
   private @Nullable Path peerDialCert;
 
-  @Option(names = "--peer-client-key-file", paramLabel = "PEM", description = "Its private key.")
+  @Option(names = "--peer-client-key-file", paramLabel = "PEM", description = "Private key of --peer-client-cert-file.")
   private @Nullable Path peerDialKey;
 
   @Option(
       names = "--peer-trusted-ca-file",
       paramLabel = "PEM",
-      description = "CAs that members' certificates must come from.")
+      description = "CA bundle that verifies peers.")
   private @Nullable Path peerTrusted;
 
   @Option(
@@ -89,27 +89,27 @@ final class TlsFlags {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "false",
-      description = "Ask members that connect for a certificate (default: false).")
+      description = "Require certificates of connecting peers (default: false).")
   private boolean peerCertAuth;
 
   @Option(
       names = "--peer-crl-file",
       paramLabel = "PEM",
-      description = "Revoked certificates of members.")
+      description = "Revocation list for peer certificates.")
   private @Nullable Path peerRevoked;
 
   @Option(
       names = "--peer-cert-allowed-cn",
       paramLabel = "NAME[,NAME]",
       split = ",",
-      description = "Common names, one of which a member's certificate must have.")
+      description = "Common names allowed in peer certificates.")
   private @Nullable List<String> peerAllowedNames;
 
   @Option(
       names = "--peer-cert-allowed-hostname",
       paramLabel = "HOST[,HOST]",
       split = ",",
-      description = "Host names, one of which a member's certificate must be for.")
+      description = "Host names allowed in peer certificates.")
   private @Nullable List<String> peerAllowedHosts;
 
   @Option(
@@ -132,28 +132,28 @@ final class TlsFlags {
       names = "--self-signed-cert-validity",
       paramLabel = "YEARS",
       defaultValue = "1",
-      description = "Years that certificates of the member's own making last (default: 1).")
+      description = "Validity of self-signed certificates in years (default: 1).")
   private int validity;
 
   @Option(
       names = "--cipher-suites",
       paramLabel = "NAME[,NAME]",
       split = ",",
-      description = "Cipher suites of TLS 1.2 (default: what the JDK holds for safe).")
+      description = "Cipher suites for TLS 1.2 (default: the JDK's).")
   private @Nullable List<String> cipherSuites;
 
   @Option(
       names = "--tls-min-version",
       paramLabel = "TLS1.2|TLS1.3",
       defaultValue = "TLS1.2",
-      description = "Oldest version of TLS (default: TLS1.2).")
+      description = "Minimum TLS version (default: TLS1.2).")
   private String minVersion = "";
 
   @Option(
       names = "--tls-max-version",
       paramLabel = "TLS1.2|TLS1.3",
       defaultValue = "",
-      description = "Newest version of TLS (default: the newest there is).")
+      description = "Maximum TLS version (default: the latest supported).")
   private String maxVersion = "";
 
   /// @throws InvalidSettings if the flags contradict one another
