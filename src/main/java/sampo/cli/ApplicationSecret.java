@@ -12,7 +12,11 @@ import sampo.tls.SharedSecret;
 /// one.
 @Command(
     name = "application-secret",
-    description = {"Derives the secret for applications from the peer secret.", "Applications need it to call members that have --peer-secret-file. It does not let them act as members."},
+    description = {
+      "Derives the secret for applications from the peer secret.",
+      "Applications need it to call members that have --peer-secret-file. It does not let them act"
+          + " as members."
+    },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 final class ApplicationSecret implements Callable<Integer> {

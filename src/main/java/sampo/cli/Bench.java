@@ -16,7 +16,11 @@ import sampo.tools.bench.Workload;
 /// `sampo bench`: the load generator.
 @Command(
     name = "bench",
-    description = {"Measures the throughput and latency of Sampo or etcd.", "Each client sends its next request when it has the response to the previous one. Ctrl+C stops a run early and prints the report."},
+    description = {
+      "Measures the throughput and latency of Sampo or etcd.",
+      "Each client sends its next request when it has the response to the previous one. Ctrl+C"
+          + " stops a run early and prints the report."
+    },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "put|range|txn|lease|watch")
@@ -85,7 +89,9 @@ public final class Bench implements Runnable {
   int lease(
       @Mixin ClientOptions options,
       @Mixin LoadOptions load,
-      @Option(names = "--keep-alive", description = "Keep one lease per client alive instead of granting leases.")
+      @Option(
+              names = "--keep-alive",
+              description = "Keep one lease per client alive instead of granting leases.")
           boolean keepAlive,
       @Option(
               names = "--ttl",
@@ -100,7 +106,12 @@ public final class Bench implements Runnable {
 
   @Command(
       name = "watch",
-      description = {"Benchmarks the delivery of events to many watchers.", "Each client is a watcher of the same key. Latency is the time from a put until a watcher has its event. Without --rate, at most --puts events are undelivered at a time. --total counts puts."},
+      description = {
+        "Benchmarks the delivery of events to many watchers.",
+        "Each client is a watcher of the same key. Latency is the time from a put until a watcher"
+            + " has its event. Without --rate, at most --puts events are undelivered at a time."
+            + " --total counts puts."
+      },
       exitCodeOnInvalidInput = 128,
       mixinStandardHelpOptions = true)
   int watch(

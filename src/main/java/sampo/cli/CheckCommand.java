@@ -25,7 +25,13 @@ final class CheckCommand {
   /// `sampo check perf`.
   @Command(
       name = "perf",
-      description = {"Checks whether the cluster sustains a write rate.", "Writes for a minute, and deletes the keys. Fails if the throughput is below 90 percent of the rate, a write takes over 0.5 s, or the standard deviation is over 0.1 s.", "Loads: s is 150 writes/s from 50 clients; m 1,000 from 200; l 8,000 from 500; xl 15,000 from 1,000."})
+      description = {
+        "Checks whether the cluster sustains a write rate.",
+        "Writes for a minute, and deletes the keys. Fails if the throughput is below 90 percent of"
+            + " the rate, a write takes over 0.5 s, or the standard deviation is over 0.1 s.",
+        "Loads: s is 150 writes/s from 50 clients; m 1,000 from 200; l 8,000 from 500; xl 15,000"
+            + " from 1,000."
+      })
   static final class Perf extends LoadCheck {
 
     private static final int KEY_BYTES = 256;
@@ -111,7 +117,11 @@ final class CheckCommand {
   /// `sampo check datascale`.
   @Command(
       name = "datascale",
-      description = {"Measures the memory that the first endpoint needs for data.", "Writes key-values of 1 KiB, and deletes them. Loads: s is 10,000 key-values; m 100,000; l 1,000,000; xl 3,000,000."})
+      description = {
+        "Measures the memory that the first endpoint needs for data.",
+        "Writes key-values of 1 KiB, and deletes them. Loads: s is 10,000 key-values; m 100,000; l"
+            + " 1,000,000; xl 3,000,000."
+      })
   static final class Datascale extends LoadCheck {
 
     private static final int KEY_BYTES = 512;
@@ -124,7 +134,10 @@ final class CheckCommand {
         description = "Prefix of the keys, which must be unused (default: ${DEFAULT-VALUE}).")
     private String prefix = "";
 
-    @Option(names = "--total", paramLabel = "N", description = "Number of key-values, instead of that of --load.")
+    @Option(
+        names = "--total",
+        paramLabel = "N",
+        description = "Number of key-values, instead of that of --load.")
     private long total;
 
     @Override

@@ -10,8 +10,10 @@ import picocli.CommandLine.Spec;
 /// `sampo completion`.
 @Command(
     name = "completion",
-    description =
-        {"Prints a shell completion script.", "To load it, run source <(sampo completion bash)."},
+    description = {
+      "Prints a shell completion script.",
+      "To load it, run source <(sampo completion bash)."
+    },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 final class CompletionCommand implements Runnable {

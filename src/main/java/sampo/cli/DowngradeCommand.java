@@ -9,7 +9,10 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 /// `sampo downgrade`.
 @Command(
     name = "downgrade",
-    description = {"Manages the downgrade of an etcd cluster.", "A Sampo cluster does not need it: restart each member with the older release."},
+    description = {
+      "Manages the downgrade of an etcd cluster.",
+      "A Sampo cluster does not need it: restart each member with the older release."
+    },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
@@ -33,7 +36,9 @@ final class DowngradeCommand {
   }
 
   /// `sampo downgrade validate`.
-  @Command(name = "validate", description = "Checks whether the cluster can be downgraded to a version.")
+  @Command(
+      name = "validate",
+      description = "Checks whether the cluster can be downgraded to a version.")
   static final class Validate extends Request {
     @Parameters(paramLabel = "VERSION", description = "Target version, such as 3.6.")
     private String version = "";

@@ -20,30 +20,28 @@ import sampo.etcd.v3electionpb.LeaderRequest;
 @Command(
     name = "elect",
     description = {
-      "Waits until it is elected, prints its key and VALUE, and leads until Ctrl+C.",
-      "With -l, prints each leader instead."
+      "Campaigns in a leader election, or observes it.",
+      "Waits until it is elected, prints its key and VALUE, and leads until Ctrl+C."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 final class ElectCommand implements Callable<Integer> {
 
-  private static final int TTL_SECONDS = 60;
-
   @Mixin private ClientOptions options = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the election.")
-  private String name = "";
+  private ByteString name = ByteString.EMPTY;
 
   @Parameters(
       index = "1",
       paramLabel = "VALUE",
       arity = "0..1",
-      description = "What the others see if this one leads.")
-  private @Nullable String value;
+      description = "The proposal, which observers see while this candidate leads.")
+  private @Nullable ByteString value;
 
   @Option(
       names = {"-l", "--listen"},
-      description = "Only show who leads.")
+      description = "Only observe: print each leader.")
   private boolean listens;
 
   @Override
@@ -56,20 +54,17 @@ final class ElectCommand implements Callable<Integer> {
     }
     var proposal = value;
     try (Connection cluster = options.connect()) {
-      if (proposal == null) {
-        return observe(cluster);
-      }
-      return OrderlyEnd.run(() -> lead(cluster, proposal), true);
+      return OrderlyEnd.run(_ -> proposal == null ? observe(cluster) : lead(cluster, proposal));
     }
   }
 
-  private int lead(Connection cluster, String proposal) throws InterruptedException {
-    try (var lease = new HeldLease(cluster, TTL_SECONDS)) {
+  private int lead(Connection cluster, ByteString proposal) throws InterruptedException {
+    try (var lease = new HeldLease(cluster, HeldLease.DEFAULT_SECONDS)) {
       var request =
           CampaignRequest.newBuilder()
-              .setName(ByteString.copyFromUtf8(name))
+              .setName(name)
               .setLease(lease.id())
-              .setValue(ByteString.copyFromUtf8(proposal))
+              .setValue(proposal)
               .build();
       var leader = cluster.await(ElectionGrpc.getCampaignMethod(), request).getLeader();
       print(
@@ -84,9 +79,19 @@ final class ElectCommand implements Callable<Integer> {
     }
   }
 
-  /// Prints each leader. If the member fails, goes on at another one.
-  private int observe(Connection cluster) throws InterruptedException {
-    var request = LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8(name)).build();
+  /// Prints each leader until a signal comes, which is a success, as in etcdctl.
+  private int observe(Connection cluster) {
+    try (var _ = ClosedPipe.watch()) {
+      printLeaders(cluster);
+    } catch (InterruptedException toldToEnd) {
+      // That is the only way to end.
+    }
+    return 0;
+  }
+
+  /// If the member fails, continues at another one.
+  private void printLeaders(Connection cluster) throws InterruptedException {
+    var request = LeaderRequest.newBuilder().setName(name).build();
     var last = KeyValue.getDefaultInstance();
     for (boolean hasBegun = false; ; hasBegun = true) {
       try {
@@ -99,6 +104,9 @@ final class ElectCommand implements Callable<Integer> {
           }
         }
       } catch (NoMemberAnswers | StatusRuntimeException failed) {
+        if (Thread.interrupted()) {
+          return;
+        }
         if (!Connection.mayPass(failed) || (!hasBegun && last.getKey().isEmpty())) {
           throw failed;
         }

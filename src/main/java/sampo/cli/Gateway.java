@@ -15,7 +15,10 @@ import sampo.tools.proxy.TcpProxy;
 /// `sampo gateway start`: etcd's `gateway`.
 @Command(
     name = Gateway.NAME,
-    description = {"Forwards TCP connections to the members.", "An unreachable member is skipped for --retry-delay."},
+    description = {
+      "Forwards TCP connections to the members.",
+      "An unreachable member is skipped for --retry-delay."
+    },
     preprocessor = FlagNames.class,
     exitCodeOnInvalidInput = 1,
     mixinStandardHelpOptions = true)
@@ -30,8 +33,7 @@ final class Gateway implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "1m",
       converter = ClientOptions.GoTime.class,
-      description =
-          "Delay before an unreachable member is retried (default: ${DEFAULT-VALUE}).")
+      description = "Delay before an unreachable member is retried (default: ${DEFAULT-VALUE}).")
   private Duration retryDelay = Duration.ZERO;
 
   @Override

@@ -34,7 +34,10 @@ import sampo.tools.proxy.ProxyPort;
 /// that would change them, such as `--namespace`.
 @Command(
     name = GrpcProxyCommand.NAME,
-    description = {"Forwards client requests to the members.", "Supports TLS on either side. Responses are never cached."},
+    description = {
+      "Forwards client requests to the members.",
+      "Supports TLS on either side. Responses are never cached."
+    },
     preprocessor = FlagNames.class,
     sortOptions = false,
     exitCodeOnInvalidInput = 1,
@@ -64,7 +67,8 @@ final class GrpcProxyCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "0",
       converter = ClientOptions.GoTime.class,
-      description = "Interval to refresh the endpoints from the member list; 0 disables it (default: 0).")
+      description =
+          "Interval to refresh the endpoints from the member list; 0 disables it (default: 0).")
   private Duration syncInterval = Duration.ZERO;
 
   @Mixin private final Security security = new Security();

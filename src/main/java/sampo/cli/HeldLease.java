@@ -9,6 +9,9 @@ import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
 /// command ends, or when it has been cut off for the time of the lease.
 final class HeldLease implements AutoCloseable {
 
+  /// The TTL of a session of etcd's client.
+  static final int DEFAULT_SECONDS = 60;
+
   private final Connection cluster;
   private final long id;
   private final Thread renewal;
@@ -43,8 +46,9 @@ final class HeldLease implements AutoCloseable {
     renewal.interrupt();
     boolean wasInterrupted = Thread.interrupted();
     try {
+      // A second revocation does no harm, so it may go to the next member like a read.
       var _ =
-          cluster.write(
+          cluster.read(
               LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(id).build());
     } catch (NoMemberAnswers | StatusRuntimeException unreachable) {
       // Then it ends by itself.

@@ -1,15 +1,15 @@
 package sampo.cli;
 
-import java.util.Comparator;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
@@ -118,12 +118,19 @@ final class HelpText {
   static void install(CommandLine program) {
     var sections = new ArrayList<>(program.getHelpSectionKeys());
     sections.addFirst(EXAMPLE);
-    program.getHelpSectionMap().put(EXAMPLE, help -> example(help.commandSpec()).map(line -> "Example: " + line + "\n\n").orElse(""));
+    program
+        .getHelpSectionMap()
+        .put(
+            EXAMPLE,
+            help ->
+                example(help.commandSpec()).map(line -> "Example: " + line + "\n\n").orElse(""));
     program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_SYNOPSIS, HelpText::synopsis);
     program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpText::options);
     program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpText::commands);
     program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
-    program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, HelpText::description);
+    program
+        .getHelpSectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, HelpText::description);
     program.setHelpSectionKeys(sections);
     program.setHelpSectionMap(program.getHelpSectionMap());
   }
@@ -214,14 +221,16 @@ final class HelpText {
 
   private static String commands(Help help) {
     var command = help.commandSpec();
-    int width = subcommands(command).stream().mapToInt(each -> each.name().length()).max().orElse(0);
+    int width =
+        subcommands(command).stream().mapToInt(each -> each.name().length()).max().orElse(0);
     var list = new StringBuilder();
     groups(command)
         .forEach(
             (title, commands) -> {
               list.append('\n').append(title).append(":\n");
               for (var each : commands) {
-                list.append(wrapped(("  %-" + width + "s  ").formatted(each.name()), summary(each)));
+                list.append(
+                    wrapped(("  %-" + width + "s  ").formatted(each.name()), summary(each)));
               }
             });
     return list.toString();

@@ -214,7 +214,9 @@ final class LeaseCommand {
           options.print(answer(response));
           return 0;
         }
-        renewal.run(response -> options.print(answer(response)));
+        try (var _ = ClosedPipe.watch()) {
+          renewal.run(response -> options.print(answer(response)));
+        }
         if (options.format() == ClientOptions.Format.simple) {
           System.out.println("lease %s expired or revoked.".formatted(hex(id)));
         }

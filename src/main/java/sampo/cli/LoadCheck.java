@@ -34,13 +34,13 @@ abstract class LoadCheck implements Callable<Integer>, Tabular {
       names = "--load",
       paramLabel = "s|m|l|xl",
       defaultValue = "s",
-      description = "The load (default: ${DEFAULT-VALUE}).")
+      description = "Size of the workload (default: ${DEFAULT-VALUE}).")
   private String load = "";
 
-  @Option(names = "--auto-compact", description = "Compact the history at the end.")
+  @Option(names = "--auto-compact", description = "Compact the history afterwards.")
   private boolean compacts;
 
-  @Option(names = "--auto-defrag", description = "Defragment the members at the end.")
+  @Option(names = "--auto-defrag", description = "Defragment the members afterwards.")
   private boolean defragments;
 
   /// The beginning of all keys that this command puts.
@@ -54,7 +54,7 @@ abstract class LoadCheck implements Callable<Integer>, Tabular {
     var size = size();
     try (Connection cluster = options.connect()) {
       requireNoKeys(cluster);
-      return OrderlyEnd.run(() -> check(cluster, size), true);
+      return OrderlyEnd.run(_ -> check(cluster, size));
     }
   }
 

@@ -49,7 +49,8 @@ final class LoadOptions {
       names = "--rate",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Maximum requests per second; latency is then measured from the scheduled time.")
+      description =
+          "Maximum requests per second; latency is then measured from the scheduled time.")
   private long ratePerSecond;
 
   @Option(names = "--no-progress", description = "Show no progress bar.")

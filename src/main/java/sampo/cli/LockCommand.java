@@ -1,7 +1,6 @@
 package sampo.cli;
 
 import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +19,10 @@ import sampo.etcd.v3lockpb.LockResponse;
 @Command(
     name = "lock",
     description = {
-      "Waits for a lock, prints its key, and holds it until Ctrl+C.",
-      "With a command, holds it while that runs, and ends with its exit code. The command finds",
-      "the key in ETCD_LOCK_KEY, and a fencing token in ETCD_LOCK_REV."
+      "Acquires a lock, prints its key, and holds it until Ctrl+C.",
+      "With a command, holds the lock while the command runs, and exits with its exit code. The"
+          + " command gets the key in ETCD_LOCK_KEY and a fencing token in ETCD_LOCK_REV.",
+      "A signal cancels the wait for the lock. It does not stop a command that is running."
     },
     customSynopsis = "sampo lock [OPTIONS] NAME [--] [COMMAND [ARG...]]",
     exitCodeOnInvalidInput = 128,
@@ -32,39 +32,36 @@ final class LockCommand implements Callable<Integer> {
   @Mixin private ClientOptions options = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock.")
-  private String name = "";
+  private ByteString name = ByteString.EMPTY;
 
   @Parameters(
       index = "1..*",
       paramLabel = "COMMAND",
       description = "The command to run; after -- if it has options.")
-  private List<String> command = new ArrayList<>();
+  private List<ByteString> command = new ArrayList<>();
 
   @Option(
       names = "--ttl",
       paramLabel = "SECONDS",
       defaultValue = "10",
       description =
-          "The time after which others get the lock if this machine fails (default:"
+          "TTL of the lease, after which the lock is released if this process fails (default:"
               + " ${DEFAULT-VALUE}).")
   private long seconds;
 
   @Override
   public Integer call() throws Exception {
     try (Connection cluster = options.connect()) {
-      return OrderlyEnd.run(() -> hold(cluster), command.isEmpty());
+      return OrderlyEnd.run(end -> hold(cluster, end));
     }
   }
 
-  private int hold(Connection cluster) throws IOException, InterruptedException {
-    try (var lease = new HeldLease(cluster, seconds)) {
-      var request =
-          LockRequest.newBuilder()
-              .setName(ByteString.copyFromUtf8(name))
-              .setLease(lease.id())
-              .build();
+  private int hold(Connection cluster, OrderlyEnd end) throws InterruptedException {
+    try (var lease = new HeldLease(cluster, seconds > 0 ? seconds : HeldLease.DEFAULT_SECONDS)) {
+      var request = LockRequest.newBuilder().setName(name).setLease(lease.id()).build();
       var lock = cluster.await(LockGrpc.getLockMethod(), request);
       if (!command.isEmpty()) {
+        end.beginJob();
         return run(lock);
       }
       var key = RangeRequest.newBuilder().setKey(lock.getKey()).build();
@@ -83,13 +80,14 @@ final class LockCommand implements Callable<Integer> {
     }
   }
 
-  private int run(LockResponse lock) throws IOException, InterruptedException {
+  private int run(LockResponse lock) {
     return Programs.run(
         command,
         Map.of(
             "ETCD_LOCK_KEY",
-            lock.getKey().toStringUtf8(),
+            RawText.of(lock.getKey()),
             "ETCD_LOCK_REV",
-            Long.toString(lock.getHeader().getRevision())));
+            Long.toString(lock.getHeader().getRevision())),
+        true);
   }
 }

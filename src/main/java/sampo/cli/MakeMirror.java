@@ -27,7 +27,7 @@ import sampo.tls.ClientContext;
 @Command(
     name = "make-mirror",
     description = {
-      "Copies keys to another cluster, and then each change of them until Ctrl+C.",
+      "Mirrors keys to another cluster until Ctrl+C.",
       "sampo import also copies leases, users and roles, and compares both clusters."
     },
     exitCodeOnInvalidInput = 128,
@@ -45,52 +45,70 @@ final class MakeMirror implements Callable<Integer> {
 
   @Mixin private ClientOptions options = new ClientOptions();
 
-  @Parameters(paramLabel = "HOST:PORT", description = "Members of the other cluster.")
+  @Parameters(paramLabel = "HOST:PORT", description = "Endpoints of the destination.")
   private String destination = "";
 
-  @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys that begin so.")
-  private String prefix = "";
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description = "Mirror only keys with this prefix.")
+  private ByteString prefix = ByteString.EMPTY;
 
-  @Option(names = "--rev", paramLabel = "REVISION", description = "Only the changes from it on.")
+  @Option(
+      names = "--rev",
+      paramLabel = "REVISION",
+      description = "Mirror only events from this revision on.")
   private long revision;
 
   @Option(
       names = "--dest-prefix",
       paramLabel = "PREFIX",
-      description = "Takes the place of --prefix there.")
-  private String newPrefix = "";
+      description = "Replace --prefix with this at the destination.")
+  private ByteString newPrefix = ByteString.EMPTY;
 
-  @Option(names = "--no-dest-prefix", description = "Leave --prefix out there.")
+  @Option(names = "--no-dest-prefix", description = "Remove --prefix at the destination.")
   private boolean dropsPrefix;
 
   @Option(
       names = "--max-txn-ops",
       paramLabel = "N",
       defaultValue = "128",
-      description = "At most so many keys at once (default: ${DEFAULT-VALUE}).")
+      description = "Maximum operations in a transaction (default: ${DEFAULT-VALUE}).")
   private int maxOperations;
 
-  @Option(names = "--dest-cacert", paramLabel = "PEM", description = "CAs there; implies https.")
+  @Option(
+      names = "--dest-cacert",
+      paramLabel = "PEM",
+      description = "CA bundle of the destination; implies https.")
   private @Nullable Path trusted;
 
-  @Option(names = "--dest-cert", paramLabel = "PEM", description = "Certificate to show there.")
+  @Option(
+      names = "--dest-cert",
+      paramLabel = "PEM",
+      description = "Client certificate for the destination.")
   private @Nullable Path certificate;
 
-  @Option(names = "--dest-key", paramLabel = "PEM", description = "Its private key.")
+  @Option(names = "--dest-key", paramLabel = "PEM", description = "Private key of --dest-cert.")
   private @Nullable Path key;
 
   @Option(
       names = "--dest-insecure-transport",
       arity = "0..1",
-      hidden = true,
-      description = "No effect: the URL and the certificates say whether TLS is used.")
-  @SuppressWarnings("UnusedVariable") // taken for scripts that are made for etcdctl
+      fallbackValue = "true",
+      defaultValue = "true",
+      description = "With =false, use TLS for endpoints without a scheme.")
   private boolean plain;
 
-  @Option(names = "--dest-user", paramLabel = "NAME[:PASSWORD]", description = "The user there.")
+  @Option(
+      names = "--dest-user",
+      paramLabel = "NAME[:PASSWORD]",
+      description = "User at the destination.")
   private @Nullable String user;
 
-  @Option(names = "--dest-password", paramLabel = "PASSWORD", description = "The user's password.")
+  @Option(
+      names = "--dest-password",
+      paramLabel = "PASSWORD",
+      description = "Password of --dest-user.")
   private @Nullable String password;
 
   private final AtomicLong copied = new AtomicLong();
@@ -119,18 +137,17 @@ final class MakeMirror implements Callable<Integer> {
               .setStartRevision(next)
               .build();
       var reporter = Thread.ofVirtual().start(this::report);
-      try {
+      try (var _ = ClosedPipe.watch()) {
         new WatchFeed(from, changes, response -> hasCopied(response, to)).run();
       } finally {
         reporter.interrupt();
       }
     }
-    throw new CommandFailed(
-        CommandFailed.FAILED, "etcdserver: mvcc: required revision has been compacted");
+    throw new AssertionError("the watch ends only with an exception");
   }
 
   private List<String> members() {
-    boolean tls = trusted != null || certificate != null || key != null;
+    boolean tls = !plain || trusted != null || certificate != null || key != null;
     return options.endpoints("HOST:PORT", destination, tls);
   }
 
@@ -176,6 +193,9 @@ final class MakeMirror implements Callable<Integer> {
 
   /// Copies the changes of whole revisions, each for itself, because a key may be in several.
   private boolean hasCopied(WatchResponse response, Connection to) throws InterruptedException {
+    if (response.getCanceled()) {
+      throw new CommandFailed(CommandFailed.FAILED, WatchFeed.cancelReason(response));
+    }
     var operations = new ArrayList<RequestOp>();
     long last = 0;
     for (Event event : response.getEventsList()) {
@@ -204,8 +224,8 @@ final class MakeMirror implements Callable<Integer> {
   }
 
   private ByteString moved(KeyValue pair) {
-    var rest = pair.getKey().substring(ByteString.copyFromUtf8(prefix).size());
-    return ByteString.copyFromUtf8(newPrefix).concat(rest);
+    var rest = pair.getKey().substring(prefix.size());
+    return newPrefix.concat(rest);
   }
 
   private void write(Connection to, List<RequestOp> operations) throws InterruptedException {

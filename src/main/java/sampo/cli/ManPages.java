@@ -6,8 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.ArgSpec;
@@ -44,7 +42,8 @@ final class ManPages {
     var version = new Main.Version().getVersion()[0];
     macro(".TH %s 1 \"\" \"%s\" \"Sampo Manual\"", name(command).toUpperCase(Locale.ROOT), version);
     macro(".nh\n.ad l\n.SH NAME\n%s \\- %s", name(command), escaped(HelpText.summary(command)));
-    macro(".SH SYNOPSIS\n%s", escaped(HelpText.shortSynopsis(help).strip().replaceAll("\\s+", " ")));
+    macro(
+        ".SH SYNOPSIS\n%s", escaped(HelpText.shortSynopsis(help).strip().replaceAll("\\s+", " ")));
     macro(".SH DESCRIPTION");
     for (var paragraph : HelpText.paragraphs(command)) {
       macro(".PP\n%s", escaped(paragraph));
@@ -88,6 +87,7 @@ final class ManPages {
 
   /// Text in roff, which cannot be mistaken for a request or an escape sequence.
   private static String escaped(String text) {
-    return "\\&" + text.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq").replace('\n', ' ');
+    return "\\&"
+        + text.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq").replace('\n', ' ');
   }
 }

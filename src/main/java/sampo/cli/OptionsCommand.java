@@ -8,7 +8,11 @@ import picocli.CommandLine.Spec;
 /// `sampo options`.
 @Command(
     name = "options",
-    description = {"Shows the flags that all client commands accept.", "They may come before or after the command. Each has an environment variable, such as ETCDCTL_ENDPOINTS for --endpoints."},
+    description = {
+      "Shows the flags that all client commands accept.",
+      "They may come before or after the command. Each has an environment variable, such as"
+          + " ETCDCTL_ENDPOINTS for --endpoints."
+    },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 final class OptionsCommand implements Runnable {

@@ -36,7 +36,11 @@ final class RangeOptions {
   @Option(names = "--from-key", description = "Read all keys from this one on.")
   private boolean fromKey;
 
-  @Option(names = "--limit", paramLabel = "N", defaultValue = "0", description = "Return at most N key-values.")
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Return at most N key-values.")
   private long limit;
 
   @Option(names = "--count-only", description = "Return only the count.")

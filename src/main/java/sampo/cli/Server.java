@@ -24,7 +24,12 @@ import sampo.node.PrivateFiles;
 @Command(
     name = Server.NAME,
     aliases = Server.AS_ETCD,
-    description = {"Runs a member of a cluster until SIGTERM or SIGINT.", "Each flag has an environment variable, such as ETCD_DATA_DIR for --data-dir.", "All of etcd's flags are recognized; those without effect are logged at startup. sampo etcd is the same command with etcd's log format."},
+    description = {
+      "Runs a member of a cluster until SIGTERM or SIGINT.",
+      "Each flag has an environment variable, such as ETCD_DATA_DIR for --data-dir.",
+      "All of etcd's flags are recognized; those without effect are logged at startup. sampo etcd"
+          + " is the same command with etcd's log format."
+    },
     preprocessor = FlagNames.class,
     versionProvider = Main.Version.class,
     sortOptions = false,

@@ -47,23 +47,33 @@ final class StopSignals {
   static void begin() {
     try {
       String status = Files.readString(Path.of("/proc/self/status"));
-      long ignored = ignored(status);
       CFunction action = CFunction.find("signal").orElseThrow();
       for (int signal : toIgnore(status)) {
         action.call(signal, IGNORE);
       }
-      heed(ignored, SIGINT, "INT", action);
-      heed(ignored, SIGTERM, "TERM", action);
-    } catch (IOException | RuntimeException | ReflectiveOperationException unknown) {
+    } catch (IOException | RuntimeException unknown) {
       LOGGER.debug("signals are treated as the JVM does", unknown);
+    }
+    heedIgnored();
+  }
+
+  /// Lets SIGINT and SIGTERM end the process although they were ignored at startup. etcdctl does
+  /// that for `lock` and `elect`.
+  static void heedIgnored() {
+    try {
+      long ignored = ignored(Files.readString(Path.of("/proc/self/status")));
+      heed(ignored, SIGINT, "INT");
+      heed(ignored, SIGTERM, "TERM");
+    } catch (IOException | RuntimeException | ReflectiveOperationException unknown) {
+      LOGGER.debug("ignored signals stay ignored", unknown);
     }
   }
 
   /// Lets a signal end the process although it was ignored.
-  private static void heed(long ignored, int signal, String name, CFunction action)
+  private static void heed(long ignored, int signal, String name)
       throws ReflectiveOperationException {
     if (has(ignored, signal)) {
-      action.call(signal, DEFAULT);
+      CFunction.find("signal").orElseThrow().call(signal, DEFAULT);
       onSignal(name, () -> Runtime.getRuntime().exit(128 + signal));
     }
   }

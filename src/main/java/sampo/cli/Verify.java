@@ -18,7 +18,13 @@ import sampo.tools.probe.Probe;
 /// `sampo verify`: checks the guarantees of a running cluster.
 @Command(
     name = "verify",
-    description = {"Checks the guarantees of a running Sampo or etcd cluster.", "Runs a short workload under its own prefix, and checks that responses are linearizable, no acknowledged write is lost, watchers get every event once and in order, and leases last as long as granted.", "Deletes its keys afterwards. If a check fails, prints the violation and exits with 1."},
+    description = {
+      "Checks the guarantees of a running Sampo or etcd cluster.",
+      "Runs a short workload under its own prefix, and checks that responses are linearizable, no"
+          + " acknowledged write is lost, watchers get every event once and in order, and leases"
+          + " last as long as granted.",
+      "Deletes its keys afterwards. If a check fails, prints the violation and exits with 1."
+    },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 public final class Verify implements Callable<Integer> {
@@ -36,7 +42,8 @@ public final class Verify implements Callable<Integer> {
       names = "--clients",
       paramLabel = "N",
       defaultValue = "8",
-      description = "Number of clients; three in four stay on one member (default: ${DEFAULT-VALUE}).")
+      description =
+          "Number of clients; three in four stay on one member (default: ${DEFAULT-VALUE}).")
   private int clients;
 
   @Option(
@@ -84,7 +91,7 @@ public final class Verify implements Callable<Integer> {
       cluster.requireMember();
     }
     try (Probe probe = start(plan)) {
-      Thread undo = Thread.ofPlatform().unstarted(probe::cleanUp);
+      Thread undo = Thread.ofPlatform().unstarted(probe::abort);
       Runtime.getRuntime().addShutdownHook(undo);
       long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
       while (System.nanoTime() < end) {

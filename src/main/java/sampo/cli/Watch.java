@@ -1,9 +1,16 @@
 package sampo.cli;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,9 +28,9 @@ import sampo.text.SavedText;
 @Command(
     name = "watch",
     description = {
-      "Prints the changes of keys until Ctrl+C.",
-      "With -- and a command, runs it for each event. The command finds the event in",
-      "ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY, ETCD_WATCH_VALUE and ETCD_WATCH_REVISION."
+      "Prints the events of a key or range until Ctrl+C.",
+      "With -- and a command, runs the command for each event, with the variables"
+          + " ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY, ETCD_WATCH_VALUE and ETCD_WATCH_REVISION."
     },
     customSynopsis = "sampo watch [OPTIONS] KEY [END] [-- COMMAND [ARG...]]",
     exitCodeOnInvalidInput = 128,
@@ -36,50 +43,82 @@ final class Watch implements Callable<Integer> {
   @Mixin private ClientOptions options = new ClientOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(
-      paramLabel = "KEY",
-      description = "The key, and the end of a range of keys, itself not in it.")
-  private List<String> words = new ArrayList<>();
+  @Parameters(paramLabel = "KEY", description = "The key, and the exclusive end of a range.")
+  private List<ByteString> words = new ArrayList<>();
 
-  @Option(names = "--prefix", description = "All keys that begin with KEY.")
+  @Option(names = "--prefix", description = "Watch all keys with the prefix KEY.")
   private boolean prefix;
 
-  @Option(names = "--rev", paramLabel = "REVISION", description = "Begin with this revision.")
+  @Option(names = "--rev", paramLabel = "REVISION", description = "Start at this revision.")
   private long revision;
 
-  @Option(names = "--prev-kv", description = "Show also the pair before each change.")
+  @Option(names = "--prev-kv", description = "Also print the key-value before each event.")
   private boolean prevKv;
 
-  @Option(names = "--progress-notify", description = "Show the revision when nothing changes.")
+  @Option(names = "--progress-notify", description = "Print the revision periodically when idle.")
   private boolean progress;
 
   @Option(
       names = {"-i", "--interactive"},
-      description = "Read lines: watch [OPTIONS] KEY [END], or progress.")
+      description = "Read lines from standard input: watch [OPTIONS] KEY [END], or progress.")
   private boolean interactive;
 
+  /// A watch, and the program to run for each of its events; empty for none.
+  private record Wanted(WatchCreateRequest request, List<ByteString> command) {}
+
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    if (interactive) {
-      try (Connection cluster = options.connect()) {
-        followLines(cluster);
-      }
-      throw new CommandFailed(CommandFailed.INVALID_INPUT, "error reading watch request line: EOF");
+  public Integer call() throws Exception {
+    if (variable(KEY_VARIABLE).isEmpty() && !variable(END_VARIABLE).isEmpty()) {
+      throw options.misuse("%s is empty but got %s".formatted(KEY_VARIABLE, END_VARIABLE));
     }
-    var command = command();
-    var request = request(keys(words.subList(0, words.size() - command.size())));
-    try (Connection cluster = options.connect()) {
-      new WatchFeed(cluster, request, response -> print(response, command)).run();
+    var wanted = interactive ? null : wanted();
+    try (Connection cluster = options.connect();
+        var _ = ClosedPipe.watch()) {
+      if (wanted == null) {
+        throw interact(cluster);
+      }
+      feed(cluster, wanted).run();
     }
     throw new CommandFailed(CommandFailed.INTERRUPTED, "watch is canceled by the server");
   }
 
-  private List<String> command() {
-    return Programs.afterSeparator(spec, words);
+  private WatchFeed feed(Connection cluster, Wanted wanted) {
+    return new WatchFeed(cluster, wanted.request(), response -> print(response, wanted.command()));
   }
 
-  /// Begins a watch for each line of standard input that says so, until its end.
-  private void followLines(Connection cluster) throws IOException, InterruptedException {
+  /// Follows the lines of standard input on one thread, and each watch on another.
+  ///
+  /// @return the first failure of any of them; the end of the input is one
+  private Exception interact(Connection cluster) throws InterruptedException, ExecutionException {
+    var failure = new CompletableFuture<Exception>();
+    var threads = new ConcurrentLinkedQueue<Thread>();
+    Consumer<Task> start =
+        task ->
+            threads.add(
+                Thread.ofPlatform()
+                    .daemon()
+                    .start(
+                        () -> {
+                          try {
+                            task.run();
+                          } catch (Exception e) {
+                            failure.complete(e);
+                          }
+                        }));
+    start.accept(() -> followLines(cluster, start));
+    try {
+      return failure.get();
+    } finally {
+      threads.forEach(Thread::interrupt);
+    }
+  }
+
+  private interface Task {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private void followLines(Connection cluster, Consumer<Task> start)
+      throws IOException, InterruptedException {
     var feeds = new ArrayList<WatchFeed>();
     var lines = SavedText.lines(System.in);
     for (var line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -87,7 +126,11 @@ final class Watch implements Callable<Integer> {
       switch (all.isEmpty() ? "" : all.getFirst()) {
         case "watch" -> {
           try {
-            feeds.add(begin(cluster, all.subList(1, all.size())));
+            var feed = feed(cluster, parse(all.subList(1, all.size())));
+            start.accept(feed::run);
+            // The next line may ask for its progress.
+            feed.awaitStart();
+            feeds.add(feed);
           } catch (ParameterException misuse) {
             complain("Invalid command %s (%s)".formatted(line, misuse.getMessage()));
           }
@@ -100,46 +143,68 @@ final class Watch implements Callable<Integer> {
         default -> complain("Invalid command %s (watch and progress supported)".formatted(line));
       }
     }
+    throw new CommandFailed(CommandFailed.INVALID_INPUT, "error reading watch request line: EOF");
   }
 
-  private WatchFeed begin(Connection cluster, List<String> arguments) {
+  private static Wanted parse(List<String> arguments) {
     var watch = new Watch();
-    var parser = new CommandLine(watch).setErr(spec.commandLine().getErr());
+    var parser = FlagSyntax.install(new CommandLine(watch), Map.of());
     var _ = parser.parseArgs(arguments.toArray(String[]::new));
-    var command = watch.command();
-    var keys = watch.keys(watch.words.subList(0, watch.words.size() - command.size()));
-    // The output has one format, which was given at the beginning.
-    watch.options = options;
-    var feed =
-        new WatchFeed(cluster, watch.request(keys), response -> watch.print(response, command));
-    var _ =
-        Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    feed.run();
-                  } catch (RuntimeException failed) {
-                    complain("Error: " + ExitCodes.reason(failed));
-                  } catch (InterruptedException ended) {
-                    Thread.currentThread().interrupt();
-                  }
-                });
-    return feed;
+    return watch.wanted();
   }
 
   private void complain(String line) {
     spec.commandLine().getErr().println(line);
   }
 
+  private Wanted wanted() {
+    int separator = words.size() - commandLength();
+    var keys = keys(words.subList(0, separator));
+    if (keys.size() == 2 && prefix) {
+      throw options.misuse("`range_end` and `--prefix` are mutually exclusive");
+    }
+    var range = Keys.range(keys.getFirst(), keys.size() > 1 ? keys.getLast() : null, prefix, false);
+    var request =
+        WatchCreateRequest.newBuilder()
+            .setKey(range.first())
+            .setRangeEnd(range.end())
+            .setStartRevision(revision)
+            .setPrevKv(prevKv)
+            .setProgressNotify(progress);
+    return new Wanted(request.build(), words.subList(separator, words.size()));
+  }
+
+  /// The number of words after the first `--` that is not the value of a flag.
+  private int commandLength() {
+    var typed = spec.commandLine().getParseResult().originalArgs().listIterator();
+    while (typed.hasNext()) {
+      var word = typed.next();
+      var option = spec.optionsMap().get(word);
+      if (option != null && FlagSyntax.takesValue(option) && typed.hasNext()) {
+        typed.next();
+      } else if (word.equals("--")) {
+        if (!typed.hasNext()) {
+          throw options.misuse("bad number of arguments (found separator --, but no commands)");
+        }
+        return spec.commandLine().getParseResult().originalArgs().size() - typed.nextIndex();
+      }
+    }
+    return 0;
+  }
+
+  private static ByteString variable(String name) {
+    return RawText.bytes(Invocation.variables().getOrDefault(name, ""));
+  }
+
   /// The key and the end of the range, from the arguments or the environment.
-  private List<String> keys(List<String> given) {
-    var key = System.getenv(KEY_VARIABLE);
-    if (key != null && !key.isEmpty()) {
+  private List<ByteString> keys(List<ByteString> given) {
+    var key = variable(KEY_VARIABLE);
+    if (!key.isEmpty()) {
       if (!given.isEmpty()) {
         throw options.misuse("KEY is given here and in " + KEY_VARIABLE);
       }
-      var end = System.getenv(END_VARIABLE);
-      return end == null || end.isEmpty() ? List.of(key) : List.of(key, end);
+      var end = variable(END_VARIABLE);
+      return end.isEmpty() ? List.of(key) : List.of(key, end);
     }
     if (given.isEmpty()) {
       throw options.misuse("which KEY?");
@@ -147,42 +212,20 @@ final class Watch implements Callable<Integer> {
     if (given.size() > 2) {
       throw options.misuse("too many arguments: KEY and END only; a command to run comes after --");
     }
-    if (given.size() == 2 && prefix) {
-      throw options.misuse("`range_end` and `--prefix` are mutually exclusive");
-    }
     return given;
   }
 
-  private WatchCreateRequest request(List<String> keys) {
-    var range = Keys.range(keys.getFirst(), keys.size() > 1 ? keys.getLast() : null, prefix, false);
-    return WatchCreateRequest.newBuilder()
-        .setKey(range.first())
-        .setRangeEnd(range.end())
-        .setStartRevision(revision)
-        .setPrevKv(prevKv)
-        .setProgressNotify(progress)
-        .build();
-  }
-
-  private boolean print(WatchResponse response, List<String> command) throws InterruptedException {
+  private boolean print(WatchResponse response, List<ByteString> command) {
     if (response.getCanceled()) {
-      spec.commandLine().getErr().println("watch was canceled (" + reason(response) + ")");
+      complain("watch was canceled (" + WatchFeed.cancelReason(response) + ")");
     } else if (response.getEventsCount() == 0) {
       System.out.println("progress notify: " + response.getHeader().getRevision());
     }
     options.print(answer(response));
     if (!command.isEmpty()) {
-      for (Event event : response.getEventsList()) {
-        run(command, response, event);
-      }
+      response.getEventsList().forEach(event -> run(command, response, event));
     }
     return true;
-  }
-
-  private static String reason(WatchResponse response) {
-    return response.getCompactRevision() > 0
-        ? "etcdserver: mvcc: required revision has been compacted"
-        : response.getCancelReason();
   }
 
   private static Answer answer(WatchResponse response) {
@@ -210,29 +253,18 @@ final class Watch implements Callable<Integer> {
             Json.quoted(response.getCancelReason()));
   }
 
-  private void run(List<String> command, WatchResponse response, Event event)
-      throws InterruptedException {
-    int exit;
-    try {
-      exit =
-          Programs.run(
-              command,
-              java.util.Map.of(
-                  "ETCD_WATCH_REVISION",
-                  Long.toString(response.getHeader().getRevision()),
-                  "ETCD_WATCH_EVENT_TYPE",
-                  GoText.quoted(event.getType().name()),
-                  "ETCD_WATCH_KEY",
-                  GoText.quoted(event.getKv().getKey()),
-                  "ETCD_WATCH_VALUE",
-                  GoText.quoted(event.getKv().getValue())));
-    } catch (IOException e) {
-      throw new CommandFailed(CommandFailed.FAILED, String.valueOf(e.getMessage()));
-    }
+  private void run(List<ByteString> command, WatchResponse response, Event event) {
+    var variables =
+        Map.of(
+            "ETCD_WATCH_REVISION", Long.toString(response.getHeader().getRevision()),
+            "ETCD_WATCH_EVENT_TYPE", GoText.quoted(event.getType().name()),
+            "ETCD_WATCH_KEY", GoText.quoted(event.getKv().getKey()),
+            "ETCD_WATCH_VALUE", GoText.quoted(event.getKv().getValue()));
+    int exit = Programs.run(command, variables, !interactive);
     if (exit != 0) {
+      var line = command.stream().map(ByteString::toStringUtf8).collect(Collectors.joining(" "));
       throw new CommandFailed(
-          CommandFailed.FAILED,
-          "command \"%s\" error (exit status %d)".formatted(String.join(" ", command), exit));
+          CommandFailed.FAILED, "command \"%s\" error (exit status %d)".formatted(line, exit));
     }
   }
 }

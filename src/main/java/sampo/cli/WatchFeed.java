@@ -5,6 +5,7 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.client.LostConnection;
@@ -42,6 +43,8 @@ final class WatchFeed {
 
   private boolean hasBegun;
 
+  private final CountDownLatch started = new CountDownLatch(1);
+
   /// The stream to the current member.
   private volatile @Nullable BlockingClientCall<WatchRequest, WatchResponse> current;
 
@@ -68,6 +71,17 @@ final class WatchFeed {
       }
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     }
+  }
+
+  /// Waits until a member has created or canceled the watch. Does not return if [#run] fails.
+  void awaitStart() throws InterruptedException {
+    started.await();
+  }
+
+  static String cancelReason(WatchResponse response) {
+    return response.getCompactRevision() > 0
+        ? "etcdserver: mvcc: required revision has been compacted"
+        : response.getCancelReason();
   }
 
   /// Asks the member up to which revision the watch has all events. The receiver gets the answer.
@@ -113,6 +127,7 @@ final class WatchFeed {
   }
 
   private boolean isToGoOn(WatchResponse response) throws InterruptedException {
+    started.countDown();
     if (response.getCreated() && !response.getCanceled()) {
       hasBegun = true;
       next = next == 0 ? response.getHeader().getRevision() + 1 : next;

@@ -1,21 +1,21 @@
 package sampo.cli;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.io.TempDir;
-import process.fixture.Processes;
-import process.fixture.Program;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import process.fixture.Processes;
+import process.fixture.Program;
 
 /// The help of each client command fits on a screen, and begins with an example that works.
 final class HelpTextTest {
@@ -86,7 +86,8 @@ final class HelpTextTest {
     for (var command : all(program()).toList()) {
       var help = command.getUsageMessage();
       var description = command.getCommandSpec().usageMessage().description();
-      assertThat(help.replaceAll("\\s+", " ")).contains(String.join(" ", description).strip().replaceAll("\\s+", " "));
+      assertThat(help.replaceAll("\\s+", " "))
+          .contains(String.join(" ", description).strip().replaceAll("\\s+", " "));
       assertThat(help.lines().skip(1)).allSatisfy(line -> assertThat(line).hasSizeLessThan(81));
     }
   }

@@ -76,7 +76,9 @@ public final class Flags {
       paramLabel = "new|existing|auto",
       defaultValue = "new",
       description =
-          "What a member without data does. new: bootstrap the cluster with the others; existing: join a running cluster that it was added to; auto: add itself to a running cluster, or bootstrap one if there is none (default: new).")
+          "What a member without data does. new: bootstrap the cluster with the others; existing:"
+              + " join a running cluster that it was added to; auto: add itself to a running"
+              + " cluster, or bootstrap one if there is none (default: new).")
   private String initialClusterState = "";
 
   @Option(

@@ -41,7 +41,8 @@ final class IntegrityFlags {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "false",
-      description = "Acknowledge writes without fsync. Only for tests: it can lose data (default: false).")
+      description =
+          "Acknowledge writes without fsync. Only for tests: it can lose data (default: false).")
   private boolean unsafeNoFsync;
 
   IntegritySettings settings() {

@@ -26,7 +26,8 @@ final class ServiceFlags {
       names = "--max-txn-ops",
       paramLabel = "N",
       defaultValue = "128",
-      description = "Maximum operations in each level of a transaction (default: ${DEFAULT-VALUE}).")
+      description =
+          "Maximum operations in each level of a transaction (default: ${DEFAULT-VALUE}).")
   private int maxTxnOps;
 
   @Option(
@@ -85,7 +86,8 @@ final class ServiceFlags {
       names = "--auth-token",
       paramLabel = "simple|jwt,...",
       defaultValue = "simple",
-      description = "Token type: simple, or jwt,pub-key=PEM,priv-key=PEM,sign-method=NAME,ttl=TIME.")
+      description =
+          "Token type: simple, or jwt,pub-key=PEM,priv-key=PEM,sign-method=NAME,ttl=TIME.")
   private String authToken = "";
 
   @Option(
@@ -99,7 +101,8 @@ final class ServiceFlags {
       names = "--auth-token-ttl",
       paramLabel = "SECONDS",
       defaultValue = "300",
-      description = "Idle time in seconds until a simple token expires (default: ${DEFAULT-VALUE}).")
+      description =
+          "Idle time in seconds until a simple token expires (default: ${DEFAULT-VALUE}).")
   private int authTokenTtl;
 
   @Option(
@@ -130,8 +133,7 @@ final class ServiceFlags {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "false",
-      description =
-          "Leave the cluster at shutdown if the Kubernetes StatefulSet was scaled in.")
+      description = "Leave the cluster at shutdown if the Kubernetes StatefulSet was scaled in.")
   private boolean leaveOnScaleIn;
 
   @Option(
@@ -147,7 +149,8 @@ final class ServiceFlags {
       paramLabel = "TIME",
       defaultValue = "10m",
       converter = GoTime.class,
-      description = "Interval of progress notifications to idle watchers (default: ${DEFAULT-VALUE}).")
+      description =
+          "Interval of progress notifications to idle watchers (default: ${DEFAULT-VALUE}).")
   private Duration progressNotifyInterval = Duration.ZERO;
 
   @Option(

@@ -66,7 +66,10 @@ final class TlsFlags {
       description = "Certificate for peers, followed by its intermediate certificates.")
   private @Nullable Path peerCert;
 
-  @Option(names = "--peer-key-file", paramLabel = "PEM", description = "Private key of --peer-cert-file.")
+  @Option(
+      names = "--peer-key-file",
+      paramLabel = "PEM",
+      description = "Private key of --peer-cert-file.")
   private @Nullable Path peerKey;
 
   @Option(
@@ -75,7 +78,10 @@ final class TlsFlags {
       description = "Certificate for outgoing peer connections (default: --peer-cert-file).")
   private @Nullable Path peerDialCert;
 
-  @Option(names = "--peer-client-key-file", paramLabel = "PEM", description = "Private key of --peer-client-cert-file.")
+  @Option(
+      names = "--peer-client-key-file",
+      paramLabel = "PEM",
+      description = "Private key of --peer-client-cert-file.")
   private @Nullable Path peerDialKey;
 
   @Option(

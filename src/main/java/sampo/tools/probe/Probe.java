@@ -300,6 +300,15 @@ public final class Probe implements AutoCloseable {
     }
   }
 
+  /// Stops the clients without a result, and deletes the keys. A client that still ran would write
+  /// them again.
+  public void abort() {
+    isStopped = true;
+    sideClients.close();
+    clients.close();
+    var _ = cleanUp();
+  }
+
   @Override
   public void close() {
     isStopped = true;
