@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -14,6 +15,7 @@ import sampo.etcd.LockRecipe;
 import sampo.etcd.LockRecipe.Ticket;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
+import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.threads.Failures;
 
 /// The place of a session in the queue of a lock or an election ([LockRecipe]):
@@ -26,6 +28,11 @@ import sampo.threads.Failures;
 ///    repeated until its outcome is known, because a forgotten key blocks the queue as long as the
 ///    session lives.
 ///
+/// A session is in a queue once, but a call of the Lock service with its lease has the same key. So
+/// the client keeps the rules of that service for a key that it has not created: it does not delete
+/// it when the caller gives up, writes it before the caller has its turn, and starts again if it is
+/// deleted before that.
+///
 /// The client does this itself instead of calling etcd's Lock service: the outcome of a call that
 /// waits is unknown when its member fails, and a member does not learn that a remote caller has
 /// gone.
@@ -35,10 +42,23 @@ final class QueuePlace {
   private final Session session;
   private final LockQueue queue;
   private final Ticket ticket;
+  private final ByteString value;
+
+  /// Whether somebody else has created the key.
+  private final boolean isForeign;
+
   private final AtomicBoolean leaving = new AtomicBoolean();
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-  private QueuePlace(InnerClient client, Session session, LockQueue queue, Ticket ticket) {
+  private QueuePlace(
+      InnerClient client,
+      Session session,
+      LockQueue queue,
+      Ticket ticket,
+      ByteString value,
+      boolean isForeign) {
+    this.value = value;
+    this.isForeign = isForeign;
     this.client = client;
     this.session = session;
     this.queue = queue;
@@ -65,20 +85,38 @@ final class QueuePlace {
             "%s was not free within %d ms".formatted(name.toStringUtf8(), atMost.toMillis()));
     var timer = client.threads().after(atMost, () -> wait.completeExceptionally(notFree));
     var unused = wait.whenComplete((place, failure) -> timer.cancel());
+    enter(client, session, queue, value, wait);
+    return wait;
+  }
+
+  private static void enter(
+      InnerClient client,
+      Session session,
+      LockQueue queue,
+      ByteString value,
+      CompletableFuture<QueuePlace> wait) {
     var enter = LockRecipe.enter(queue.name(), session.lease(), value);
+    var attempts = new AtomicInteger();
     // Also a caller that has given up must know whether its key exists.
-    repeated(client, () -> client.txn(enter), session::isAlive)
+    repeated(
+            client,
+            () -> {
+              attempts.incrementAndGet();
+              return client.txn(enter);
+            },
+            session::isAlive)
         .whenComplete(
             (answer, failure) -> {
               if (failure == null) {
                 var ticket = Ticket.of(queue.name(), session.lease(), answer);
-                new QueuePlace(client, session, queue, ticket).await(wait);
+                // A key that a retry finds may be that of an earlier attempt.
+                boolean isForeign = ticket.before() != null && attempts.get() == 1;
+                new QueuePlace(client, session, queue, ticket, value, isForeign).await(wait);
               } else {
-                session.left(name);
+                session.left(queue.lock());
                 fail(wait, failure);
               }
             });
-    return wait;
   }
 
   private static <R> CompletionStage<R> repeated(
@@ -102,7 +140,7 @@ final class QueuePlace {
         wait.whenComplete(
             (place, failure) -> {
               if (failure != null) {
-                leave();
+                giveUp();
               }
             });
     if (queue.waitsForItself() && ticket.isFirst()) {
@@ -146,12 +184,39 @@ final class QueuePlace {
           if (own.getKvsCount() > 0 && own.getKvs(0).getCreateRevision() == ticket.revision()) {
             take(wait);
           } else {
-            wait.completeExceptionally(ended());
+            lost(wait);
           }
         });
   }
 
+  private void lost(CompletableFuture<QueuePlace> wait) {
+    if (!isForeign) {
+      wait.completeExceptionally(ended());
+    } else if (!leaving.getAndSet(true)) {
+      enter(client, session, queue, value, wait);
+    }
+  }
+
   private void take(CompletableFuture<QueuePlace> wait) {
+    if (!isForeign) {
+      complete(wait);
+    } else if (!wait.isDone()) {
+      var claim = LockRecipe.claim(ticket.key(), ticket.revision());
+      repeated(client, () -> client.txn(claim), () -> isWaiting(wait))
+          .whenComplete(
+              (claimed, failure) -> {
+                if (failure != null) {
+                  fail(wait, failure);
+                } else if (claimed.getSucceeded()) {
+                  complete(wait);
+                } else {
+                  lost(wait);
+                }
+              });
+    }
+  }
+
+  private void complete(CompletableFuture<QueuePlace> wait) {
     if (session.isAlive()) {
       wait.complete(this);
     } else {
@@ -203,8 +268,21 @@ final class QueuePlace {
   ///
   /// @return completes when the key is deleted; fails if the session ends before a member says so
   CompletionStage<Void> leave() {
+    return leave(LockRecipe.leave(ticket.key(), ticket.revision()));
+  }
+
+  /// Leaves the queue for a caller that has not had its turn. The key stays if another call has
+  /// created or claimed it.
+  void giveUp() {
+    if (!isForeign) {
+      leave(LockRecipe.withdraw(ticket.key(), ticket.revision(), 1));
+    } else if (!leaving.getAndSet(true)) {
+      session.left(queue.lock());
+    }
+  }
+
+  private CompletionStage<Void> leave(TxnRequest leave) {
     if (!leaving.getAndSet(true)) {
-      var leave = LockRecipe.leave(ticket.key(), ticket.revision());
       repeated(client, () -> client.txn(leave), session::isAlive)
           .whenComplete(
               (done, failure) -> {

@@ -147,7 +147,7 @@ public final class Session {
                       if (failure != null) {
                         answer.completeExceptionally(failure);
                       } else if (!answer.complete(owner.apply(place))) {
-                        place.leave();
+                        place.giveUp();
                       }
                     }));
     return answer;

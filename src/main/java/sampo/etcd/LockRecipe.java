@@ -106,6 +106,25 @@ public final class LockRecipe {
         .build();
   }
 
+  /// As [#leave], but only if the key also has this version, so that any other write keeps it.
+  public static TxnRequest withdraw(ByteString key, long revision, long version) {
+    return leave(key, revision).toBuilder()
+        .addCompare(
+            Compare.newBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.VERSION)
+                .setResult(Compare.CompareResult.EQUAL)
+                .setVersion(version))
+        .build();
+  }
+
+  /// A transaction that raises the version of a key, if it still has this create revision. The
+  /// value and the lease stay.
+  public static TxnRequest claim(ByteString key, long revision) {
+    var put = PutRequest.newBuilder().setKey(key).setIgnoreValue(true).setIgnoreLease(true);
+    return ifCreatedAt(key, revision).addSuccess(RequestOp.newBuilder().setRequestPut(put)).build();
+  }
+
   /// A transaction that changes the value of a key, if it still has this create revision.
   public static TxnRequest update(ByteString key, long revision, ByteString value, long lease) {
     var put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease);

@@ -7,6 +7,7 @@ import static sampo.client.SampoClientTest.bytes;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -20,6 +21,7 @@ import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.v3lockpb.LockRequest;
+import sampo.etcd.v3lockpb.LockResponse;
 import sampo.etcd.v3lockpb.UnlockRequest;
 import sampo.service.request.Caller;
 
@@ -160,6 +162,50 @@ final class SessionTest {
     assertThat(lock).isNotDone();
     get(locks.unlock(UnlockRequest.newBuilder().setKey(other.getKey()).build(), caller));
     assertThat(get(lock).isHeld()).isTrue();
+  }
+
+  @Test
+  void aCallerThatGivesUpLeavesTheKeyOfTheLockService() throws Exception {
+    var owner = get(session().lock("job", LONG));
+    var session = session();
+    var other = lockByService(session);
+    Awaitility.await().until(() -> keysOf("job") == 2);
+    assertThatThrownBy(() -> get(session.lock("job", Duration.ofMillis(50))))
+        .hasMessageContaining("not free");
+    awaitLeft(session);
+    assertThat(keysOf("job")).isEqualTo(2);
+    get(owner.release());
+    assertThat(get(other).getKey().toStringUtf8()).endsWith(Long.toHexString(session.lease()));
+  }
+
+  @Test
+  void anAbandonedCallOfTheLockServiceDoesNotEndTheWaitOfItsSession() throws Exception {
+    var owner = get(session().lock("job", LONG));
+    var session = session();
+    var other = lockByService(session);
+    Awaitility.await().until(() -> keysOf("job") == 2);
+    var hasEntered = new AtomicBoolean();
+    member.guard =
+        ask -> {
+          hasEntered.compareAndSet(false, ask.kind() == AskProtocol.Kind.WATCH);
+          return true;
+        };
+    var lock = session.lock("job", LONG);
+    Awaitility.await().untilTrue(hasEntered);
+    other.cancel(false);
+    Awaitility.await().until(() -> keysOf("job") == 1);
+    get(owner.release());
+    assertThat(get(lock).isHeld()).isTrue();
+    assertThat(keysOf("job")).isOne();
+  }
+
+  private CompletableFuture<LockResponse> lockByService(Session session) {
+    var request = LockRequest.newBuilder().setName(bytes("job")).setLease(session.lease());
+    return member.services().locks().lock(request.build(), Caller.inside(Runnable::run));
+  }
+
+  private static void awaitLeft(Session session) {
+    Awaitility.await().until(() -> session.enter(bytes("job")));
   }
 
   @Test

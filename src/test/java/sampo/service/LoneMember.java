@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import sampo.api.MemberServices;
+import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.AlarmMember;
 import sampo.etcd.etcdserverpb.Member;
@@ -293,6 +294,18 @@ public final class LoneMember implements AutoCloseable {
     silent = false;
     for (var message = held.poll(); message != null; message = held.poll()) {
       tell(message);
+    }
+  }
+
+  /// Loses the proposals that wait for [#goOn], and lets their requests time out.
+  public void loseHeldProposals() {
+    for (var message : List.copyOf(held)) {
+      if (message instanceof Raft.Propose(var source) && held.remove(message)) {
+        source
+            .get()
+            .awaited()
+            .forEach(lost -> pending.fail(parse(lost), EtcdError.TIMEOUT.exception()));
+      }
     }
   }
 

@@ -39,30 +39,18 @@ public final class Elections {
   }
 
   /// Completes when the caller is the leader. If the lease has already a key in this election, only
-  /// its value is changed. If the caller cancels, its key is deleted.
+  /// its value is changed. If the caller cancels, its key is deleted, unless another call of the
+  /// lease leads or waits.
   ///
   /// Fails with ELECTION_NOT_LEADER if the lease expired while the caller waited, and as writes do.
   public CompletableFuture<CampaignResponse> campaign(CampaignRequest request, Caller caller) {
     var name = request.getName();
-    return LockQueue.answer(
-        answer ->
-            queue
-                .session(request.getLease(), caller)
-                .thenCompose(lease -> queue.enter(name, lease, request.getValue(), caller))
-                .thenCompose(ticket -> updateValue(ticket, request.getValue(), caller))
-                .thenCompose(
-                    ticket ->
-                        queue
-                            .await(name, ticket, EtcdError.ELECTION_NOT_LEADER, answer, caller)
-                            .thenApply(_ -> campaigned(name, ticket))));
-  }
-
-  private CompletableFuture<LockRecipe.Ticket> updateValue(
-      LockRecipe.Ticket ticket, ByteString value, Caller caller) {
-    return ticket.before() == null || ticket.before().getValue().equals(value)
-        ? CompletableFuture.completedFuture(ticket)
-        : put(ticket.key(), ticket.revision(), value, ticket.lease(), caller)
-            .thenApply(_ -> ticket);
+    return queue.acquire(
+        name,
+        request.getLease(),
+        request.getValue(),
+        caller,
+        turn -> campaigned(name, turn.ticket()));
   }
 
   /// Creates the response. As in etcd, its header is that of the transaction which added the key to
@@ -86,14 +74,11 @@ public final class Elections {
     }
     var leader = request.getLeader();
     return LockQueue.answer(
-        _ ->
-            queue
-                .session(leader.getLease(), caller)
-                .thenCompose(
-                    lease ->
-                        put(leader.getKey(), leader.getRev(), request.getValue(), lease, caller))
-                .thenApply(
-                    done -> ProclaimResponse.newBuilder().setHeader(done.getHeader()).build()));
+        queue
+            .session(leader.getLease(), caller)
+            .thenCompose(
+                lease -> put(leader.getKey(), leader.getRev(), request.getValue(), lease, caller))
+            .thenApply(done -> ProclaimResponse.newBuilder().setHeader(done.getHeader()).build()));
   }
 
   private CompletableFuture<TxnResponse> put(
@@ -115,20 +100,19 @@ public final class Elections {
   /// Fails with ELECTION_NO_LEADER, and as reads do.
   public CompletableFuture<LeaderResponse> leader(LeaderRequest request, Caller caller) {
     return LockQueue.answer(
-        _ ->
-            context
-                .kv()
-                .range(LockRecipe.first(request.getName()), caller)
-                .thenApply(
-                    first -> {
-                      if (first.getKvsCount() == 0) {
-                        throw EtcdError.ELECTION_NO_LEADER.exception();
-                      }
-                      return LeaderResponse.newBuilder()
-                          .setHeader(first.getHeader())
-                          .setKv(first.getKvs(0))
-                          .build();
-                    }));
+        context
+            .kv()
+            .range(LockRecipe.first(request.getName()), caller)
+            .thenApply(
+                first -> {
+                  if (first.getKvsCount() == 0) {
+                    throw EtcdError.ELECTION_NO_LEADER.exception();
+                  }
+                  return LeaderResponse.newBuilder()
+                      .setHeader(first.getHeader())
+                      .setKv(first.getKvs(0))
+                      .build();
+                }));
   }
 
   /// Streams the current leader and all later leaders and values.
@@ -146,10 +130,8 @@ public final class Elections {
     }
     var leader = request.getLeader();
     return LockQueue.answer(
-        _ ->
-            queue
-                .leave(leader.getKey(), leader.getRev(), caller)
-                .thenApply(
-                    done -> ResignResponse.newBuilder().setHeader(done.getHeader()).build()));
+        queue
+            .leave(leader.getKey(), leader.getRev(), caller)
+            .thenApply(done -> ResignResponse.newBuilder().setHeader(done.getHeader()).build()));
   }
 }

@@ -1,17 +1,17 @@
 package sampo.service.locks;
 
 import com.google.protobuf.ByteString;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.LockRecipe;
-import sampo.etcd.LockRecipe.Ticket;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantResponse;
-import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.etcd.etcdserverpb.RangeResponse;
+import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.service.Kv;
 import sampo.service.Leases;
@@ -27,8 +27,12 @@ import sampo.threads.Failures;
 ///    exists.
 /// 3. The caller waits until all keys of the queue with a lower create revision are deleted
 ///    ([PredecessorWait]). It then owns the lock, or is the leader.
-/// 4. The key is deleted when the owner releases it, when the lease expires, or when the waiting
-///    caller cancels.
+/// 4. If this member does not protect the key ([OpenCalls]), the call that has created it may still
+///    be abandoned elsewhere. So the caller writes the key once before it is told that it holds. If
+///    the key is deleted before that, it continues with step 2.
+/// 5. The key is deleted when the owner releases it, or when the lease expires. The member that has
+///    created it also deletes it when all its calls for the key have failed or were abandoned,
+///    unless somebody else has written it (step 4).
 ///
 /// The create revision of the owner's key is a fencing token, because it increases with each owner.
 public final class LockQueue {
@@ -36,10 +40,20 @@ public final class LockQueue {
   /// The time to live of the lease for a caller without one, in seconds.
   private static final long SESSION_SECONDS = 60;
 
+  /// The most attempts to delete the key of abandoned calls. Each waits for a request timeout.
+  private static final int WITHDRAW_ATTEMPTS = 30;
+
+  private static final Set<EtcdError> TIMEOUTS =
+      Set.of(
+          EtcdError.TIMEOUT,
+          EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL,
+          EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST);
+
   /// The services that a queue uses.
   public record Context(Kv kv, Watches watches, Leases leases) {}
 
   private final Context context;
+  private final OpenCalls open = new OpenCalls();
 
   LockQueue(Context context) {
     this.context = context;
@@ -55,50 +69,68 @@ public final class LockQueue {
             .thenApply(LeaseGrantResponse::getID);
   }
 
-  /// Adds a key to a queue, or finds the key that the lease already has there.
-  CompletableFuture<Ticket> enter(ByteString name, long lease, ByteString value, Caller caller) {
-    return context
-        .kv
-        .txn(LockRecipe.enter(name, lease, value), caller)
-        .thenApply(answer -> Ticket.of(name, lease, answer));
-  }
-
-  /// Waits until a key is the first of its queue. If its lease expires first, fails with `gone`.
+  /// Runs a call of Lock or Campaign. Its errors have the code UNKNOWN. To cancel the result
+  /// abandons the call.
   ///
-  /// @param answer the response to the client; if it fails or is cancelled, the key is deleted
-  CompletableFuture<Ticket> await(
-      ByteString name, Ticket ticket, EtcdError gone, CompletableFuture<?> answer, Caller caller) {
-    if (ticket.isFirst()) {
-      leaveOnFailure(answer, ticket, caller);
-      return CompletableFuture.completedFuture(ticket);
-    }
-    var wait = PredecessorWait.await(context, name, ticket.revision(), caller);
-    leaveOnFailure(answer, ticket, caller);
-    var _ = answer.whenComplete((_, _) -> wait.cancel(false));
-    return wait.thenCompose(_ -> context.kv.range(keyRequest(ticket.key()), caller))
-        .thenApply(own -> requireExisting(ticket, own, gone));
-  }
-
-  private void leaveOnFailure(CompletableFuture<?> answer, Ticket ticket, Caller caller) {
+  /// @param value the value of a candidate; null for a lock
+  <R> CompletableFuture<R> acquire(
+      ByteString name,
+      long lease,
+      @Nullable ByteString value,
+      Caller caller,
+      Function<QueueCall.Turn, R> response) {
+    var answer = new CompletableFuture<R>();
     var _ =
-        answer.whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                leave(ticket.key(), ticket.revision(), caller);
-              }
-            });
+        session(lease, caller)
+            .thenAccept(
+                id ->
+                    run(
+                        new QueueCall(context, open, name, id, value, answer, caller),
+                        answer,
+                        response))
+            .exceptionally(
+                failure -> {
+                  answer.completeExceptionally(asUnknown(failure));
+                  return null;
+                });
+    return answer;
   }
 
-  private static RangeRequest keyRequest(ByteString key) {
-    return RangeRequest.newBuilder().setKey(key).build();
+  private <R> void run(
+      QueueCall call, CompletableFuture<R> answer, Function<QueueCall.Turn, R> response) {
+    var key = LockRecipe.keyOf(call.name(), call.lease());
+    open.begin(key);
+    var _ =
+        call.run()
+            .whenComplete(
+                (turn, failure) -> {
+                  if (failure != null) {
+                    answer.completeExceptionally(asUnknown(failure));
+                  } else if (answer.complete(response.apply(turn))) {
+                    open.holds(key, turn.ticket().revision());
+                  }
+                  open.end(key)
+                      .ifPresent(deletion -> withdraw(deletion, call.caller(), WITHDRAW_ATTEMPTS));
+                });
   }
 
-  private static Ticket requireExisting(Ticket ticket, RangeResponse own, EtcdError gone) {
-    if (own.getKvsCount() == 0 || own.getKvs(0).getCreateRevision() != ticket.revision()) {
-      throw gone.exception();
-    }
-    return new Ticket(
-        ticket.key(), ticket.lease(), ticket.revision(), own.getHeader(), ticket.before(), true);
+  /// Deletes a key that no call needs. A proposal can be lost, as when the leader changes, and the
+  /// key would then block the queue as long as its lease lives. A late deletion is harmless,
+  /// because this member does not protect the key any more.
+  private void withdraw(TxnRequest deletion, Caller caller, int attempts) {
+    var _ =
+        context
+            .kv
+            .txn(deletion, caller)
+            .whenComplete(
+                (_, failure) -> {
+                  if (attempts > 1
+                      && failure != null
+                      && Failures.cause(failure) instanceof EtcdException rejected
+                      && TIMEOUTS.contains(rejected.error())) {
+                    withdraw(deletion, caller, attempts - 1);
+                  }
+                });
   }
 
   /// Deletes a key from its queue.
@@ -107,20 +139,18 @@ public final class LockQueue {
   }
 
   /// Creates the response to a client. It completes with the result of `work`, and its errors have
-  /// the code UNKNOWN. The response is passed to `work`, so that this can detect when the client
-  /// cancels.
-  static <R> CompletableFuture<R> answer(Function<CompletableFuture<R>, CompletionStage<R>> work) {
+  /// the code UNKNOWN.
+  static <R> CompletableFuture<R> answer(CompletionStage<R> work) {
     var answer = new CompletableFuture<R>();
     var _ =
-        work.apply(answer)
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure == null) {
-                    answer.complete(result);
-                  } else {
-                    answer.completeExceptionally(asUnknown(failure));
-                  }
-                });
+        work.whenComplete(
+            (result, failure) -> {
+              if (failure == null) {
+                answer.complete(result);
+              } else {
+                answer.completeExceptionally(asUnknown(failure));
+              }
+            });
     return answer;
   }
 

@@ -1,8 +1,6 @@
 package sampo.service.locks;
 
-import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
-import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.v3lockpb.LockRequest;
 import sampo.etcd.v3lockpb.LockResponse;
@@ -26,24 +24,17 @@ public final class Locks {
   }
 
   /// Completes when the caller owns the lock. To lock again with the same lease has no effect. If
-  /// the caller cancels, it leaves the queue.
+  /// the caller cancels, it leaves the queue, unless another call of the lease holds or waits.
   ///
   /// Fails with SESSION_EXPIRED, and as writes do. All errors have the code UNKNOWN.
   public CompletableFuture<LockResponse> lock(LockRequest request, Caller caller) {
-    var name = request.getName();
-    return LockQueue.answer(
-        answer ->
-            queue
-                .session(request.getLease(), caller)
-                .thenCompose(lease -> queue.enter(name, lease, ByteString.EMPTY, caller))
-                .thenCompose(
-                    ticket -> queue.await(name, ticket, EtcdError.SESSION_EXPIRED, answer, caller))
-                .thenApply(
-                    ticket ->
-                        LockResponse.newBuilder()
-                            .setHeader(ticket.header())
-                            .setKey(ticket.key())
-                            .build()));
+    return queue.acquire(
+        request.getName(),
+        request.getLease(),
+        null,
+        caller,
+        turn ->
+            LockResponse.newBuilder().setHeader(turn.header()).setKey(turn.ticket().key()).build());
   }
 
   /// Releases a lock by deleting its key. Succeeds if the key does not exist.
@@ -52,11 +43,10 @@ public final class Locks {
   public CompletableFuture<UnlockResponse> unlock(UnlockRequest request, Caller caller) {
     var delete = DeleteRangeRequest.newBuilder().setKey(request.getKey()).build();
     return LockQueue.answer(
-        _ ->
-            context
-                .kv()
-                .deleteRange(delete, caller)
-                .thenApply(
-                    deleted -> UnlockResponse.newBuilder().setHeader(deleted.getHeader()).build()));
+        context
+            .kv()
+            .deleteRange(delete, caller)
+            .thenApply(
+                deleted -> UnlockResponse.newBuilder().setHeader(deleted.getHeader()).build()));
   }
 }

@@ -46,6 +46,19 @@ final class PredecessorWait extends CompletableFuture<Void> {
     return wait;
   }
 
+  /// Also ends the wait when a key is deleted, at this revision or later.
+  void orDeletionOf(ByteString key, long from) {
+    caller
+        .thread()
+        .execute(
+            () -> {
+              // A watch that ends early only delays the caller until its predecessors are gone.
+              var own = localWatch(() -> complete(null), () -> {});
+              own.start(deletion(key, from));
+              var _ = whenComplete((_, _) -> caller.thread().execute(own::close));
+            });
+  }
+
   private void readPredecessor() {
     var predecessor = LockRecipe.predecessor(name, revision);
     var _ =
@@ -75,28 +88,33 @@ final class PredecessorWait extends CompletableFuture<Void> {
   }
 
   private void watch(ByteString key, long from) {
-    var deletion =
-        WatchCreateRequest.newBuilder()
-            .setKey(key)
-            .setStartRevision(from)
-            .addFilters(WatchCreateRequest.FilterType.NOPUT)
-            .build();
-    watch =
-        new LocalWatch(
-            context.watches(),
-            new LocalWatch.Listener() {
-              @Override
-              public void changed(List<Event> events) {
-                readAgain();
-              }
+    watch = localWatch(this::readAgain, this::readAgain);
+    watch.start(deletion(key, from));
+  }
 
-              @Override
-              public void ended() {
-                readAgain();
-              }
-            },
-            caller);
-    watch.start(deletion);
+  private static WatchCreateRequest deletion(ByteString key, long from) {
+    return WatchCreateRequest.newBuilder()
+        .setKey(key)
+        .setStartRevision(from)
+        .addFilters(WatchCreateRequest.FilterType.NOPUT)
+        .build();
+  }
+
+  private LocalWatch localWatch(Runnable changed, Runnable ended) {
+    return new LocalWatch(
+        context.watches(),
+        new LocalWatch.Listener() {
+          @Override
+          public void changed(List<Event> events) {
+            changed.run();
+          }
+
+          @Override
+          public void ended() {
+            ended.run();
+          }
+        },
+        caller);
   }
 
   private void stopWatching() {
