@@ -81,7 +81,7 @@ final class Comparison {
     long start = System.nanoTime();
     CompletableFuture<Answer> answered =
         CompletableFuture.supplyAsync(() -> step.on(candidate), IN_PARALLEL);
-    Answer expected = prescribed.orElseGet(() -> step.on(etcd));
+    Answer expected = prescribed.orElseGet(() -> forEtcd(step).on(etcd));
     Answer actual = answered.join();
     Duration waited = Duration.ofNanos(System.nanoTime() - start);
     if (expected instanceof Answer.Refusal(var code, _)
@@ -120,6 +120,17 @@ final class Comparison {
       }
     }
     return Optional.empty();
+  }
+
+  private Step forEtcd(Step step) {
+    for (Difference difference : differences) {
+      Step instead = difference.forEtcd(step);
+      if (!twoEtcds && !instead.equals(step)) {
+        report.countKnown(difference);
+        return instead;
+      }
+    }
+    return step;
   }
 
   private Optional<Difference> explain(Step step, Answer expected, Answer actual) {

@@ -40,6 +40,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.service.request.SortOrders;
 
 /// All differences between Sampo, which follows etcd 3.7, and etcd 3.7 or an earlier version, like
 /// 3.4, which Debian ships. Every other answer must be the same. A constant with a number is a
@@ -65,6 +66,20 @@ enum Difference {
                   || range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED)
           ? Optional.of(Answer.of(EtcdError.INVALID_SORT_OPTION))
           : Optional.empty();
+    }
+  },
+
+  /// etcd cuts a range with a limit and a sort target, but no sort order, before it sorts it. Sampo
+  /// must return what etcd returns for the order ASCEND.
+  LIMIT_BEFORE_SORT {
+    @Override
+    Step forEtcd(Step step) {
+      return switch (step) {
+        case UnaryCall(RangeRequest range, var user) ->
+            new UnaryCall(SortOrders.explicit(range), user);
+        case UnaryCall(TxnRequest txn, var user) -> new UnaryCall(SortOrders.explicit(txn), user);
+        default -> step;
+      };
     }
   },
 
@@ -408,6 +423,11 @@ enum Difference {
   /// The answer that Sampo must give to a step that this etcd cannot perform.
   Optional<Answer> prescribed(Step step) {
     return Optional.empty();
+  }
+
+  /// The step to which etcd gives the response that Sampo must give to `step`.
+  Step forEtcd(Step step) {
+    return step;
   }
 
   /// Whether two systems of the same etcd can differ in this way too.

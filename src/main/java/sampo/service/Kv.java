@@ -31,6 +31,7 @@ import sampo.service.request.Permissions;
 import sampo.service.request.RaftRequests;
 import sampo.service.request.RequestListener;
 import sampo.service.request.ResponseStream;
+import sampo.service.request.SortOrders;
 import sampo.service.request.TxnKind;
 import sampo.state.auth.AccessCheck;
 import sampo.state.auth.RequestRules;
@@ -39,7 +40,8 @@ import sampo.threads.Failures;
 /// etcd's KV service (https://etcd.io/docs/latest/learning/api/#key-value-api) without a transport.
 ///
 /// - Put, DeleteRange, Compact and transactions that write are proposed to the log.
-/// - Linearizable ranges, and transactions of such ranges, wait for a read index.
+/// - Linearizable ranges, and transactions of such ranges or of compares only, wait for a read
+///   index.
 /// - Serializable ranges read the store of this member immediately.
 ///
 /// Futures fail with an [sampo.etcd.EtcdException] if a request is refused. Callbacks of the future
@@ -107,12 +109,13 @@ public final class Kv {
     } catch (EtcdException refused) {
       return CompletableFuture.failedFuture(refused);
     }
+    var ordered = SortOrders.explicit(request);
     return read(
         request.getSerializable(),
-        isSmall(request),
+        isSmall(ordered),
         caller,
         check -> RequestRules.check(check, request),
-        memory -> read(request, memory));
+        memory -> read(ordered, memory));
   }
 
   private RangeResponse read(RangeRequest request, ReadBudget.Share memory) {
@@ -174,16 +177,17 @@ public final class Kv {
     } catch (EtcdException refused) {
       return CompletableFuture.failedFuture(refused);
     }
+    var ordered = SortOrders.explicit(request);
     var kind = TxnKind.of(request);
     if (kind == TxnKind.WRITE) {
-      return raftRequests.propose(Proposal.newBuilder().setTxn(request), caller, headers::txn);
+      return raftRequests.propose(Proposal.newBuilder().setTxn(ordered), caller, headers::txn);
     }
     return read(
         kind == TxnKind.LOCAL_READ,
-        isSmall(request),
+        isSmall(ordered),
         caller,
         check -> RequestRules.check(check, request),
-        memory -> headers.txn(member.views().get().readOnlyTxn(request, memory)));
+        memory -> headers.txn(member.views().get().readOnlyTxn(ordered, memory)));
   }
 
   /// Runs the read of a range or a transaction.

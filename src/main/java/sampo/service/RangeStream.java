@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.etcd.etcdserverpb.RangeRequest.SortOrder;
 import sampo.etcd.etcdserverpb.RangeRequest.SortTarget;
 import sampo.etcd.etcdserverpb.RangeStreamResponse;
 import sampo.raft.proposal.DeferredRead;
@@ -86,9 +85,7 @@ final class RangeStream implements RequestListener<RangeRequest> {
 
   private static void check(RangeRequest request) {
     RequestChecks.check(request);
-    boolean byKey =
-        request.getSortTarget() == SortTarget.KEY && request.getSortOrder() == SortOrder.ASCEND;
-    if (request.getSortOrder() != SortOrder.NONE && !byKey) {
+    if (!isInKeyOrder(request)) {
       throw EtcdError.RANGE_STREAM_SORTED.exception();
     }
     if (request.getMinModRevision() != 0
@@ -97,6 +94,17 @@ final class RangeStream implements RequestListener<RangeRequest> {
         || request.getMaxCreateRevision() != 0) {
       throw EtcdError.RANGE_STREAM_FILTERED.exception();
     }
+  }
+
+  /// Chunks are read in key order. A sort target without an order sorts too, unless the response
+  /// has one key at most.
+  private static boolean isInKeyOrder(RangeRequest request) {
+    boolean byKey = request.getSortTarget() == SortTarget.KEY;
+    return switch (request.getSortOrder()) {
+      case NONE -> byKey || request.getRangeEnd().isEmpty() || request.getCountOnly();
+      case ASCEND -> byKey;
+      case DESCEND, UNRECOGNIZED -> false;
+    };
   }
 
   private void start(@Nullable Chunks chunks, @Nullable Throwable failure) {

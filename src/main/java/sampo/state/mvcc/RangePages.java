@@ -3,13 +3,11 @@ package sampo.state.mvcc;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.etcd.etcdserverpb.RangeRequest.SortTarget;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.state.mvcc.index.IndexNode;
@@ -18,9 +16,8 @@ import sampo.state.mvcc.index.KeyRevision;
 
 /// Reads a range in pages, in key order. All pages show the same revision.
 ///
-/// Of the request it supports key, range end, limit, revision, keys_only, count_only and the sort
-/// target. The latter sorts only the pairs within each page, as in etcd. Only one thread at a time
-/// may use it.
+/// Of the request it supports key, range end, limit, revision, keys_only and count_only. Only one
+/// thread at a time may use it.
 public final class RangePages {
 
   private final CommittedState state;
@@ -87,21 +84,10 @@ public final class RangePages {
   }
 
   private List<KeyValue> pairs(Found found) {
-    boolean byValue = request.getSortTarget() == SortTarget.VALUE;
-    boolean keysOnly = request.getKeysOnly() && !byValue;
+    boolean keysOnly = request.getKeysOnly();
     List<KeyValue> pairs = new ArrayList<>(found.keys.size());
     for (int i = 0; i < found.keys.size(); i++) {
       pairs.add(RangeRead.pair(state, found.keys.get(i), found.states.get(i), keysOnly));
-    }
-    switch (request.getSortTarget()) {
-      case VERSION -> pairs.sort(Comparator.comparingLong(KeyValue::getVersion));
-      case CREATE -> pairs.sort(Comparator.comparingLong(KeyValue::getCreateRevision));
-      case MOD -> pairs.sort(Comparator.comparingLong(KeyValue::getModRevision));
-      case VALUE -> pairs.sort(RangeRead.BY_VALUE);
-      case KEY, UNRECOGNIZED -> {}
-    }
-    if (byValue && request.getKeysOnly()) {
-      pairs.replaceAll(pair -> pair.toBuilder().clearValue().build());
     }
     return pairs;
   }

@@ -24,7 +24,7 @@ import sampo.state.mvcc.index.KeyRevision;
 final class RangeRead {
 
   /// Compares the bytes of values.
-  static final Comparator<KeyValue> BY_VALUE =
+  private static final Comparator<KeyValue> BY_VALUE =
       Comparator.comparing(KeyValue::getValue, ByteString.unsignedLexicographicalComparator());
 
   private final ReadState readState;
@@ -188,6 +188,8 @@ final class RangeRead {
 
   /// Whether it is enough to collect one key more than the limit. In key order this cannot change
   /// the result. Without a sort order but with another sort target it does, and etcd does the same.
+  /// Only log entries of releases up to 0.2.0 have such a range, and they must apply as they did:
+  /// the KV service adds the order to new requests.
   private boolean stopsEarly() {
     return isKeyOrder() || (request.getSortOrder() == SortOrder.NONE && !isFiltered());
   }

@@ -99,29 +99,6 @@ final class RangeStreamTest {
     assertThat(stream(ALL.toBuilder().setSortOrder(SortOrder.ASCEND).build())).hasSize(1);
   }
 
-  /// As in etcd, where each chunk is the response to a range with a limit.
-  @Test
-  void aSortTargetWithoutAnOrderSortsWithinAChunk() {
-    for (var pair : List.of("a2", "b1", "a3")) {
-      kv.put(
-          PutRequest.newBuilder()
-              .setKey(ByteString.copyFromUtf8(pair.substring(0, 1)))
-              .setValue(ByteString.copyFromUtf8(pair.substring(1)))
-              .build());
-    }
-    for (boolean keysOnly : new boolean[] {false, true}) {
-      for (var target : List.of(SortTarget.VALUE, SortTarget.VERSION, SortTarget.MOD)) {
-        var request = ALL.toBuilder().setSortTarget(target).setKeysOnly(keysOnly).build();
-        assertThat(stream(request))
-            .singleElement()
-            .extracting(chunk -> chunk.getKvs(0).getKey().toStringUtf8())
-            .isEqualTo("b");
-      }
-    }
-    var created = ALL.toBuilder().setSortTarget(SortTarget.CREATE).build();
-    assertThat(stream(created).getFirst().getKvs(0).getKey().toStringUtf8()).isEqualTo("a");
-  }
-
   @Test
   void errorsAreThoseOfARange() {
     port.fill(2, 10);
