@@ -143,14 +143,12 @@ public final class Leases {
         .setID(id);
   }
 
-  /// Lists the leases that this member has applied, ordered by their deadlines as far as this
-  /// member knows them. The caller needs permission to read the keys of all of them. Not
-  /// linearizable.
+  /// Lists the leases as of a linearizable read, ordered by their deadlines as far as this member
+  /// knows them. The caller needs permission to read the keys of all of them.
   public CompletableFuture<LeaseLeasesResponse> leases(LeaseLeasesRequest request, Caller caller) {
     return raftRequests
-        .admit(
-            caller,
-            AccessCheck::requireUser,
+        .admit(caller, AccessCheck::requireUser, _ -> raftRequests.confirm())
+        .thenCompose(
             _ -> {
               var ids = new CompletableFuture<List<Long>>();
               context.lessor.accept(new Lessor.AskAll(ids));

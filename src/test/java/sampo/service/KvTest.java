@@ -165,14 +165,16 @@ final class KvTest {
   }
 
   @Test
-  void aTxnWithoutOperationsIsLocal() {
+  void aTxnWithoutOperationsIsLinearizable() {
     member.fallSilent();
     var guarded =
         TxnRequest.newBuilder()
             .addCompare(
                 Compare.newBuilder().setKey(utf8("a")).setTarget(Compare.CompareTarget.MOD));
-    assertThat(kv.txn(guarded.build(), CALLER))
-        .isCompletedWithValueMatching(response -> response.getSucceeded());
+    var compared = kv.txn(guarded.build(), CALLER);
+    assertThat(compared).isNotDone();
+    member.goOn();
+    assertThat(compared.join().getSucceeded()).isTrue();
   }
 
   @Test

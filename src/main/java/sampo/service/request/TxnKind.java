@@ -9,18 +9,22 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 public enum TxnKind {
   /// At least one operation is not a range: the transaction is proposed to the log.
   WRITE,
-  /// All operations are ranges, and at least one is linearizable: the transaction waits for a read
-  /// index.
+  /// All operations are ranges, and at least one is linearizable or there are none: the transaction
+  /// waits for a read index.
   LINEARIZABLE_READ,
-  /// All operations are serializable ranges, or there are none: the transaction reads the local
-  /// store immediately.
+  /// All operations are serializable ranges, and there is at least one: the transaction reads the
+  /// local store immediately, also for its compares.
   LOCAL_READ;
 
   public static TxnKind of(TxnRequest request) {
     if (!areRanges(request.getSuccessList()) || !areRanges(request.getFailureList())) {
       return WRITE;
     }
-    return areSerializable(request.getSuccessList()) && areSerializable(request.getFailureList())
+    // Only a range can ask for a serializable read. etcd takes the absence of ranges for that too.
+    boolean hasRanges = request.getSuccessCount() + request.getFailureCount() > 0;
+    return hasRanges
+            && areSerializable(request.getSuccessList())
+            && areSerializable(request.getFailureList())
         ? LOCAL_READ
         : LINEARIZABLE_READ;
   }
