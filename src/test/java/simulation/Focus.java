@@ -30,6 +30,13 @@ enum Focus {
       return new WriterSimulation(behaviors, climate, seed, messages);
     }
   },
+  /// A lock or an election, whose clients repeat and abandon their calls at all members.
+  LOCKS {
+    @Override
+    Simulation simulation(BehaviorPool behaviors, Climate climate, long seed, boolean messages) {
+      return new LockSimulation(behaviors, climate, seed, messages);
+    }
+  },
   /// Changes of the members, beside the clients that change keys.
   MEMBERS {
     @Override

@@ -88,6 +88,11 @@ record Mutation(String fault, Focus focus, Climate climate, List<Edit> edits) {
     return new Mutation(fault, Focus.WRITERS, climate, edits);
   }
 
+  /// The same bug, searched for in runs with locks.
+  Mutation ofLocks() {
+    return new Mutation(fault, Focus.LOCKS, climate, edits);
+  }
+
   /// The same bug, searched for in runs that change the members.
   Mutation ofMembers() {
     return new Mutation(fault, Focus.MEMBERS, climate, edits);

@@ -2,6 +2,7 @@ package simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import simulation.Mutation.Edit;
 
 /// The bugs that [MutationTest] compiles into the shipped classes. Most of them are known from
@@ -25,7 +26,35 @@ final class Mutations {
     all.addAll(LeaseMutations.all());
     all.addAll(WatchMutations.all());
     all.addAll(WriterMutations.all());
+    all.addAll(ofLocks());
     return all;
+  }
+
+  private static List<Mutation> ofLocks() {
+    var call = "sampo.service.locks.QueueCall";
+    return Stream.of(
+            Mutation.of(
+                "an abandoned call deletes a key that it has not created",
+                call,
+                "if (ticket.before() == null) {",
+                "if (true) {"),
+            Mutation.of(
+                "a call holds a key of another member without a write",
+                call,
+                "_ -> write(claim)",
+                "_ -> completedFuture(ticket.header())"),
+            Mutation.of(
+                "a waiting call fails when its twin is abandoned",
+                call,
+                "? enterAgain()",
+                "? failedFuture(failure)"),
+            Mutation.of(
+                "an abandoned call leaves its key in the queue",
+                "sampo.service.locks.OpenCalls",
+                "return shared.created == 0",
+                "return shared.created >= 0"))
+        .map(Mutation::ofLocks)
+        .toList();
   }
 
   private static List<Mutation> ofStrangers() {
@@ -199,6 +228,11 @@ final class Mutations {
 
   private static List<Mutation> ofReads() {
     return List.of(
+        Mutation.of(
+            "a transaction that only compares reads the local store",
+            "sampo.service.request.TxnKind",
+            "request.getFailureCount() > 0",
+            "request.getFailureCount() >= 0"),
         Mutation.of(
             "reads are served without a quorum",
             "actors.LeaderReads",

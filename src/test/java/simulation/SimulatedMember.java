@@ -174,9 +174,21 @@ final class SimulatedMember implements SimulatedActor.Pace {
     return process == null ? null : process.users;
   }
 
+  /// The context of the services; null while it is down.
+  @Nullable MemberContext context() {
+    return process == null ? null : process.context;
+  }
+
   /// The way of proposals into Raft; null while the member is down.
   @Nullable RaftRequests requests() {
     return process == null ? null : process.raftRequests;
+  }
+
+  /// Fails the proposals that have waited for the request timeout.
+  void timeOutProposals() {
+    if (process != null) {
+      process.replies.sweep();
+    }
   }
 
   /// The true time in which the member's clock advances by a second, in seconds.
@@ -214,10 +226,11 @@ final class SimulatedMember implements SimulatedActor.Pace {
     cluster.note(id + " crashes");
     var ended = process;
     process = null;
-    generation++;
     paused = false;
-    missedTurns.clear();
+    // A failed request may send another one, whose turn must end with this generation.
     ended.raftRequests.stop();
+    generation++;
+    missedTurns.clear();
     firstRequest = Math.max(0, ended.replies.newPositiveId() - 20);
     var kept = disk.crash(torn);
     if (kept != null && kept) {
@@ -367,6 +380,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
     private final SimulatedActor<Applier.Message> applier;
     private final TestInbox<JournalStore.Message> journalStore = TestInbox.create();
     private final RaftRequests raftRequests;
+    private final MemberContext context;
     private final Kv kv;
     private final PendingReplies replies;
     private final @Nullable SimulatedLessor lessor;
@@ -418,7 +432,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
               TimeoutCause.UNKNOWN,
               eventQueue::now);
       var bulk = new BulkReads(Runnable::run, 1);
-      var context = new MemberContext(1, id.value(), () -> status, store::view, bulk, limits);
+      context = new MemberContext(1, id.value(), () -> status, store::view, bulk, limits);
       raftRequests = new RaftRequests(context, replies, raft::deliver);
       kv =
           new Kv(

@@ -13,7 +13,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// Transactions: compare-and-swap by mod revision (as Kubernetes does), creation of absent keys,
-/// writes of several keys, and transactions that only read.
+/// writes of several keys, and transactions that only read or only compare.
 final class Transactions implements Capability {
 
   @Override
@@ -29,7 +29,14 @@ final class Transactions implements Capability {
           txn.addSuccess(delete(other)).addSuccess(range(other));
         }
       }
-      case 2 -> txn.addSuccess(range(key)).addSuccess(range(known.someKey(random)));
+      case 2 -> {
+        var other = known.someKey(random);
+        if (other.equals(key)) {
+          txn.addCompare(modified(key, known.modRevision(key)));
+        } else {
+          txn.addSuccess(range(key)).addSuccess(range(other));
+        }
+      }
       default ->
           txn.addCompare(modified(key, known.modRevision(key)))
               .addSuccess(put(key, known))

@@ -1,5 +1,6 @@
 package torture;
 
+import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ record TortureRun(
       Plan plan = plan(processes, interceptors);
       try (Probe probe = Probe.start(plan);
           AskClients askClients = askClients(processes, plan, probe)) {
-        return torture(network, processes, probe, askClients);
+        return torture(network, processes, probe, askClients, plan.prefixOfOthers());
       }
     }
   }
@@ -97,16 +98,32 @@ record TortureRun(
   }
 
   private boolean torture(
-      Network network, MemberProcesses processes, Probe probe, AskClients askClients)
+      Network network,
+      MemberProcesses processes,
+      Probe probe,
+      AskClients askClients,
+      String prefixOfOthers)
       throws InterruptedException {
     Set<Network.Ability> abilities = network.abilities();
     FaultPlan plan = new FaultPlan(seed, members, abilities, program.repairsItself());
     Nemesis nemesis = new Nemesis(processes, network, plan, probe);
+    // In etcd an abandoned call can delete the key of another one.
+    var lockCallers =
+        program == Program.SAMPO
+            ? new LockCallers(
+                () -> processes.members().stream().<Channel>map(MemberProcess::channel).toList(),
+                prefixOfOthers + "calls",
+                seed)
+            : null;
     nemesis.run(length, System.out::println);
     network.heal();
     var errors = new ArrayList<>(nemesis.errors());
     if (!awaitAll(processes)) {
       errors.add("not all members serve in the end");
+    }
+    if (lockCallers != null) {
+      errors.addAll(lockCallers.stop());
+      System.out.println("lock service  " + lockCallers.counts());
     }
     askClients.stop();
     probe.stop();

@@ -77,6 +77,11 @@ final class TortureTest {
   }
 
   @Test
+  void clientsOfTheLockServiceGetTheirTurns() {
+    assertThat(output("lock service .*")).singleElement().asString().doesNotContain(" 0 ");
+  }
+
+  @Test
   void leasesAreUsed() {
     assertThat(output("leases .*")).singleElement().asString().doesNotContain(" 0 ");
   }

@@ -126,7 +126,7 @@ final class Unreachable extends Exception {
     return text.contains("protocol_version")
         ? "the member accepts no TLS version of this client: check its --tls-min-version"
         : ("the member requires a client certificate that it trusts: pass a valid one, signed by"
-               + " its --trusted-ca-file, in %1$scert and %1$skey")
+                + " its --trusted-ca-file, in %1$scert and %1$skey")
             .formatted(flags);
   }
 

@@ -37,7 +37,7 @@ final class KeyClient implements Runnable {
     this.recorder = recorder;
     this.isStopped = isStopped;
     this.random = new SplittableRandom(plan.seed() + number);
-    this.workload = new Workload(Keys.shared(plan), number, random);
+    this.workload = new Workload(Keys.shared(plan), number, random, !plan.mayBeEtcd());
   }
 
   @Override

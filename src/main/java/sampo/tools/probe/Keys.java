@@ -80,6 +80,14 @@ final class Keys {
   /// @param modRevision the expected revision of the last write to the key; 0 if the key must not
   ///   exist
   static TxnRequest compareAndSwap(ByteString key, long modRevision, String value) {
+    return compare(key, modRevision).toBuilder()
+        .addSuccess(RequestOp.newBuilder().setRequestPut(put(key, value)))
+        .addFailure(RequestOp.newBuilder().setRequestRange(read(key)))
+        .build();
+  }
+
+  /// Returns a transaction without operations that compares as [#compareAndSwap] does.
+  static TxnRequest compare(ByteString key, long modRevision) {
     return TxnRequest.newBuilder()
         .addCompare(
             Compare.newBuilder()
@@ -87,8 +95,6 @@ final class Keys {
                 .setTarget(Compare.CompareTarget.MOD)
                 .setResult(Compare.CompareResult.EQUAL)
                 .setModRevision(modRevision))
-        .addSuccess(RequestOp.newBuilder().setRequestPut(put(key, value)))
-        .addFailure(RequestOp.newBuilder().setRequestRange(read(key)))
         .build();
   }
 

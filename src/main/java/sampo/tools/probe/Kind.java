@@ -10,7 +10,7 @@ public enum Kind {
   COMPARE_AND_SWAP("compare-and-swap"),
   /// A transaction that puts one value to two keys.
   PAIR("txn of two puts"),
-  /// A linearizable read of one key.
+  /// A linearizable read of one key, by a range or by a transaction that only compares.
   READ("linearizable read"),
   /// A serializable read of one key.
   STALE_READ("serializable read"),

@@ -18,10 +18,10 @@ import sampo.api.grpc.HostNameResolver;
 /// @param deadline the deadline of one call
 /// @param seed the seed of all random decisions
 /// @param revisions whether other clients write to the store
-/// @param mayBeEtcd whether the workload avoids the known bugs of etcd: a new watcher can get the
-///   pending events of a canceled one with the same id, these events lack their previous pairs, and
-///   versions before 3.6 send progress notifications to watchers that are behind, or before their
-///   start revision
+/// @param mayBeEtcd whether the workload avoids the known bugs of etcd: a transaction that only
+///   compares reads stale data, a new watcher can get the pending events of a canceled one with the
+///   same id, these events lack their previous pairs, and versions before 3.6 send progress
+///   notifications to watchers that are behind, or before their start revision
 /// @param sideCounts the number of clients beside those of the shared keys
 public record Plan(
     List<String> endpoints,

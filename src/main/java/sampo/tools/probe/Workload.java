@@ -27,9 +27,12 @@ final class Workload {
   private final int client;
   private final RandomGenerator random;
   private final Map<ByteString, Long> modRevisions = new HashMap<>();
+  private final boolean onlyCompares;
   private int values;
 
-  Workload(Keys keys, int client, RandomGenerator random) {
+  /// @param onlyCompares whether some linearizable reads are transactions that only compare
+  Workload(Keys keys, int client, RandomGenerator random, boolean onlyCompares) {
+    this.onlyCompares = onlyCompares;
     this.keys = keys;
     this.client = client;
     this.random = random;
@@ -46,7 +49,10 @@ final class Workload {
           case COMPARE_AND_SWAP ->
               Keys.compareAndSwap(key, modRevisions.getOrDefault(key, 0L), value());
           case PAIR -> pair(key);
-          case READ -> Keys.read(key);
+          case READ ->
+              onlyCompares && random.nextInt(3) == 0
+                  ? Keys.compare(key, modRevisions.getOrDefault(key, 0L))
+                  : Keys.read(key);
           case STALE_READ -> stale(Keys.read(key));
           case RANGE -> keys.all();
           case STALE_RANGE -> stale(keys.all());

@@ -35,13 +35,14 @@ public record Operation(int client, long call, long end, Message request, Outcom
     };
   }
 
-  /// Returns whether the request accepts an old state of the store. This includes a transaction
-  /// without operations, which etcd executes without consensus.
+  /// Returns whether the request accepts an old state of the store. A transaction without
+  /// operations does not, although etcd executes it without consensus.
   boolean isSerializable() {
     return switch (request) {
       case RangeRequest range -> range.getSerializable();
       case TxnRequest txn ->
           isReadOnly(txn)
+              && txn.getSuccessCount() + txn.getFailureCount() > 0
               && txn.getSuccessList().stream().allMatch(Operation::isSerializable)
               && txn.getFailureList().stream().allMatch(Operation::isSerializable);
       default -> false;

@@ -1,0 +1,22 @@
+package simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Many seeds of the simulation in which clients repeat and abandon calls of Lock and Campaign.
+@Tag("seeds")
+final class LockSimulationTest {
+
+  @Test
+  void noAbandonedCallTakesAnythingFromAnother() {
+    assertThat(SimulationTest.run(Focus.LOCKS, 20).tally().counts())
+        .containsKeys("lock calls of the owner", "lock calls abandoned", "locks released");
+  }
+
+  @Test
+  void theSameSeedGivesTheSameHistory() {
+    SimulationTest.assertDeterministic(Focus.LOCKS, 2);
+  }
+}
