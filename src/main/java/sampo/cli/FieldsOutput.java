@@ -86,6 +86,9 @@ record FieldsOutput(PrintStream out, ClientOptions.Format format) implements Out
   @Override
   public void status(Map<String, StatusResponse> byEndpoint) {
     print(MemberStatus.answer(byEndpoint, true));
+    if (format == ClientOptions.Format.table) {
+      MemberStatus.sampoVersions(byEndpoint).forEach(out::println);
+    }
   }
 
   @Override

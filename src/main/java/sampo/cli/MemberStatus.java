@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import sampo.etcd.etcdserverpb.StatusResponse;
 
 /// The status that members report, with all columns of etcd 3.7.
@@ -38,15 +37,14 @@ final class MemberStatus {
     return answer(byEndpoint, false);
   }
 
-  /// @param withSampoVersion whether Sampo's own version follows what etcdctl shows
+  /// @param withSampoVersion whether JSON and the fields have Sampo's own version too
   static Answer answer(Map<String, StatusResponse> byEndpoint, boolean withSampoVersion) {
-    var titles = withSampoVersion ? append(TITLES, "sampo version") : TITLES;
     var rows = new ArrayList<List<String>>();
     var answer = Answer.ofMembers(json(byEndpoint, withSampoVersion));
     byEndpoint.forEach(
         (endpoint, status) -> {
           var row = row(endpoint, status);
-          rows.add(withSampoVersion ? append(row, status.getSampoVersion()) : row);
+          rows.add(row);
           answer.line(String.join(", ", row));
           addFields(answer, endpoint, status);
           if (withSampoVersion) {
@@ -54,7 +52,7 @@ final class MemberStatus {
           }
           answer.endOfFields();
         });
-    return answer.table(new Table(titles, rows));
+    return answer.table(new Table(TITLES, rows));
   }
 
   static String json(Map<String, StatusResponse> byEndpoint, boolean withSampoVersion) {
@@ -73,8 +71,12 @@ final class MemberStatus {
         .collect(Collectors.joining(",", "[", "]"));
   }
 
-  private static List<String> append(List<String> cells, String last) {
-    return Stream.concat(cells.stream(), Stream.of(last)).toList();
+  /// A line for each endpoint that reports a version of Sampo.
+  static List<String> sampoVersions(Map<String, StatusResponse> byEndpoint) {
+    return byEndpoint.entrySet().stream()
+        .filter(e -> !e.getValue().getSampoVersion().isEmpty())
+        .map(e -> e.getKey() + " runs Sampo " + e.getValue().getSampoVersion())
+        .toList();
   }
 
   private static List<String> row(String endpoint, StatusResponse status) {

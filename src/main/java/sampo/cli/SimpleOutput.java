@@ -113,12 +113,7 @@ record SimpleOutput(PrintStream out, boolean hex) implements Output {
                 String.join(", ", status.getErrorsList())));
     // Scripts count these lines and their columns, so only a terminal gets more.
     if (Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()) {
-      byEndpoint.forEach(
-          (endpoint, status) -> {
-            if (!status.getSampoVersion().isEmpty()) {
-              out.println(endpoint + " runs Sampo " + status.getSampoVersion());
-            }
-          });
+      MemberStatus.sampoVersions(byEndpoint).forEach(out::println);
     }
   }
 
