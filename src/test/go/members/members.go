@@ -2,12 +2,14 @@
 package members
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -26,9 +28,13 @@ type Member struct {
 	Endpoint       string
 	PeerURL        string
 	InitialCluster string
-	folder         string
-	flags          []string
-	process        *exec.Cmd
+	// ListenPeerURL differs from PeerURL if a proxy is in front of the member.
+	ListenPeerURL string
+	// Flags are added to those of the cluster.
+	Flags   []string
+	folder  string
+	flags   []string
+	process *exec.Cmd
 }
 
 // A Cluster has members whose files are in one folder below target.
@@ -47,11 +53,11 @@ func Program(t *testing.T, name string) string {
 	return path
 }
 
-// Start starts members and waits until each of them serves. They are killed at the end of the test. Their files are
-// kept if the test has failed.
+// New returns a cluster without members. Those that are added to Members are killed at the end of the test. Their
+// files are kept if the test has failed.
 //
 // The flags are those of each member besides its name, URLs and cluster.
-func Start(t *testing.T, size int, flags ...string) *Cluster {
+func New(t *testing.T, flags ...string) *Cluster {
 	folder, err := os.MkdirTemp("../../../../target", "cluster-")
 	if err != nil {
 		t.Fatal(err)
@@ -68,6 +74,12 @@ func Start(t *testing.T, size int, flags ...string) *Cluster {
 			t.Error(err)
 		}
 	})
+	return c
+}
+
+// Start starts the members of a new cluster, and waits until each of them serves.
+func Start(t *testing.T, size int, flags ...string) *Cluster {
+	c := New(t, flags...)
 	ports := FreePorts(t, 2*size)
 	var peers []string
 	for i := range size {
@@ -124,18 +136,21 @@ func (m *Member) Start(t *testing.T) {
 	m.process = exec.Command(Program(t, "bin/etcd"), append([]string{
 		"--name", m.Name,
 		"--data-dir", m.DataDir(),
-		"--listen-peer-urls", m.PeerURL,
+		"--listen-peer-urls", cmp.Or(m.ListenPeerURL, m.PeerURL),
 		"--initial-advertise-peer-urls", m.PeerURL,
 		"--listen-client-urls", m.Endpoint,
 		"--advertise-client-urls", m.Endpoint,
 		"--initial-cluster", m.InitialCluster,
-	}, m.flags...)...)
+	}, slices.Concat(m.flags, m.Flags)...)...)
 	m.process.Stdout, m.process.Stderr = log, log
 	m.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := m.process.Start(); err != nil {
 		t.Fatal(err)
 	}
 }
+
+// Process returns the process that Start has started.
+func (m *Member) Process() *os.Process { return m.process.Process }
 
 // Kill ends the process as a crash would.
 func (m *Member) Kill() {

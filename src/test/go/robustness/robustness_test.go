@@ -1,0 +1,57 @@
+// Package robustness runs etcd's robustness tests on Sampo: the traffic and the validators of
+// go.etcd.io/etcd/tests/v3, with faults of our own.
+//
+//   - run_test.go records the traffic of a run and validates it
+//   - faults_test.go has the faults, and network_test.go the proxies that partition the members
+//   - journal_test.go reads the persisted requests, which the validators need, from the members' journals
+//   - planted_test.go shows that each validator finds a bug
+package robustness
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"go.etcd.io/etcd/tests/v3/robustness/traffic"
+)
+
+var faultsOfRun = flag.Int("faults", len(faults), "the number of different faults in a run")
+
+var traffics = []struct {
+	name string
+	traffic.Traffic
+}{
+	{"etcd", traffic.EtcdPutDeleteLease},
+	{"kubernetes", traffic.Kubernetes},
+}
+
+// TestGuaranteesHoldUnderFaults is one run: a new cluster, and faults in a random order, each followed by writes.
+func TestGuaranteesHoldUnderFaults(t *testing.T) {
+	kind := traffics[rand.IntN(len(traffics))]
+	c := startCluster(t, 3)
+	var injected []string
+	recorded := record(t, kind.Traffic, c.Endpoints(), withCompactions, func() {
+		c.awaitWrites(t)
+		for _, i := range rand.Perm(len(faults))[:*faultsOfRun] {
+			t.Logf("fault: %s", faults[i].name)
+			injected = append(injected, faults[i].name)
+			faults[i].inject(t, c)
+			for _, m := range c.Members {
+				m.AwaitServing(t)
+			}
+			c.awaitWrites(t)
+		}
+	})
+	c.requireEqualHashes(t)
+	persisted := c.stopAndReadRequests(t)
+
+	result := recorded.validate(t, persisted)
+	if err := requireAllPassed(result); err != nil {
+		recorded.save(t, c.Folder, result)
+		t.Fatalf("%s traffic under %v: %v", kind.name, injected, err)
+	}
+	fmt.Printf("passed: %s traffic, %s, %d persisted requests; faults: %s\n",
+		kind.name, recorded.count(), len(persisted), strings.Join(injected, ", "))
+}
