@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import io.grpc.Channel;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -154,7 +155,10 @@ final class KeepRelease {
     all.addAll(words);
     all.add("--endpoints=127.0.0.1:" + member.flags().clientPort());
     var result = Processes.run(Map.of(), "", all);
-    return new Commands.Output(result.exitCode(), result.out());
+    // The result has one character for each byte.
+    var out =
+        new String(result.out().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    return new Commands.Output(result.exitCode(), out);
   }
 
   @Test

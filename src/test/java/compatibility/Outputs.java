@@ -41,10 +41,51 @@ final class Outputs {
       member remove 1
       bench put --total 20 --clients 2 --no-progress
       bench put --total 20 --clients 2 --no-progress -w json
+      put d 5 -w fields
+      get d -w fields
+      get d --hex
+      del d -w fields
+      lease grant 600
+      lease grant 600 -w json
+      lease list
+      lease timetolive 77
+      lease revoke 77
+      user add ann:secret
+      user add bob --no-password -w json
+      role add reader
+      role grant-permission reader read app/ --prefix
+      user grant-role ann reader
+      user get ann
+      user get ann --detail
+      user get ann -w json
+      user list
+      role get reader
+      role get reader -w json
+      role list
+      user revoke-role ann reader
+      role revoke-permission reader app/ --prefix
+      role delete reader
+      user delete ann
+      auth status
+      auth status -w json
+      alarm list
+      alarm disarm
+      compaction 2
+      defrag
+      status -w fields
+      status -w table
+      endpoint status
+      endpoint status -w json
+      endpoint status -w table
+      endpoint health -w json
+      endpoint hashkv
+      endpoint hashkv -w json
+      member list -w table
+      version
       """;
 
   private static final Pattern MEASURED =
-      Pattern.compile("\\b\\d+(,\\d{3})*(\\.\\d+)?( ?(ms|s|us|B|kB|KB|MB|GB|MiB|KiB)\\b|/s)?");
+      Pattern.compile("\\b\\d+(,\\d{3})*(\\.\\d+)?( ?(ms|s|us|µs|B|kB|KB|MB|GB|MiB|KiB)\\b|/s)?");
 
   /// Runs one command.
   interface Program {
@@ -72,9 +113,14 @@ final class Outputs {
   private static String comparable(String command, String line) {
     var stable =
         line.replaceAll("(127\\.0\\.0\\.1|localhost):\\d+", "ADDRESS")
+            .replace("-SNAPSHOT", "")
             .replaceAll("\\b[0-9a-f]{12,16}\\b|\\b\\d{12,20}\\b", "ID")
             .replaceAll("(?<=started, )\\S+(?=,)", "NAME");
-    boolean isMeasured = command.startsWith("bench") || command.startsWith("status");
+    if (command.endsWith("-w table")) {
+      // The widths of columns follow from their cells.
+      stable = stable.replaceAll("([ ─])\\1+", "$1").replaceAll("(?<=started │ )\\S+", "NAME");
+    }
+    boolean isMeasured = command.matches("(bench|status|endpoint|defrag|version)\\b.*|.*-w fields");
     return isMeasured ? MEASURED.matcher(stable).replaceAll("N") : stable;
   }
 
@@ -84,7 +130,8 @@ final class Outputs {
           object.asMap().forEach((name, each) -> addJson(path + "." + name, each, rows));
       case JsonArray array -> array.forEach(each -> addJson(path + "[]", each, rows));
       default -> {
-        boolean isCounted = path.matches(".*(\\.header\\..*|[rR]evision|\\.members.*\\.name)");
+        boolean isCounted =
+            path.matches(".*(\\.header\\..*|[rR]evision|raft_term|\\.members.*\\.name)");
         rows.add(path + " = " + (isCounted ? "N" : comparable(path, value.toString())));
       }
     }

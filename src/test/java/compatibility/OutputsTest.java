@@ -2,11 +2,8 @@ package compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.net.URI;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 import sampo.cli.Commands;
 import sampo.junit.Sampo;
 
@@ -20,16 +17,16 @@ final class OutputsTest {
     endpoint = member.getAuthority();
   }
 
-  static List<Archive> releases() throws IOException {
-    return Archive.all();
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void noOutputOfAReleaseDisappears(Archive release) throws Exception {
-    var released = release.description("outputs");
-    assertThat(released).hasSizeGreaterThan(100);
+  /// The commands run once, because their output depends on what the member has stored.
+  @Test
+  void noOutputOfAReleaseDisappears() throws Exception {
     var now = Outputs.of(words -> Commands.output(endpoint, words));
-    assertThat(released.stream().filter(row -> !now.contains(row))).as("missing now").isEmpty();
+    for (var release : Archive.all()) {
+      var released = release.description("outputs");
+      assertThat(released).hasSizeGreaterThan(100);
+      assertThat(released.stream().filter(row -> !now.contains(row)))
+          .as("missing of %s", release)
+          .isEmpty();
+    }
   }
 }

@@ -91,7 +91,7 @@ final class VersionsTest {
     }
     assertThat(command("status -w json")).contains("\"SampoVersion\":" + quoted);
     assertThat(command("status -w fields")).contains("\"SampoVersion\" : " + quoted);
-    assertThat(command("status -w table")).contains("SAMPO VERSION", SampoVersion.CURRENT);
+    assertThat(command("status -w table")).contains(" runs Sampo " + SampoVersion.CURRENT);
   }
 
   @Test

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -15,13 +18,15 @@ import process.fixture.Load;
 import process.fixture.Member;
 import process.fixture.Processes;
 import process.fixture.Program;
+import sampo.cli.Main;
+import sampo.config.SampoVersion;
 
-/// The members of a cluster are replaced one by one under load: those of the last release by those
-/// of this build, and back again. Clients of one program ask members of the other.
+/// The members of a cluster are replaced one by one under load: those of a release by those of this
+/// build, and back again. Clients of one program send requests to members of the other.
 ///
-/// The first run builds the release, which takes as long as `mvn package`.
+/// The first run builds the releases, each of which takes as long as `mvn package`.
 ///
-/// If this build writes a format that the release cannot read, the way back ends here, and
+/// If this build writes a format that a release cannot read, the way back ends here, and
 /// docs/compatibility.md says so.
 @Tag("process")
 @Tag("slow")
@@ -29,42 +34,103 @@ final class UpgradeTest {
 
   private static final int SOME_PUTS = 100;
 
-  @RegisterExtension static final Cluster cluster = Cluster.ofRelease(3);
+  @Nested
+  final class FromTheLastRelease {
+    @RegisterExtension static final Cluster cluster = Cluster.ofRelease(Program.SAMPO_0_2_0, 3);
 
-  @Test
-  void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
+    @Test
+    void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
+      underLoad(
+          cluster,
+          load -> {
+            upgrade(cluster, Program.SAMPO_0_2_0, ": 0.2.0", load);
+            assertThat(doctor(Program.SAMPO_0_2_0, cluster.members().getFirst()))
+                .contains("Members asked: 3.");
+            goBack(cluster, Program.SAMPO_0_2_0, load);
+          });
+    }
+  }
+
+  @Nested
+  final class FromTheFirstRelease {
+    @RegisterExtension static final Cluster cluster = Cluster.ofRelease(Program.SAMPO_0_1_0, 3);
+
+    @Test
+    void aClusterIsUpgradedAndLosesNothing() {
+      underLoad(cluster, load -> upgrade(cluster, Program.SAMPO_0_1_0, ": 0.1.0", load));
+    }
+  }
+
+  @Nested
+  @Tag("long")
+  final class BackToTheFirstRelease {
+    @RegisterExtension static final Cluster cluster = Cluster.of(3);
+
+    @Test
+    void aClusterGoesBackAndLosesNothing() {
+      underLoad(cluster, load -> goBack(cluster, Program.SAMPO_0_1_0, load));
+    }
+  }
+
+  private static void underLoad(Cluster cluster, Consumer<Load> steps) {
     try (Load load = Load.start(cluster.members(), "upgrade")) {
       load.awaitMore(SOME_PUTS);
-      ask(Program.SAMPO);
-      replaceAll(Program.SAMPO, load);
-      ask(Program.RELEASED);
-      replaceAll(Program.RELEASED, load);
-
+      steps.accept(load);
       var acknowledged = load.stop();
       cluster.members().forEach(member -> acknowledged.assertKeptBy(member, "upgrade"));
     }
   }
 
-  private static void replaceAll(Program program, Load load) {
+  /// @param named how `sampo doctor` names the release of the members that are not upgraded yet
+  private static void upgrade(Cluster cluster, Program release, String named, Load load) {
+    ask(cluster, Program.SAMPO);
     for (Member member : cluster.members()) {
-      member.terminate();
-      member.awaitExit();
-      member.runNext(program);
-      if (member == cluster.member(1)) {
-        // It takes the store of a member that runs the other program.
-        Folders.delete(member.flags().dataDir().resolve("member/store"));
+      replace(cluster, member, Program.SAMPO, load);
+      if (member == cluster.members().getFirst()) {
+        assertThat(doctor(Program.SAMPO, member))
+            .contains("(versions-differ)", "m1: " + SampoVersion.CURRENT, "m3" + named);
       }
-      member.start();
-      member.awaitServing();
-      cluster.moveLeadership(member);
-      load.awaitMore(SOME_PUTS);
-      cluster.moveLeadership(cluster.member(2));
-      load.awaitMore(SOME_PUTS);
     }
+    assertThat(doctor(Program.SAMPO, cluster.members().getFirst()))
+        .contains("Members asked: 3.")
+        .doesNotContain("versions-differ");
+    ask(cluster, release);
+  }
+
+  private static void goBack(Cluster cluster, Program release, Load load) {
+    release.missing().ifPresent(Assumptions::abort);
+    cluster.members().forEach(member -> replace(cluster, member, release, load));
+  }
+
+  private static void replace(Cluster cluster, Member member, Program program, Load load) {
+    member.terminate();
+    member.awaitExit();
+    member.runNext(program);
+    if (member == cluster.member(1)) {
+      // It takes the store of a member that runs the other program.
+      Folders.delete(member.flags().dataDir().resolve("member/store"));
+    }
+    member.start();
+    member.awaitServing();
+    cluster.moveLeadership(member);
+    load.awaitMore(SOME_PUTS);
+    cluster.moveLeadership(cluster.member(2));
+    load.awaitMore(SOME_PUTS);
+  }
+
+  private static String doctor(Program program, Member member) {
+    List<String> words = program.application(Main.class);
+    words.addAll(
+        List.of(
+            "doctor",
+            "--command-timeout=30s",
+            "--dial-timeout=30s",
+            "--endpoints=127.0.0.1:" + member.flags().clientPort()));
+    return Processes.run(Map.of(), "", words).out();
   }
 
   /// Lets an application with the client of a program use the cluster.
-  private static void ask(Program program) {
+  private static void ask(Cluster cluster, Program program) {
     List<String> words = new ArrayList<>(program.application(AskingProgram.class));
     cluster.members().forEach(member -> words.add("127.0.0.1:" + member.flags().peerPort()));
     var asked = Processes.run(Map.of(), "", words);
