@@ -7,6 +7,8 @@ import io.grpc.netty.NettySslContextChannelCredentials;
 import io.netty.handler.ssl.SslContext;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import sampo.api.grpc.HostNameResolver;
 import sampo.tools.probe.Login;
@@ -23,6 +25,14 @@ record Dial(@Nullable SslContext tls, @Nullable Login login, String flags)
   private static final String HTTPS = "https://";
   private static final String UNIX = "unix://";
   private static final String UNIXS = "unixs://";
+
+  /// gRPC would print a stack trace for an unknown host, which [Unreachable] reports in one line.
+  /// The field keeps the logger, and with it the level.
+  private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+
+  static {
+    CHANNELS.setLevel(Level.SEVERE);
+  }
 
   /// For the endpoints of `--endpoints`.
   Dial(@Nullable SslContext tls, @Nullable Login login) {

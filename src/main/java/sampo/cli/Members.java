@@ -16,7 +16,7 @@ import sampo.etcd.etcdserverpb.MemberListRequest;
 /// `sampo members` and `sampo member list`.
 @Command(
     name = "members",
-    description = {"Is short for member list.", Members.COLUMNS},
+    description = {"Lists the members, as member list does.", Members.COLUMNS},
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 public class Members implements Callable<Integer>, Tabular {

@@ -30,6 +30,7 @@ import sampo.node.PrivateFiles;
       "All of etcd's flags are recognized; those without effect are logged at startup. sampo etcd"
           + " is the same command with etcd's log format."
     },
+    customSynopsis = "sampo server [OPTIONS]",
     preprocessor = FlagNames.class,
     versionProvider = Main.Version.class,
     sortOptions = false,

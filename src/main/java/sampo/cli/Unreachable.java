@@ -3,6 +3,7 @@ package sampo.cli;
 import com.google.common.base.Throwables;
 import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.io.FileNotFoundException;
 import java.net.ConnectException;
@@ -123,11 +124,20 @@ final class Unreachable extends Exception {
           : "the member's certificate cannot be verified (%s): check it and %scacert"
               .formatted(text, flags);
     }
-    return text.contains("protocol_version")
-        ? "the member accepts no TLS version of this client: check its --tls-min-version"
-        : ("the member requires a client certificate that it trusts: pass a valid one, signed by"
-                + " its --trusted-ca-file, in %1$scert and %1$skey")
+    if (text.contains("protocol_version")) {
+      return "the member accepts no TLS version of this client: check its --tls-min-version";
+    }
+    if (has(Http2Exception.class)) {
+      return PEER_PORT; // etcd's agrees to HTTP/2 in the handshake, and then responds in HTTP/1.1
+    }
+    var remedy =
+        "pass a valid one, signed by its --trusted-ca-file, in %1$scert and %1$skey"
             .formatted(flags);
+    return text.contains("alert")
+        ? "the member requires a client certificate that it trusts: " + remedy
+        : "the member has closed the connection: unless this is a peer port, it requires a client"
+            + " certificate that it trusts: "
+            + remedy;
   }
 
   /// The text of the innermost cause, such as `Connection refused`.

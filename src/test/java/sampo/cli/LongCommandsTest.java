@@ -170,6 +170,27 @@ final class LongCommandsTest {
   }
 
   @Test
+  void anInteractiveWatchShowsProgressAndEndsIfItsProgramFails() throws Exception {
+    sampo("put", "line", "1");
+    long revision = below("line").getHeader().getRevision();
+    var console = System.in;
+    try (var lines = new PipedOutputStream()) {
+      System.setIn(new PipedInputStream(lines));
+      lines.write("watch line\nprogress\n".getBytes(UTF_8));
+      assertThat(RunInJvm.run(endpoint, 1, List.of("watch", "-i")).out())
+          .isEqualTo("progress notify: " + revision + "\n");
+    }
+    try (var lines = new PipedOutputStream()) {
+      System.setIn(new PipedInputStream(lines));
+      lines.write("watch line --rev %d -- false\n".formatted(revision).getBytes(UTF_8));
+      assertThat(sampo("watch", "-i").err()).contains("exit status 1");
+    } finally {
+      System.setIn(console);
+    }
+    assertThat(sampo("watch", "line", "--").exit()).isEqualTo(128);
+  }
+
+  @Test
   void aMissingQuoteIsNamed() throws Exception {
     var console = System.in;
     System.setIn(new ByteArrayInputStream("mod(\"k) = \"0\"\n\n".getBytes(UTF_8)));

@@ -200,6 +200,17 @@ final class SignalsTest {
     assertThat(exitCode(watch)).isOne();
   }
 
+  /// A label of more than 63 characters is rejected without a query to a name server.
+  @Test
+  void anUnknownHostIsOneLine() throws Exception {
+    var words = new ArrayList<>(Program.client());
+    words.addAll(
+        List.of("get", "k", "--endpoints=" + "x".repeat(64) + ":2379", "--command-timeout=60s"));
+    assertThat(Processes.run(Map.of(), "", words).err())
+        .contains("unknown host", "DNS")
+        .hasLineCount(1);
+  }
+
   @Test
   void anUnreadableFileIsNamed() throws Exception {
     var asPlainUser = "[ $EUID != 0 ] || set -- setpriv --bounding-set=-all --inh-caps=-all \"$@\"";
