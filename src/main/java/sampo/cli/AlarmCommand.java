@@ -9,7 +9,7 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 /// `sampo alarm`.
 @Command(
     name = "alarm",
-    description = "Lists and ends the alarms of members.",
+    description = "Lists and disarms the alarms of members.",
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
@@ -30,7 +30,7 @@ final class AlarmCommand {
       var member = Long.toUnsignedString(alarm.getMemberID());
       answer
           .line("memberID:%s alarm:%s".formatted(member, alarm.getAlarm()))
-          .field("MemberID", member)
+          .id("MemberID", alarm.getMemberID())
           .field("AlarmType", alarm.getAlarm())
           .endOfFields();
     }
@@ -47,7 +47,7 @@ final class AlarmCommand {
   }
 
   /// `sampo alarm disarm`.
-  @Command(name = "disarm", description = "Ends all alarms, and prints those that it has ended.")
+  @Command(name = "disarm", description = "Disarms all alarms, and prints them.")
   static final class Disarm extends Request {
     @Override
     Answer send(Connection cluster) {

@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import sampo.etcd.Etcd37;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.mvccpb.KeyValue;
 
@@ -21,20 +23,26 @@ final class Answer {
   /// The same lines for `--hex`.
   private final List<ByteString> hex = new ArrayList<>();
 
-  private final StringBuilder fields = new StringBuilder();
-  private String json;
+  /// A line of the format `fields`, and the same for `--hex`.
+  private record Field(String line, String inHex) {}
+
+  private final List<Field> fields = new ArrayList<>();
+
+  /// Null if it is the JSON of the response.
+  private @Nullable String json;
+
   private @Nullable Table table;
   private @Nullable Message response;
   private boolean isText;
 
-  private Answer(String json) {
+  private Answer(@Nullable String json) {
     this.json = json;
   }
 
   /// The answer for a response of etcd's API.
   static Answer of(Message response) {
     var header = response.getDescriptorForType().findFieldByName("header");
-    var answer = new Answer(Json.of(response));
+    var answer = new Answer(null);
     answer.response = response;
     return answer.header(
         header == null
@@ -67,9 +75,9 @@ final class Answer {
     return this;
   }
 
-  /// Adds a line to the simple format.
+  /// Adds a line of [RawText] to the simple format.
   Answer line(String text) {
-    return line(ByteString.copyFromUtf8(text));
+    return line(RawText.bytes(text));
   }
 
   /// Adds a line to the simple format. Keys and values are not always text.
@@ -90,8 +98,8 @@ final class Answer {
 
   /// Adds the fields of a header.
   Answer header(ResponseHeader header) {
-    field("ClusterID", Long.toUnsignedString(header.getClusterId()));
-    field("MemberID", Long.toUnsignedString(header.getMemberId()));
+    id("ClusterID", header.getClusterId());
+    id("MemberID", header.getMemberId());
     if (header.getRevision() > 0) {
       field("Revision", header.getRevision());
     }
@@ -100,7 +108,24 @@ final class Answer {
 
   /// Adds a line to the fields.
   Answer field(String name, Object value) {
-    fields.append('"').append(name).append("\" : ").append(value).append('\n');
+    String line = '"' + name + "\" : " + value + '\n';
+    fields.add(new Field(line, line));
+    return this;
+  }
+
+  /// Adds the ID of a member or a cluster to the fields.
+  Answer id(String name, long id) {
+    return number(name, Long.toUnsignedString(id), Long.toHexString(id));
+  }
+
+  /// Adds the ID of a lease to the fields.
+  Answer lease(String name, long id) {
+    return number(name, Long.toString(id), LeaseCommand.hex(id));
+  }
+
+  private Answer number(String name, String decimal, String hexadecimal) {
+    String start = '"' + name + "\" : ";
+    fields.add(new Field(start + decimal + '\n', start + hexadecimal + '\n'));
     return this;
   }
 
@@ -113,12 +138,12 @@ final class Answer {
         .field(prefix + "ModRevision", pair.getModRevision())
         .field(prefix + "Version", pair.getVersion())
         .field(prefix + "Value", GoText.quoted(pair.getValue()))
-        .field(prefix + "Lease", pair.getLease());
+        .lease(prefix + "Lease", pair.getLease());
   }
 
   /// Ends a group of fields with an empty line.
   Answer endOfFields() {
-    fields.append('\n');
+    fields.add(new Field("\n", "\n"));
     return this;
   }
 
@@ -133,8 +158,10 @@ final class Answer {
   ByteString in(ClientOptions.Format format) {
     return switch (isText ? ClientOptions.Format.simple : format) {
       case simple -> lines(simple);
-      case json -> ByteString.copyFromUtf8(json + "\n");
-      case fields -> ByteString.copyFromUtf8(fields.toString());
+      case json ->
+          ByteString.copyFromUtf8(
+              (json == null ? Json.of(Objects.requireNonNull(response)) : json) + "\n");
+      case fields -> joined(Field::line);
       case table -> {
         if (table == null) {
           throw CommandFailed.unsupported(format);
@@ -145,7 +172,7 @@ final class Answer {
         if (response == null) {
           throw CommandFailed.unsupported(format);
         }
-        yield Etcd37.of(response).toByteString();
+        yield response.toByteString();
       }
     };
   }
@@ -153,6 +180,15 @@ final class Answer {
   /// The simple format, with keys and values as hexadecimal numbers.
   ByteString inHex() {
     return lines(hex);
+  }
+
+  /// The fields, with IDs as hexadecimal numbers.
+  ByteString fieldsInHex() {
+    return isText ? lines(simple) : joined(Field::inHex);
+  }
+
+  private ByteString joined(Function<Field, String> line) {
+    return ByteString.copyFromUtf8(fields.stream().map(line).collect(Collectors.joining()));
   }
 
   private static ByteString lines(List<ByteString> lines) {

@@ -13,7 +13,7 @@ import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 /// `sampo auth`.
 @Command(
     name = "auth",
-    description = "Turns authentication on and off.",
+    description = "Enables and disables authentication.",
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
@@ -27,7 +27,7 @@ final class AuthCommand {
   /// `sampo auth enable`.
   @Command(
       name = "enable",
-      description = "Lets only users in. There must be a user root, who gets the role root.")
+      description = "Enables authentication. The user root must exist, and gets the role root.")
   static final class Enable extends Request implements Tabular {
     @Override
     Answer send(Connection cluster) {
@@ -62,7 +62,7 @@ final class AuthCommand {
   }
 
   /// `sampo auth disable`.
-  @Command(name = "disable", description = "Lets everybody in who can connect.")
+  @Command(name = "disable", description = "Disables authentication.")
   static final class Disable extends Request implements Tabular {
     @Override
     Answer send(Connection cluster) {
@@ -73,7 +73,7 @@ final class AuthCommand {
   }
 
   /// `sampo auth status`.
-  @Command(name = "status", description = "Shows whether authentication is on.")
+  @Command(name = "status", description = "Prints whether authentication is enabled.")
   static final class Status extends Request {
     @Override
     Answer send(Connection cluster) {

@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -40,7 +41,7 @@ final class ClientOptions {
       names = "--endpoints",
       paramLabel = "HOST:PORT[,HOST:PORT]",
       defaultValue = "127.0.0.1:2379",
-      description = "Members to ask, the first that answers (default: ${DEFAULT-VALUE}).")
+      description = "Members to try, in this order (default: ${DEFAULT-VALUE}).")
   private List<String> endpoints = new ArrayList<>();
 
   @Option(
@@ -54,7 +55,7 @@ final class ClientOptions {
       paramLabel = "TIME",
       defaultValue = "2s",
       converter = GoTime.class,
-      description = "Longest wait for a connection (default: ${DEFAULT-VALUE}).")
+      description = "Timeout of a connection attempt (default: ${DEFAULT-VALUE}).")
   private Duration dialTimeout = Duration.ZERO;
 
   @Option(
@@ -62,14 +63,14 @@ final class ClientOptions {
       paramLabel = "TIME",
       defaultValue = "5s",
       converter = GoTime.class,
-      description = "Longest wait for the answer (default: ${DEFAULT-VALUE}).")
+      description = "Timeout of each request (default: ${DEFAULT-VALUE}).")
   private Duration commandTimeout = Duration.ZERO;
 
-  @Option(names = "--hex", description = "Print keys and values as hexadecimal numbers.")
+  @Option(names = "--hex", description = "Print keys, values and IDs in hexadecimal.")
   private boolean hex;
 
   @Option(
-      names = {"--debug", "--insecure-transport", "--insecure-discovery"},
+      names = {"--debug", "--insecure-discovery"},
       hidden = true,
       description = "No effect.")
   @SuppressWarnings("UnusedVariable") // taken for scripts that are made for etcdctl
@@ -86,6 +87,12 @@ final class ClientOptions {
       description = "No effect.")
   @SuppressWarnings("UnusedVariable") // taken for scripts that are made for etcdctl
   private List<String> limits = new ArrayList<>();
+
+  @Option(
+      names = "--insecure-transport",
+      defaultValue = "true",
+      description = "false: use TLS for endpoints without a scheme.")
+  private boolean allowsPlaintext = true;
 
   @Mixin private final Security security = new Security();
   @Mixin private final UserOptions user = new UserOptions();
@@ -127,7 +134,11 @@ final class ClientOptions {
 
   /// The endpoints as `host:port`, or `https://host:port` with TLS, or `unix:///path`.
   List<String> endpoints() {
-    return endpoints("--endpoints", String.join(",", endpoints), security.isOn());
+    return endpoints("--endpoints", String.join(",", endpoints), usesTls());
+  }
+
+  private boolean usesTls() {
+    return security.isOn() || !allowsPlaintext;
   }
 
   /// Reads the endpoints of a flag.
@@ -154,7 +165,7 @@ final class ClientOptions {
     return switch (format) {
       case simple -> new SimpleOutput(System.out, hex);
       case json -> new JsonOutput(System.out);
-      case fields, table -> new FieldsOutput(System.out, format);
+      case fields, table -> new FieldsOutput(System.out, format, hex);
       case protobuf -> new ProtobufOutput(System.out);
     };
   }
@@ -191,6 +202,15 @@ final class ClientOptions {
     }
   }
 
+  /// Reads arguments, and reports an [IllegalArgumentException] as an error in them.
+  <T> T checked(Supplier<T> arguments) {
+    try {
+      return arguments.get();
+    } catch (IllegalArgumentException wrong) {
+      throw misuse(String.valueOf(wrong.getMessage()));
+    }
+  }
+
   /// An error in the arguments, which is printed in one line.
   ParameterException misuse(String complaint) {
     return new ParameterException(spec.commandLine(), complaint);
@@ -198,7 +218,7 @@ final class ClientOptions {
 
   /// An endpoint as [#endpoints] has it.
   String endpoint(String written) {
-    return endpoint(written, security.isOn());
+    return endpoint(written, usesTls());
   }
 
   private String endpoint(String written, boolean tls) {

@@ -14,7 +14,7 @@ import sampo.storage.CFunction;
 final class ClosedPipe implements AutoCloseable {
 
   /// The status that a shell reports for a process that SIGPIPE has ended.
-  private static final int EXIT_CODE = 128 + 13;
+  static final int EXIT_CODE = 128 + 13;
 
   private static final int STANDARD_OUTPUT = 1;
 

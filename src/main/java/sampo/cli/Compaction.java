@@ -7,13 +7,15 @@ import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.KVGrpc;
 
 /// `sampo compaction`.
-@Command(name = "compaction", description = "Deletes what keys were before a revision.")
+@Command(name = "compaction", description = "Discards the history before a revision.")
 final class Compaction extends Request implements Tabular {
 
-  @Parameters(paramLabel = "REVISION", description = "The oldest one that can be read then.")
+  @Parameters(paramLabel = "REVISION", description = "The oldest revision to keep.")
   private long revision;
 
-  @Option(names = "--physical", description = "Wait until the space is free.")
+  @Option(
+      names = "--physical",
+      description = "Wait until the old revisions are removed from the store.")
   private boolean physical;
 
   @Override

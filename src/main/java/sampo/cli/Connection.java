@@ -92,7 +92,9 @@ final class Connection implements AutoCloseable {
   /// @throws StatusRuntimeException if the request has failed
   <Q, A> A at(String endpoint, MethodDescriptor<Q, A> method, Q request) {
     CallOptions options =
-        CallOptions.DEFAULT.withDeadlineAfter(commandTimeout.toNanos(), TimeUnit.NANOSECONDS);
+        CallOptions.DEFAULT
+            .withDeadlineAfter(commandTimeout.toNanos(), TimeUnit.NANOSECONDS)
+            .withMaxInboundMessageSize(ResponseLimit.bytes());
     return ClientCalls.blockingUnaryCall(channel(endpoint), method, options, request);
   }
 

@@ -10,28 +10,43 @@ import sampo.etcd.etcdserverpb.KVGrpc;
 /// `sampo del`.
 @Command(
     name = "del",
-    description = "Deletes a key or a range of keys and shows how many there were.",
+    description = {"Deletes a key or a range of keys.", "Prints the number of deleted keys."},
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 public final class Del implements Callable<Integer> {
 
   @Mixin private ClientOptions options = new ClientOptions();
-  @Mixin private Keys keys = new Keys();
+  @Mixin private Arguments arguments = new Arguments();
 
-  @Option(names = "--prev-kv", description = "Show the deleted pairs.")
-  private boolean prevKv;
+  /// The arguments of the command, and of a `del` in a transaction.
+  static final class Arguments {
+    @Mixin private Keys keys = new Keys();
+
+    @Option(names = "--prev-kv", description = "Print the deleted key-values.")
+    private boolean prevKv;
+
+    @Option(names = "--range", description = "No effect; etcdctl pauses without it.")
+    @SuppressWarnings("UnusedVariable") // accepted for scripts that are written for etcdctl
+    private boolean range;
+
+    /// @throws IllegalArgumentException if the arguments contradict each other
+    DeleteRangeRequest request() {
+      var selected = keys.range();
+      return DeleteRangeRequest.newBuilder()
+          .setKey(selected.first())
+          .setRangeEnd(selected.end())
+          .setPrevKv(prevKv)
+          .build();
+    }
+  }
 
   @Override
   public Integer call() {
-    keys.requireOneRange(options);
-    DeleteRangeRequest request =
-        DeleteRangeRequest.newBuilder()
-            .setKey(keys.first())
-            .setRangeEnd(keys.rangeEnd())
-            .setPrevKv(prevKv)
-            .build();
+    var request = options.checked(arguments::request);
     try (Connection cluster = options.connect()) {
-      options.output().del(cluster.write(KVGrpc.getDeleteRangeMethod(), request));
+      options
+          .output()
+          .del(ResponseLimit.ofWrite(() -> cluster.write(KVGrpc.getDeleteRangeMethod(), request)));
     }
     return 0;
   }

@@ -1,6 +1,9 @@
 package sampo.cli;
 
+import com.google.protobuf.ByteString;
 import java.io.PrintStream;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
 import sampo.etcd.etcdserverpb.Member;
@@ -10,72 +13,71 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.ResponseOp;
 import sampo.etcd.etcdserverpb.StatusResponse;
 import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.etcd.mvccpb.KeyValue;
 
 /// Prints responses as etcdctl's `-w fields` and `-w table` do.
-record FieldsOutput(PrintStream out, ClientOptions.Format format) implements Output {
+///
+/// @param hex whether IDs are printed as hexadecimal numbers
+record FieldsOutput(PrintStream out, ClientOptions.Format format, boolean hex) implements Output {
 
   @Override
   public void put(PutResponse response) {
-    print(add(Answer.of(response), response));
-  }
-
-  private static Answer add(Answer answer, PutResponse response) {
-    return response.hasPrevKv() ? answer.fields("Prev", response.getPrevKv()) : answer;
+    print(Answer.of(response));
+    pairs("Prev", response.hasPrevKv() ? List.of(response.getPrevKv()) : List.of());
   }
 
   @Override
-  public void get(RangeResponse response, Get.Show show) {
-    print(add(Answer.of(response), response));
-  }
-
-  private static Answer add(Answer answer, RangeResponse response) {
-    response.getKvsList().forEach(pair -> answer.fields("", pair));
-    return answer.field("More", response.getMore()).field("Count", response.getCount());
+  public void get(Iterator<RangeResponse> chunks, Get.Show show) {
+    var chunk = chunks.next();
+    print(Answer.of(chunk));
+    pairs("", chunk.getKvsList());
+    while (chunks.hasNext()) {
+      chunk = chunks.next();
+      pairs("", chunk.getKvsList());
+    }
+    print(withoutHeader().field("More", chunk.getMore()).field("Count", chunk.getCount()));
   }
 
   @Override
   public void del(DeleteRangeResponse response) {
-    print(add(Answer.of(response), response));
-  }
-
-  private static Answer add(Answer answer, DeleteRangeResponse response) {
-    answer.field("Deleted", response.getDeleted());
-    response.getPrevKvsList().forEach(pair -> answer.fields("Prev", pair));
-    return answer;
+    print(Answer.of(response).field("Deleted", response.getDeleted()));
+    pairs("Prev", response.getPrevKvsList());
   }
 
   @Override
   public void txn(TxnResponse response) {
-    print(add(Answer.of(response), response));
-  }
-
-  private static Answer add(Answer answer, TxnResponse response) {
-    answer.field("Succeeded", response.getSucceeded());
+    print(Answer.of(response).field("Succeeded", response.getSucceeded()));
     for (ResponseOp op : response.getResponsesList()) {
       switch (op.getResponseCase()) {
-        case RESPONSE_RANGE ->
-            add(answer.header(op.getResponseRange().getHeader()), op.getResponseRange());
-        case RESPONSE_PUT ->
-            add(answer.header(op.getResponsePut().getHeader()), op.getResponsePut());
-        case RESPONSE_DELETE_RANGE ->
-            add(
-                answer.header(op.getResponseDeleteRange().getHeader()),
-                op.getResponseDeleteRange());
-        case RESPONSE_TXN ->
-            add(answer.header(op.getResponseTxn().getHeader()), op.getResponseTxn());
+        case RESPONSE_RANGE -> get(op.getResponseRange(), Get.Show.PAIRS);
+        case RESPONSE_PUT -> put(op.getResponsePut());
+        case RESPONSE_DELETE_RANGE -> del(op.getResponseDeleteRange());
+        case RESPONSE_TXN -> txn(op.getResponseTxn());
         case RESPONSE_NOT_SET -> {}
       }
     }
-    return answer;
+  }
+
+  private void pairs(String prefix, List<KeyValue> pairs) {
+    var buffered = Output.buffered(out);
+    pairs.forEach(
+        pair -> buffered.writeBytes(text(withoutHeader().fields(prefix, pair)).toByteArray()));
+    buffered.flush();
+  }
+
+  private static Answer withoutHeader() {
+    return Answer.ofMembers("");
+  }
+
+  private ByteString text(Answer answer) {
+    return hex && format == ClientOptions.Format.fields ? answer.fieldsInHex() : answer.in(format);
   }
 
   @Override
   public void members(MemberListResponse response) {
     var answer = Answer.of(response).table(SimpleOutput.table(response));
     for (Member member : response.getMembersList()) {
-      answer
-          .field("ID", Long.toUnsignedString(member.getID()))
-          .field("Name", GoText.quoted(member.getName()));
+      answer.id("ID", member.getID()).field("Name", GoText.quoted(member.getName()));
       member.getPeerURLsList().forEach(url -> answer.field("PeerURL", GoText.quoted(url)));
       member.getClientURLsList().forEach(url -> answer.field("ClientURL", GoText.quoted(url)));
       answer.field("IsLearner", member.getIsLearner()).endOfFields();
@@ -93,6 +95,6 @@ record FieldsOutput(PrintStream out, ClientOptions.Format format) implements Out
 
   @Override
   public void print(Answer answer) {
-    Output.write(answer.in(format), out);
+    Output.write(text(answer), out);
   }
 }

@@ -12,6 +12,7 @@ import java.util.Stack;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -119,11 +120,28 @@ final class FlagSyntax {
         arguments.add(word);
       }
     }
-    if (!arguments.isEmpty() && commands.getLast().positionalParameters().isEmpty()) {
-      throw new UnmatchedArgumentException(parser(), List.of(arguments.getFirst()));
-    }
+    requirePlaces();
     readVariables(variables);
     return this;
+  }
+
+  /// Rejects an argument that the command has no place for. picocli would name its position in the
+  /// rewritten line.
+  private void requirePlaces() {
+    var places = commands.getLast().positionalParameters();
+    if (arguments.size() <= places.size() || places.stream().anyMatch(ArgSpec::isMultiValue)) {
+      return;
+    }
+    String word = arguments.get(places.size());
+    if (commands.getLast().subcommands().isEmpty()) {
+      throw new ParameterException(parser(), "Unmatched argument: '%s'".formatted(word));
+    }
+    var similar = new UnmatchedArgumentException(parser(), List.of(word)).getSuggestions();
+    throw new ParameterException(
+        parser(),
+        "Unknown command: '%s'%s"
+            .formatted(
+                word, similar.isEmpty() ? "" : "; did you mean " + similar.getFirst() + "?"));
   }
 
   /// Reads `-w json`, `-wjson`, `-w=json`, or several letters such as `-iw json`.

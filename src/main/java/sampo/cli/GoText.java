@@ -2,6 +2,7 @@ package sampo.cli;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Locale;
 
 /// Writes values as Go's package `fmt` does, because scripts compare what etcdctl prints.
@@ -13,32 +14,18 @@ final class GoText {
 
   /// Bytes in double quotes, as `%q` has them.
   static String quoted(ByteString bytes) {
-    var quoted = new StringBuilder("\"");
-    for (int at = 0; at < bytes.size(); ) {
-      int length = length(bytes, at);
-      if (length == 0) {
-        quoted.append(hex(bytes.byteAt(at) & 0xff));
-        at++;
-      } else {
-        append(quoted, bytes.substring(at, at + length).toStringUtf8().codePointAt(0));
-        at += length;
-      }
+    var quoted = new StringBuilder(bytes.size() + 2).append('"');
+    String text = RawText.of(bytes);
+    for (int at = 0; at < text.length(); ) {
+      int character = text.codePointAt(at);
+      append(quoted, character);
+      at += Character.charCount(character);
     }
     return quoted.append('"').toString();
   }
 
   static String quoted(String text) {
     return quoted(ByteString.copyFromUtf8(text));
-  }
-
-  /// The bytes of the character at a position; 0 if it is not in UTF-8.
-  private static int length(ByteString bytes, int at) {
-    for (int length = 1; length <= Math.min(4, bytes.size() - at); length++) {
-      if (bytes.substring(at, at + length).isValidUtf8()) {
-        return length;
-      }
-    }
-    return 0;
   }
 
   private static void append(StringBuilder quoted, int character) {
@@ -53,9 +40,9 @@ final class GoText {
       case '\t' -> quoted.append("\\t");
       case 0x0b -> quoted.append("\\v");
       default -> {
-        if (character < ' ' || character == ESCAPE_FROM) {
-          quoted.append(hex(character));
-        } else if (isPrintable(character)) {
+        if (character < ' ' || character == ESCAPE_FROM || RawText.isEscape(character)) {
+          quoted.append("\\x").append(HexFormat.of().toHexDigits((byte) character));
+        } else if (character < ESCAPE_FROM || isPrintable(character)) {
           quoted.appendCodePoint(character);
         } else {
           quoted.append(
@@ -77,10 +64,6 @@ final class GoText {
       case Character.SPACE_SEPARATOR -> character == ' ';
       default -> true;
     };
-  }
-
-  private static String hex(int value) {
-    return String.format(Locale.ROOT, "\\x%02x", value);
   }
 
   /// A time as `time.Duration` has it: `6.87ms`, `1.5s`, `2m0.5s`.

@@ -2,6 +2,10 @@ package sampo.cli;
 
 import com.google.protobuf.Message;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
 import sampo.etcd.etcdserverpb.MemberListResponse;
@@ -19,8 +23,8 @@ record JsonOutput(PrintStream out) implements Output {
   }
 
   @Override
-  public void get(RangeResponse response, Get.Show show) {
-    line(response);
+  public void get(Iterator<RangeResponse> chunks, Get.Show show) {
+    line(chunks);
   }
 
   @Override
@@ -49,6 +53,14 @@ record JsonOutput(PrintStream out) implements Output {
   }
 
   private void line(Message message) {
-    out.println(Json.of(message));
+    line(List.of(message).iterator());
+  }
+
+  /// If the first chunk cannot be read, nothing is flushed.
+  private void line(Iterator<? extends Message> chunks) {
+    var text = new PrintWriter(Output.buffered(out), false, StandardCharsets.UTF_8);
+    Json.write(chunks, text);
+    text.println();
+    text.flush();
   }
 }

@@ -4,7 +4,10 @@ import java.io.Console;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +37,23 @@ final class Keyboard implements AutoCloseable {
 
   private static boolean isTerminal(@Nullable Console console) {
     return console != null && console.isTerminal();
+  }
+
+  /// Whether standard input is a terminal, also if standard output is none.
+  static boolean isInput() {
+    try {
+      var input = Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString();
+      return input.matches("/dev/(pts/.*|tty.*|console)");
+    } catch (IOException notLinux) {
+      return isTerminal(System.console());
+    }
+  }
+
+  /// Hides what is typed, for a password.
+  static Keyboard withoutEcho() {
+    var keyboard = new Keyboard(stty("-g").strip());
+    stty("-echo");
+    return keyboard;
   }
 
   /// Lets the terminal pass each key on at once, and not show it.
@@ -88,7 +108,10 @@ final class Keyboard implements AutoCloseable {
     command.addAll(List.of(arguments));
     try {
       var process =
-          new ProcessBuilder(command).redirectInput(TERMINAL).redirectErrorStream(true).start();
+          new ProcessBuilder(command)
+              .redirectInput(isInput() ? Redirect.INHERIT : Redirect.from(TERMINAL))
+              .redirectErrorStream(true)
+              .start();
       return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException missing) {
       throw new UncheckedIOException("stty cannot be run; use --once", missing);

@@ -12,14 +12,14 @@ final class Keys {
 
   private static final int LAST_BYTE = 0xff;
 
-  @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first of a range.")
+  @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the start of a range.")
   private ByteString key = ByteString.EMPTY;
 
   @Parameters(
       index = "1",
       paramLabel = "END",
       arity = "0..1",
-      description = "The end of the range, itself not in it.")
+      description = "The end of the range, exclusive.")
   private @Nullable ByteString end;
 
   @Option(names = "--prefix", description = "All keys that begin with KEY.")
@@ -48,25 +48,17 @@ final class Keys {
     return new Range(first, end == null ? ByteString.EMPTY : end);
   }
 
-  /// The `key` of the request.
-  ByteString first() {
-    return range(key, end, prefix, fromKey).first();
-  }
-
-  /// The `range_end` of the request: empty for a single key, one NUL byte for all keys from `key`
-  /// on.
-  ByteString rangeEnd() {
-    return range(key, end, prefix, fromKey).end();
-  }
-
-  /// @throws picocli.CommandLine.ParameterException if the options describe more than one range
-  void requireOneRange(ClientOptions options) {
+  /// @throws IllegalArgumentException if the options describe more than one range
+  Range range() {
     if (prefix && fromKey) {
-      throw options.misuse("--prefix and --from-key cannot be set at the same time, choose one");
+      throw new IllegalArgumentException(
+          "--prefix and --from-key cannot be set at the same time, choose one");
     }
     if (end != null && (prefix || fromKey)) {
-      throw options.misuse("too many arguments, only one KEY goes with --prefix or --from-key");
+      throw new IllegalArgumentException(
+          "too many arguments, only one KEY goes with --prefix or --from-key");
     }
+    return range(key, end, prefix, fromKey);
   }
 
   /// The first key after all keys with the prefix.

@@ -1,8 +1,11 @@
 package sampo.cli;
 
 import io.grpc.StatusRuntimeException;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +22,7 @@ import sampo.etcd.etcdserverpb.ResponseHeader;
 /// `sampo lease`.
 @Command(
     name = "lease",
-    description = "Grants, shows, renews and revokes leases.",
+    description = "Manages leases.",
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
@@ -34,8 +37,21 @@ final class LeaseCommand {
 
   private LeaseCommand() {}
 
-  private static String hex(long id) {
-    return String.format(Locale.ROOT, "%016x", id);
+  /// The ID as Go's `%016x` prints it, which has a sign.
+  static String hex(long id) {
+    return id < 0 ? String.format(Locale.ROOT, "-%015x", -id) : HexFormat.of().toHexDigits(id);
+  }
+
+  /// Reads an ID with a sign, or as 64 bits without one.
+  ///
+  /// @throws IllegalArgumentException if it is no hexadecimal number
+  static long id(String hex) {
+    try {
+      return hex.startsWith("-") ? Long.parseLong(hex, 16) : Long.parseUnsignedLong(hex, 16);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(
+          "bad lease ID (%s), expecting ID in Hex".formatted(hex), e);
+    }
   }
 
   /// The JSON of Go's client, in which the fields of the header are beside the others.
@@ -48,7 +64,7 @@ final class LeaseCommand {
     return Answer.of(response)
         .line(
             "lease %s keepalived with TTL(%d)".formatted(hex(response.getID()), response.getTTL()))
-        .field("ID", response.getID())
+        .lease("ID", response.getID())
         .field("TTL", response.getTTL())
         .json(
             json(
@@ -56,36 +72,41 @@ final class LeaseCommand {
                 "\"ID\":%d,\"TTL\":%d".formatted(response.getID(), response.getTTL())));
   }
 
+  /// Sends a request, and words its error as etcdctl does.
+  private static <A> A trying(String verb, Supplier<A> request) {
+    try {
+      return request.get();
+    } catch (StatusRuntimeException e) {
+      throw new CommandFailed(
+          CommandFailed.FAILED,
+          "failed to %s lease (%s)".formatted(verb, ExitCodes.text(e.getStatus())));
+    }
+  }
+
   /// The argument of most commands.
   static final class LeaseId {
-    @Parameters(paramLabel = "ID", description = "The id of the lease, in hexadecimal digits.")
+    @Parameters(paramLabel = "ID", description = "The lease ID, in hexadecimal.")
     private String hex = "";
 
     long value(ClientOptions options) {
-      try {
-        return Long.parseUnsignedLong(hex, 16);
-      } catch (NumberFormatException e) {
-        throw options.misuse("bad lease ID arg (%s), expecting ID in Hex".formatted(hex));
-      }
+      return options.checked(() -> id(hex));
     }
   }
 
   /// `sampo lease grant`.
-  @Command(name = "grant", description = "Creates a lease, which ends after TTL seconds.")
+  @Command(name = "grant", description = "Grants a lease that expires after TTL seconds.")
   static final class Grant extends Request {
-    @Parameters(paramLabel = "TTL", description = "Seconds.")
+    @Parameters(paramLabel = "TTL", description = "The time to live, in seconds.")
     private long seconds;
 
     @Override
     Answer send(Connection cluster) {
-      var response =
-          cluster.write(
-              LeaseGrpc.getLeaseGrantMethod(),
-              LeaseGrantRequest.newBuilder().setTTL(seconds).build());
+      var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
+      var response = trying("grant", () -> cluster.write(LeaseGrpc.getLeaseGrantMethod(), request));
       return Answer.of(response)
           .line(
               "lease %s granted with TTL(%ds)".formatted(hex(response.getID()), response.getTTL()))
-          .field("ID", response.getID())
+          .lease("ID", response.getID())
           .field("TTL", response.getTTL())
           .json(
               json(
@@ -97,7 +118,7 @@ final class LeaseCommand {
   }
 
   /// `sampo lease revoke`.
-  @Command(name = "revoke", description = "Ends a lease, and deletes its keys.")
+  @Command(name = "revoke", description = "Revokes a lease, and deletes its keys.")
   static final class Revoke extends Request {
     @Mixin private LeaseId lease = new LeaseId();
 
@@ -105,23 +126,18 @@ final class LeaseCommand {
     Answer send(Connection cluster) {
       long id = lease.value(options);
       var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-      try {
-        return Answer.of(cluster.write(LeaseGrpc.getLeaseRevokeMethod(), request))
-            .line("lease %s revoked".formatted(hex(id)));
-      } catch (StatusRuntimeException e) {
-        throw new CommandFailed(
-            CommandFailed.FAILED,
-            "failed to revoke lease (%s)".formatted(ExitCodes.text(e.getStatus())));
-      }
+      return Answer.of(
+              trying("revoke", () -> cluster.write(LeaseGrpc.getLeaseRevokeMethod(), request)))
+          .line("lease %s revoked".formatted(hex(id)));
     }
   }
 
   /// `sampo lease timetolive`.
-  @Command(name = "timetolive", description = "Shows how long a lease has left.")
+  @Command(name = "timetolive", description = "Prints the remaining TTL of a lease.")
   static final class TimeToLive extends Request {
     @Mixin private LeaseId lease = new LeaseId();
 
-    @Option(names = "--keys", description = "Show its keys too.")
+    @Option(names = "--keys", description = "Also print the attached keys.")
     private boolean withKeys;
 
     @Override
@@ -132,13 +148,11 @@ final class LeaseCommand {
       var keys = response.getKeysList();
       var base64 =
           keys.stream()
-              .map(
-                  key ->
-                      Json.quoted(java.util.Base64.getEncoder().encodeToString(key.toByteArray())))
+              .map(key -> Json.quoted(Base64.getEncoder().encodeToString(key.toByteArray())))
               .collect(Collectors.joining(",", "[", "]"));
       var answer =
           Answer.of(response)
-              .field("ID", response.getID())
+              .lease("ID", response.getID())
               .field("TTL", response.getTTL())
               .field("GrantedTTL", response.getGrantedTTL())
               .json(
@@ -154,7 +168,7 @@ final class LeaseCommand {
       if (response.getGrantedTTL() == 0 && response.getTTL() == -1) {
         return answer.line("lease %s already expired".formatted(hex(response.getID())));
       }
-      var names = keys.stream().map(key -> key.toStringUtf8()).collect(Collectors.joining(" "));
+      var names = keys.stream().map(RawText::of).collect(Collectors.joining(" "));
       return answer.line(
           "lease %s granted with TTL(%ds), remaining(%ds)%s"
               .formatted(
@@ -182,7 +196,7 @@ final class LeaseCommand {
                       leases.stream()
                           .map(lease -> "{\"id\":%d}".formatted(lease.getID()))
                           .collect(Collectors.joining(",", "\"leases\":[", "]"))));
-      leases.forEach(lease -> answer.line(hex(lease.getID())).field("ID", lease.getID()));
+      leases.forEach(lease -> answer.line(hex(lease.getID())).lease("ID", lease.getID()));
       return answer;
     }
   }

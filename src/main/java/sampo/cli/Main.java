@@ -94,6 +94,9 @@ public final class Main {
       ProcessName.change(called, args.length > 0 && args[0].equals(Server.AS_ETCD) ? 1 : 0);
     }
     setProperties();
+    if (isClientCommand(args)) {
+      StandardOutput.install();
+    }
     boolean asEtcd = args.length > 0 && AS_ETCD.contains(args[0]);
     if (asEtcd) {
       System.setProperty(ETCD_LINES, System.getProperty(ETCD_LINES, "on"));

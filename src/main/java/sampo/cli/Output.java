@@ -1,9 +1,13 @@
 package sampo.cli;
 
 import com.google.protobuf.ByteString;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
 import sampo.etcd.etcdserverpb.MemberListResponse;
@@ -17,7 +21,14 @@ sealed interface Output permits SimpleOutput, JsonOutput, FieldsOutput, Protobuf
 
   void put(PutResponse response);
 
-  void get(RangeResponse response, Get.Show show);
+  /// Prints each chunk before it reads the next one.
+  ///
+  /// @param chunks the parts of one response, as [RangeChunks] has them
+  void get(Iterator<RangeResponse> chunks, Get.Show show);
+
+  default void get(RangeResponse response, Get.Show show) {
+    get(List.of(response).iterator(), show);
+  }
 
   void del(DeleteRangeResponse response);
 
@@ -29,6 +40,11 @@ sealed interface Output permits SimpleOutput, JsonOutput, FieldsOutput, Protobuf
   void status(Map<String, StatusResponse> byEndpoint);
 
   void print(Answer answer);
+
+  /// A stream that collects many small writes. The caller must flush it.
+  static PrintStream buffered(PrintStream out) {
+    return new PrintStream(new BufferedOutputStream(out, 1 << 16), false, StandardCharsets.UTF_8);
+  }
 
   /// Writes text at once, for programs that read it line by line.
   static void write(ByteString text, PrintStream out) {

@@ -1,9 +1,11 @@
 package sampo.cli;
 
 import com.google.protobuf.Message;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.util.Iterator;
 import java.util.Map;
-import sampo.etcd.Etcd37;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
 import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.etcd.etcdserverpb.PutResponse;
@@ -20,8 +22,9 @@ record ProtobufOutput(PrintStream out) implements Output {
   }
 
   @Override
-  public void get(RangeResponse response, Get.Show show) {
-    bytes(response);
+  public void get(Iterator<RangeResponse> chunks, Get.Show show) {
+    // In protobuf, the concatenation of messages is the message that merges them.
+    chunks.forEachRemaining(this::bytes);
   }
 
   @Override
@@ -50,6 +53,12 @@ record ProtobufOutput(PrintStream out) implements Output {
   }
 
   private void bytes(Message response) {
-    Output.write(Etcd37.of(response).toByteString(), out);
+    var buffered = Output.buffered(out);
+    try {
+      response.writeTo(buffered);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    buffered.flush();
   }
 }

@@ -23,7 +23,7 @@ import sampo.etcd.etcdserverpb.AuthRoleRevokePermissionRequest;
 /// `sampo role`.
 @Command(
     name = "role",
-    description = "Adds, shows, changes and deletes roles, which permit keys to users.",
+    description = "Manages roles and their permissions.",
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
@@ -80,15 +80,14 @@ final class RoleCommand {
   /// A key, or a range as `[a, c)`.
   private static String range(ByteString key, ByteString end, boolean namesPrefix) {
     if (end.isEmpty()) {
-      return key.toStringUtf8();
+      return RawText.of(key);
     }
     var range =
         "[%s, %s"
             .formatted(
-                key.toStringUtf8(),
-                end.equals(KeyRange.ZERO_BYTE) ? OPEN : end.toStringUtf8() + ")");
+                RawText.of(key), end.equals(KeyRange.ZERO_BYTE) ? OPEN : RawText.of(end) + ")");
     return namesPrefix && !key.isEmpty() && Keys.afterPrefix(key).equals(end)
-        ? range + " (prefix " + key.toStringUtf8() + ")"
+        ? range + " (prefix " + RawText.of(key) + ")"
         : range;
   }
 
@@ -100,7 +99,7 @@ final class RoleCommand {
     @Option(names = "--from-key", description = "KEY and all keys after it.")
     private boolean fromKey;
 
-    Keys.Range range(String key, @Nullable String end, ClientOptions options) {
+    Keys.Range range(ByteString key, @Nullable ByteString end, ClientOptions options) {
       if (prefix && fromKey) {
         throw options.misuse("--from-key and --prefix flags are mutually exclusive");
       }
@@ -136,7 +135,7 @@ final class RoleCommand {
   }
 
   /// `sampo role get`.
-  @Command(name = "get", description = "Shows what a role permits.")
+  @Command(name = "get", description = "Prints the permissions of a role.")
   static final class Get extends OfRole {
     @Override
     Answer send(Connection cluster) {
@@ -159,20 +158,23 @@ final class RoleCommand {
   }
 
   /// `sampo role grant-permission`.
-  @Command(name = "grant-permission", description = "Lets a role read or write keys.")
+  @Command(name = "grant-permission", description = "Grants a role access to a key or a range.")
   static final class GrantPermission extends OfRole {
-    @Parameters(index = "1", paramLabel = "read|write|readwrite", description = "What it permits.")
+    @Parameters(
+        index = "1",
+        paramLabel = "read|write|readwrite",
+        description = "The type of access.")
     private String type = "";
 
-    @Parameters(index = "2", paramLabel = "KEY", description = "The key, or the first of a range.")
-    private String key = "";
+    @Parameters(index = "2", paramLabel = "KEY", description = "The key, or the start of a range.")
+    private ByteString key = ByteString.EMPTY;
 
     @Parameters(
         index = "3",
         paramLabel = "END",
         arity = "0..1",
-        description = "The end of the range, itself not in it.")
-    private @Nullable String end;
+        description = "The end of the range, exclusive.")
+    private @Nullable ByteString end;
 
     @Mixin private Permitted permitted = new Permitted();
 
@@ -203,17 +205,17 @@ final class RoleCommand {
   }
 
   /// `sampo role revoke-permission`.
-  @Command(name = "revoke-permission", description = "Takes a permission from a role.")
+  @Command(name = "revoke-permission", description = "Revokes a permission from a role.")
   static final class RevokePermission extends OfRole {
-    @Parameters(index = "1", paramLabel = "KEY", description = "The key, or the first of a range.")
-    private String key = "";
+    @Parameters(index = "1", paramLabel = "KEY", description = "The key, or the start of a range.")
+    private ByteString key = ByteString.EMPTY;
 
     @Parameters(
         index = "2",
         paramLabel = "END",
         arity = "0..1",
-        description = "The end of the range, itself not in it.")
-    private @Nullable String end;
+        description = "The end of the range, exclusive.")
+    private @Nullable ByteString end;
 
     @Mixin private Permitted permitted = new Permitted();
 
@@ -231,7 +233,7 @@ final class RoleCommand {
               "Permission of %s %s is revoked from role %s"
                   .formatted(
                       range.end().isEmpty() ? "key" : "range",
-                      range(ByteString.copyFromUtf8(key), range.end(), false),
+                      range(key, range.end(), false),
                       name));
     }
   }

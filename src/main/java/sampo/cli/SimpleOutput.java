@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListResponse;
@@ -40,19 +42,28 @@ record SimpleOutput(PrintStream out, boolean hex) implements Output {
   }
 
   @Override
-  public void get(RangeResponse response, Get.Show show) {
-    switch (show) {
-      case COUNT -> out.println(response.getCount());
-      case KEYS -> response.getKvsList().forEach(kv -> line(kv.getKey()));
-      case VALUES -> response.getKvsList().forEach(kv -> line(kv.getValue()));
-      case PAIRS -> response.getKvsList().forEach(this::pair);
-    }
+  public void get(Iterator<RangeResponse> chunks, Get.Show show) {
+    chunks.forEachRemaining(
+        chunk -> {
+          switch (show) {
+            case COUNT -> out.println(chunk.getCount());
+            case KEYS -> each(chunk.getKvsList(), (to, pair) -> to.line(pair.getKey()));
+            case VALUES -> each(chunk.getKvsList(), (to, pair) -> to.line(pair.getValue()));
+            case PAIRS -> each(chunk.getKvsList(), SimpleOutput::pair);
+          }
+        });
   }
 
   @Override
   public void del(DeleteRangeResponse response) {
     out.println(response.getDeleted());
-    response.getPrevKvsList().forEach(this::pair);
+    each(response.getPrevKvsList(), SimpleOutput::pair);
+  }
+
+  private void each(List<KeyValue> pairs, BiConsumer<SimpleOutput, KeyValue> print) {
+    var buffered = new SimpleOutput(Output.buffered(out), hex);
+    pairs.forEach(pair -> print.accept(buffered, pair));
+    buffered.out.flush();
   }
 
   @Override
@@ -130,9 +141,7 @@ record SimpleOutput(PrintStream out, boolean hex) implements Output {
   }
 
   static ByteString inHex(ByteString bytes) {
-    var text = new StringBuilder();
-    bytes.forEach(one -> text.append("\\x").append(HexFormat.of().toHexDigits(one)));
-    return ByteString.copyFromUtf8(text.toString());
+    return ByteString.copyFromUtf8(HexFormat.of().withPrefix("\\x").formatHex(bytes.toByteArray()));
   }
 
   private void columns(Object... values) {
@@ -151,6 +160,6 @@ record SimpleOutput(PrintStream out, boolean hex) implements Output {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    out.println();
+    out.write('\n');
   }
 }

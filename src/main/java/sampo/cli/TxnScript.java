@@ -1,106 +1,102 @@
 package sampo.cli;
 
 import com.google.protobuf.ByteString;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.Compare.CompareResult;
 import sampo.etcd.etcdserverpb.Compare.CompareTarget;
-import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
-import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 
-/// Parses transactions in etcdctl's format: `mod("k") > "0"`, then `put k v`, `get k`, `del k`.
+/// Parses the lines of a transaction in etcdctl's format: comparisons such as `mod("k") > "0"`, and
+/// requests with the syntax of the commands `put`, `get` and `del`.
+///
+/// A line is [RawText]. For a malformed one, the methods throw an [IllegalArgumentException] that
+/// says what is wrong.
 final class TxnScript {
 
-  private static final Pattern COMPARE =
-      Pattern.compile("(\\w+)\\(\"(.*?)\"\\)\\s*(=|!=|<|>)\\s*\"(.*)\"");
-  private static final Pattern WORD = Pattern.compile("\"((?:\\\\.|[^\"\\\\])*)\"|(\\S+)");
+  private final Put.Arguments put = new Put.Arguments();
+  private final Get.Arguments get = new Get.Arguments();
+  private final Del.Arguments del = new Del.Arguments();
+  private final CommandLine parser =
+      FlagSyntax.install(
+          new CommandLine(CommandSpec.create().name("txn"))
+              .addSubcommand("put", CommandSpec.forAnnotatedObject(put))
+              .addSubcommand("get", CommandSpec.forAnnotatedObject(get))
+              .addSubcommand("del", CommandSpec.forAnnotatedObject(del)),
+          Map.of());
 
-  private TxnScript() {}
-
-  /// Reads lines up to the next empty one, or to the end.
-  ///
-  /// @param line is called with each line
-  static void part(BufferedReader lines, Consumer<String> line) throws IOException {
-    for (String next = lines.readLine(); next != null && !next.isBlank(); next = lines.readLine()) {
-      line.accept(next.strip());
-    }
-  }
-
-  /// @throws IllegalArgumentException if the line is not a compare
   static Compare compare(String line) {
-    Matcher parts = COMPARE.matcher(line);
-    if (!parts.matches()) {
-      throw new IllegalArgumentException("malformed comparison: " + line);
+    var scanner = new LineScanner(line);
+    String target = scanner.upTo("(");
+    scanner.expect('(');
+    var compare = Compare.newBuilder().setKey(RawText.bytes(scanner.string()));
+    scanner.expect(')');
+    compare.setResult(result(scanner.upTo("\"`").strip()));
+    String operand = scanner.string();
+    if (!scanner.isAtEnd()) {
+      throw new IllegalArgumentException("text follows the operand; write \\\" for a quote in it");
     }
-    Compare.Builder compare =
-        Compare.newBuilder()
-            .setKey(ByteString.copyFromUtf8(parts.group(2)))
-            .setResult(result(parts.group(3)));
-    String operand = parts.group(4);
-    switch (parts.group(1)) {
+    switch (target) {
       case "ver", "version" -> compare.setTarget(CompareTarget.VERSION).setVersion(number(operand));
       case "c", "create" ->
           compare.setTarget(CompareTarget.CREATE).setCreateRevision(number(operand));
       case "m", "mod" -> compare.setTarget(CompareTarget.MOD).setModRevision(number(operand));
       case "val", "value" ->
-          compare.setTarget(CompareTarget.VALUE).setValue(ByteString.copyFromUtf8(operand));
-      case "lease" -> compare.setTarget(CompareTarget.LEASE).setLease(lease(operand));
-      default -> throw new IllegalArgumentException("malformed comparison: " + line);
+          compare.setTarget(CompareTarget.VALUE).setValue(RawText.bytes(operand));
+      case "lease" -> compare.setTarget(CompareTarget.LEASE).setLease(LeaseCommand.id(operand));
+      default ->
+          throw new IllegalArgumentException(
+              "the target must be value, version, create, mod or lease");
     }
     return compare.build();
   }
 
-  /// @throws IllegalArgumentException if the line is not a request
-  static RequestOp request(String line) {
-    List<String> words = words(line);
-    String verb = words.isEmpty() ? "" : words.getFirst();
-    List<ByteString> operands = words.stream().skip(1).map(ByteString::copyFromUtf8).toList();
-    RequestOp.Builder op = RequestOp.newBuilder();
-    switch (verb) {
-      case "put" -> {
-        requireOperands(line, operands, 2, 2);
-        op.setRequestPut(PutRequest.newBuilder().setKey(operands.get(0)).setValue(operands.get(1)));
+  RequestOp request(String line) {
+    List<String> words = LineScanner.words(line);
+    var op = RequestOp.newBuilder();
+    try {
+      var verb = parser.parseArgs(words.toArray(String[]::new)).subcommand();
+      switch (verb == null ? "" : verb.commandSpec().name()) {
+        case "put" -> op.setRequestPut(put.request(() -> ByteString.EMPTY));
+        case "get" -> op.setRequestRange(get.request());
+        case "del" -> op.setRequestDeleteRange(del.request());
+        default -> throw new IllegalArgumentException("a request begins with put, get or del");
       }
-      case "get" -> {
-        requireOperands(line, operands, 1, 2);
-        op.setRequestRange(
-            RangeRequest.newBuilder().setKey(operands.get(0)).setRangeEnd(end(operands)));
+    } catch (ParameterException wrong) {
+      if (!(wrong instanceof UnmatchedArgumentException && isPutOfQuotedText(line, words))) {
+        throw new IllegalArgumentException(wrong.getMessage(), wrong);
       }
-      case "del" -> {
-        requireOperands(line, operands, 1, 2);
-        op.setRequestDeleteRange(
-            DeleteRangeRequest.newBuilder().setKey(operands.get(0)).setRangeEnd(end(operands)));
-      }
-      default -> throw new IllegalArgumentException("invalid txn request: " + line);
+      op.setRequestPut(
+          PutRequest.newBuilder()
+              .setKey(RawText.bytes(words.get(1)))
+              .setValue(RawText.bytes(words.get(2))));
     }
     return op.build();
   }
 
-  private static ByteString end(List<ByteString> operands) {
-    return operands.size() > 1 ? operands.get(1) : ByteString.EMPTY;
+  /// In `put key "-----BEGIN"`, a word in quotes that is no flag can only be the value.
+  private static boolean isPutOfQuotedText(String line, List<String> words) {
+    return words.size() == 3
+        && words.get(0).equals("put")
+        && !words.get(1).startsWith("-")
+        && line.endsWith("\"")
+        && line.contains("\"-");
   }
 
-  private static void requireOperands(String line, List<ByteString> operands, int min, int max) {
-    if (operands.size() < min || operands.size() > max) {
-      throw new IllegalArgumentException("invalid txn request: " + line);
-    }
-  }
-
-  private static CompareResult result(String sign) {
-    return switch (sign) {
+  private static CompareResult result(String operator) {
+    return switch (operator) {
       case "=" -> CompareResult.EQUAL;
       case "!=" -> CompareResult.NOT_EQUAL;
       case "<" -> CompareResult.LESS;
       case ">" -> CompareResult.GREATER;
-      default -> throw new IllegalArgumentException("unknown result: " + sign);
+      default ->
+          throw new IllegalArgumentException("expected =, !=, < or >, then an operand in quotes");
     };
   }
 
@@ -108,25 +104,7 @@ final class TxnScript {
     try {
       return Long.parseLong(operand);
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("not a number: \"" + operand + "\"", e);
+      throw new IllegalArgumentException("the operand is not a number", e);
     }
-  }
-
-  private static long lease(String operand) {
-    try {
-      return Long.parseUnsignedLong(operand, 16);
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("not a lease id: \"" + operand + "\"", e);
-    }
-  }
-
-  /// The words of a line, of which some may be in quotes.
-  static List<String> words(String line) {
-    List<String> words = new ArrayList<>();
-    Matcher word = WORD.matcher(line);
-    while (word.find()) {
-      words.add(word.group(1) == null ? word.group(2) : word.group(1).replaceAll("\\\\(.)", "$1"));
-    }
-    return words;
   }
 }

@@ -20,7 +20,7 @@ import sampo.etcd.etcdserverpb.AuthUserRevokeRoleRequest;
 /// `sampo user`.
 @Command(
     name = "user",
-    description = "Adds, shows, changes and deletes users.",
+    description = "Manages users.",
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
@@ -44,7 +44,7 @@ final class UserCommand {
   }
 
   /// `sampo user add`.
-  @Command(name = "add", description = "Adds a user, and asks for the password.")
+  @Command(name = "add", description = "Adds a user, and prompts for the password.")
   static final class Add extends Request {
     @Parameters(paramLabel = "USER[:PASSWORD]", description = "The name of the new user.")
     private String user = "";
@@ -54,28 +54,35 @@ final class UserCommand {
     @Option(names = "--new-user-password", paramLabel = "PASSWORD", description = "The password.")
     private @Nullable String given;
 
-    @Option(names = "--no-password", description = "The user logs in with a certificate only.")
+    @Option(
+        names = "--no-password",
+        description = "The user authenticates only with a certificate.")
     private boolean hasNone;
 
+    private final AuthUserAddRequest.Builder request = AuthUserAddRequest.newBuilder();
+
+    /// On standard input, the new password comes before that of `--user`.
     @Override
-    Answer send(Connection cluster) {
+    public Integer call() {
       int colon = user.indexOf(':');
       boolean isSplit = colon >= 0 && !hasNone && (given == null || given.isEmpty());
       var name = isSplit ? user.substring(0, colon) : user;
       if (name.isEmpty()) {
         throw options.misuse("empty user name is not allowed");
       }
-      var request =
-          AuthUserAddRequest.newBuilder()
-              .setName(name)
-              .setOptions(UserAddOptions.newBuilder().setNoPassword(hasNone));
+      request.setName(name).setOptions(UserAddOptions.newBuilder().setNoPassword(hasNone));
       if (isSplit) {
         request.setPassword(user.substring(colon + 1));
       } else if (!hasNone) {
         request.setPassword(given == null || given.isEmpty() ? password.of(name, options) : given);
       }
+      return super.call();
+    }
+
+    @Override
+    Answer send(Connection cluster) {
       return Answer.of(cluster.write(AuthGrpc.getUserAddMethod(), request.build()))
-          .line("User " + name + " created");
+          .line("User " + request.getName() + " created");
     }
   }
 
@@ -91,9 +98,9 @@ final class UserCommand {
   }
 
   /// `sampo user get`.
-  @Command(name = "get", description = "Shows the roles of a user.")
+  @Command(name = "get", description = "Prints the roles of a user.")
   static final class Get extends OfUser {
-    @Option(names = "--detail", description = "Show what each role permits.")
+    @Option(names = "--detail", description = "Print the permissions of each role.")
     private boolean withRoles;
 
     @Override
@@ -133,24 +140,29 @@ final class UserCommand {
   }
 
   /// `sampo user passwd`.
-  @Command(name = "passwd", description = "Changes the password of a user, for which it asks.")
+  @Command(name = "passwd", description = "Changes the password of a user.")
   static final class Password extends OfUser {
     @Mixin private NewPassword password = new NewPassword();
+    private String typed = "";
+
+    /// On standard input, the new password comes before that of `--user`.
+    @Override
+    public Integer call() {
+      typed = password.of(name, options);
+      return super.call();
+    }
 
     @Override
     Answer send(Connection cluster) {
       var request =
-          AuthUserChangePasswordRequest.newBuilder()
-              .setName(name)
-              .setPassword(password.of(name, options))
-              .build();
+          AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(typed).build();
       return Answer.of(cluster.write(AuthGrpc.getUserChangePasswordMethod(), request))
           .line("Password updated");
     }
   }
 
   /// `sampo user grant-role`.
-  @Command(name = "grant-role", description = "Gives a role to a user.")
+  @Command(name = "grant-role", description = "Grants a role to a user.")
   static final class GrantRole extends OfUser {
     @Parameters(index = "1", paramLabel = "ROLE", description = "The name of the role.")
     private String role = "";
@@ -164,7 +176,7 @@ final class UserCommand {
   }
 
   /// `sampo user revoke-role`.
-  @Command(name = "revoke-role", description = "Takes a role from a user.")
+  @Command(name = "revoke-role", description = "Revokes a role from a user.")
   static final class RevokeRole extends OfUser {
     @Parameters(index = "1", paramLabel = "ROLE", description = "The name of the role.")
     private String role = "";

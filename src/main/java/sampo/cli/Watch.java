@@ -122,7 +122,7 @@ final class Watch implements Callable<Integer> {
     var feeds = new ArrayList<WatchFeed>();
     var lines = SavedText.lines(System.in);
     for (var line = lines.readLine(); line != null; line = lines.readLine()) {
-      var all = TxnScript.words(line);
+      var all = LineScanner.words(line);
       switch (all.isEmpty() ? "" : all.getFirst()) {
         case "watch" -> {
           try {

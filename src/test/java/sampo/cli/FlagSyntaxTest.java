@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// The forms of a command line for commands that `SameAsEtcdctlTest` does not generate, and those
-/// that only `sampo` accepts.
+/// The forms of a command line for commands that `GeneratedCommandsTest` does not generate, and
+/// those that only `sampo` accepts.
 final class FlagSyntaxTest {
 
   private static CommandSpec parse(Map<String, String> variables, String... words) {
@@ -98,7 +98,7 @@ final class FlagSyntaxTest {
   @Test
   void helpShowsDefaultValues() {
     assertThat(parse(Map.of(), "options").commandLine().getUsageMessage())
-        .contains("127.0.0.1:2379", "protobuf")
+        .contains("2379", "protobuf")
         .doesNotContain("${");
   }
 

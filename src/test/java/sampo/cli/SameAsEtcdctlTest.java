@@ -26,7 +26,8 @@ import sampo.cli.RunInJvm.Ran;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.junit.Sampo;
 
-/// The commands of `sampo` print what etcdctl 3.7 prints, and end with its exit codes.
+/// The commands that [GeneratedCommandsTest] does not draw print what etcdctl 3.7 prints, and end
+/// with its exit codes.
 ///
 /// Both run each script against one member. A script leaves no users, roles or leases behind.
 /// Revisions are compared by their distance from the one at the beginning, and lease ids by the
@@ -164,92 +165,12 @@ final class SameAsEtcdctlTest {
         watch
         del w/b
         """),
-    LEASE(
+    KEEP_ALIVE(
         """
         lease grant 100
-        lease list
-        -w json lease list
-        -w fields lease list
-        put l/a 1 --lease {lease}
-        put l/b 1 --lease {lease}
-        lease timetolive {lease}
-        lease timetolive {lease} --keys
-        lease timetolive {lease} -w json --keys
-        lease timetolive {lease} -w json
-        lease timetolive {lease} -w fields --keys
-        lease keep-alive --once {lease}
-        lease keep-alive --once {lease} -w json
         6> lease keep-alive {lease} -w fields
         lease revoke {lease}
-        lease revoke {lease}
-        lease timetolive {lease}
-        lease keep-alive --once {lease}
         lease keep-alive {lease}
-        lease revoke soon
-        lease grant
-        lease list -w table
-        """),
-    USERS_AND_ROLES(
-        """
-        auth status
-        user add alice:pw
-        user add alice:pw
-        user add bob --new-user-password=pw
-        user add carol --no-password
-        user add :pw
-        user list
-        user list -w json
-        user get alice
-        user get nobody
-        role add r
-        role add r
-        role get r
-        role grant-permission r readwrite foo --prefix
-        role grant-permission r read a c
-        role grant-permission r write x --from-key
-        role grant-permission r read k -w json
-        role grant-permission r fly k
-        role grant-permission r read a c --prefix
-        role grant-permission r read a --prefix --from-key
-        role get r
-        role get r -w json
-        role get r -w fields
-        role get root
-        role list
-        role list -w json
-        role list -w fields
-        user grant-role alice r
-        user grant-role alice none
-        user get alice
-        user get alice -w json
-        user get alice --detail
-        user revoke-role alice r
-        user revoke-role alice r
-        role revoke-permission r foo --prefix
-        role revoke-permission r x --from-key
-        role revoke-permission r a c
-        role revoke-permission r k
-        role revoke-permission r k
-        role delete r
-        role delete r
-        user delete alice
-        user delete bob -w fields
-        user delete carol -w json
-        user delete carol
-        auth enable
-        role list -w table
-        """),
-    AUTHENTICATION(
-        """
-        user add root:pw
-        auth enable
-        auth status --user root:pw -w json
-        get a
-        user list --user root --password pw
-        role get root --user root:pw
-        auth disable --user root:pw
-        user delete root
-        role delete root
         """),
     MAINTENANCE(
         """
@@ -258,12 +179,6 @@ final class SameAsEtcdctlTest {
         alarm disarm
         alarm disarm -w json
         alarm disarm -w fields
-        put m 1
-        put m 2
-        compaction {rev+1}
-        compaction {rev+1}
-        compaction {rev+2} --physical -w table
-        compaction 99999
         defrag
         defrag --cluster -w json
         endpoint health
@@ -283,11 +198,7 @@ final class SameAsEtcdctlTest {
     RARE(
         """
         put o/a x"é
-        get o/a --hex
-        get o/a --print-value-only --hex
         3> watch o/a --hex --rev {rev+1}
-        --insecure-transport --keepalive-time 2s --debug=false get o/a
-        get o/a -w protobuf --count-only --rev 99999
         endpoint status -w protobuf
         downgrade validate 3.6.0
         downgrade validate soon
@@ -295,15 +206,6 @@ final class SameAsEtcdctlTest {
         downgrade cancel
         make-mirror
         del o/a
-        """),
-    KEYS(
-        """
-        put k 1 -w fields
-        put k 2 -w fields --prev-kv
-        get k -w fields
-        get k -w json
-        del k -w fields --prev-kv
-        get k -w table
         """);
 
     private final String lines;

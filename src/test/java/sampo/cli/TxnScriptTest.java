@@ -3,10 +3,9 @@ package sampo.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.StringReader;
-import java.util.ArrayList;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.Charset;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,29 +41,36 @@ final class TxnScriptTest {
 
   @Test
   void aQuotedArgumentCanContainSpaces() {
-    RequestOp op = TxnScript.request("put \"a key\" \"say \\\"hi\\\"\"");
+    RequestOp op = new TxnScript().request("put \"a key\" \"say \\\"hi\\\"\"");
     assertThat(op.getRequestPut().getKey().toStringUtf8()).isEqualTo("a key");
     assertThat(op.getRequestPut().getValue().toStringUtf8()).isEqualTo("say \"hi\"");
   }
 
   @Test
   void getAndDelTakeTheEndOfARange() {
-    assertThat(TxnScript.request("get a c").getRequestRange().getRangeEnd().toStringUtf8())
+    assertThat(new TxnScript().request("get a c").getRequestRange().getRangeEnd().toStringUtf8())
         .isEqualTo("c");
-    assertThat(TxnScript.request("del a c").getRequestDeleteRange().getRangeEnd().toStringUtf8())
+    assertThat(
+            new TxnScript().request("del a c").getRequestDeleteRange().getRangeEnd().toStringUtf8())
         .isEqualTo("c");
-    assertThat(TxnScript.request("get a").getRequestRange().getRangeEnd().isEmpty()).isTrue();
+    assertThat(new TxnScript().request("get a").getRequestRange().getRangeEnd().isEmpty()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void linesAreReadAsEditorsSaveThem(String encoding) {
+    for (var text : List.of("\nput ä b\n", "\uFEFF\r\nput ä b\r\n")) {
+      var lines =
+          new InputLines(new ByteArrayInputStream(text.getBytes(Charset.forName(encoding))));
+      assertThat(Arrays.asList(lines.next(), lines.next(), lines.next()))
+          .containsExactly("", "put ä b", null);
+    }
   }
 
   @Test
-  void anEmptyLineEndsAPart() throws IOException {
-    BufferedReader lines = new BufferedReader(new StringReader("a\n b\n\nc\n"));
-    List<String> first = new ArrayList<>();
-    List<String> second = new ArrayList<>();
-    TxnScript.part(lines, first::add);
-    TxnScript.part(lines, second::add);
-    assertThat(first).containsExactly("a", "b");
-    assertThat(second).containsExactly("c");
+  void aLineCanHaveMillionsOfEscapes() {
+    var op = new TxnScript().request("put k \"" + "x\\n".repeat(1_000_000) + "\"");
+    assertThat(op.getRequestPut().getValue().size()).isEqualTo(2_000_000);
   }
 
   @ParameterizedTest
@@ -85,7 +91,8 @@ final class TxnScriptTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "put a", "put a b c", "get", "get a b c", "del", "move a b"})
   void aMalformedRequestIsRefused(String line) {
-    assertThatThrownBy(() -> TxnScript.request(line)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> new TxnScript().request(line))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 
   private static Compare compare(String line) {

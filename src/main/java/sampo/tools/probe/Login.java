@@ -46,9 +46,20 @@ public final class Login implements ClientInterceptor {
   private final String password;
   private @Nullable CompletableFuture<Credential> credential;
 
+  /// Whether the token was given, so that there is no password to get another one with.
+  private boolean isFixed;
+
   public Login(String user, String password) {
     this.user = user;
     this.password = password;
+  }
+
+  /// Sends all calls with a token that was issued elsewhere, such as a JWT.
+  public static Login withToken(String token) {
+    var login = new Login("", "");
+    login.credential = CompletableFuture.completedFuture(new Credential(token));
+    login.isFixed = true;
+    return login;
   }
 
   /// The credential of calls: a token, or none while authentication is disabled.
@@ -138,7 +149,8 @@ public final class Login implements ClientInterceptor {
   /// Makes the next call authenticate again, unless there is a newer credential already.
   synchronized void invalidate(Credential refused) {
     var current = credential;
-    if (current != null
+    if (!isFixed
+        && current != null
         && current.state() == State.SUCCESS
         && current.resultNow().equals(refused)) {
       credential = null;
