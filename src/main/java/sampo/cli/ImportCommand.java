@@ -20,16 +20,17 @@ import sampo.tools.copy.Endpoints;
 @Command(
     name = "import",
     description = {
-      "Copies a running etcd or Sampo into the cluster of --endpoints: keys, leases, users, roles."
-          + " Then follows the changes until Ctrl+C, compares all keys, and says that both are"
-          + " equal.",
-      "To move, stop the clients that write, press Ctrl+C, and start them with the new cluster.",
-      "After a failure or an interruption, the same command goes on. The key sampo-import says"
-          + " what it has copied; it ends a week after the last import.",
-      "Revisions, versions and old values of keys are not kept, and passwords cannot be read: set"
-          + " them with etcdctl user passwd. A backup keeps all of it, which Kubernetes needs:"
-          + " see sampo snapshot.",
-      "Exits with 1 also if the other cluster was changed during the last comparison."
+      "Copies the keys, leases, users and roles of a running etcd or Sampo (the source, --from)"
+          + " into the cluster of --endpoints (the target). Follows the changes until Ctrl+C, then"
+          + " compares both clusters and reports that they are equal.",
+      "To move, stop the clients of the source, press Ctrl+C, and start them with the target.",
+      "If another client writes to the target, the import stops and keeps that write.",
+      "After a failure or an interruption, the same command resumes. The key sampo-import records"
+          + " what was copied; it expires a week after the last import.",
+      "Revisions, versions and history are not copied, and passwords cannot be read: set them with"
+          + " etcdctl user passwd. A backup keeps all of these, which Kubernetes needs: see sampo"
+          + " snapshot.",
+      "Exits with 1 also if the source changed during the last comparison."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
@@ -39,14 +40,15 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--once",
-      description = "End as soon as both clusters are equal, without following.")
+      description = "Exit as soon as both clusters are equal, without following.")
   private boolean once;
 
   @Option(
       names = "--merge",
       description =
-          "Copy into a cluster that has keys, users or roles. Those that the other cluster has too"
-              + " are replaced, and the others are kept.")
+          "Copy into a cluster that has keys, leases, users or roles. Those that the source has too"
+              + " are replaced, and the others are kept. Only a write to one of the former stops"
+              + " the running import.")
   private boolean merge;
 
   @Mixin private ClientOptions options = new ClientOptions();
@@ -59,37 +61,37 @@ final class ImportCommand implements Callable<Integer> {
     Dial dial = source.dial(options);
     var from = new Endpoints(source.endpoints(options), dial, options.commandTimeout());
     var to = new Endpoints(options.endpoints(), options.dial(), options.commandTimeout());
-    requireAnswer(options.connect(from.members(), dial));
-    requireAnswer(options.connect());
+    requireReachable(options.connect(from.members(), dial));
+    requireReachable(options.connect());
     var progress = ProgressBar.onTerminal();
     try (var copy = Copy.begin(from, to, merge, new Report(progress))) {
       copy.copy();
-      boolean isLast = copy.awaitEqual();
+      boolean isCurrent = copy.awaitEqual();
       if (!once) {
         StopSignals.onSignal("INT", this::end);
         StopSignals.onSignal("TERM", this::end);
         say("following the changes; stop the clients of the other cluster, then press Ctrl+C");
         copy.follow(isOver::get);
-        isLast = copy.awaitEqual();
+        isCurrent = copy.awaitEqual();
       }
-      if (!isLast) {
+      if (!isCurrent) {
         progress.ifPresent(ProgressBar::clear);
         spec.commandLine()
             .getErr()
             .println("the other cluster has newer changes: its clients still write");
       }
-      return isLast ? 0 : 1;
+      return isCurrent ? 0 : 1;
     } finally {
       progress.ifPresent(ProgressBar::clear);
     }
   }
 
   /// Fails at once if no member can be reached. Later on, a copy waits for them.
-  private static void requireAnswer(Connection cluster) {
+  private static void requireReachable(Connection cluster) {
     try (cluster) {
       var _ = cluster.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-    } catch (StatusRuntimeException refused) {
-      // It answers. The copy will say what is wrong, and at which side.
+    } catch (StatusRuntimeException rejected) {
+      // It responds. The copy will report what is wrong, and in which cluster.
     }
   }
 
@@ -114,17 +116,17 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     @Override
-    public void at(String work, double done) {
+    public void onProgress(String work, double done) {
       progress.ifPresent(bar -> bar.show(work, done));
     }
 
     @Override
-    public void hasCopied(long keys, int leases) {
+    public void onCopied(long keys, int leases) {
       line("copied %s and %s".formatted(count(keys, "key"), count(leases, "lease")));
     }
 
     @Override
-    public void hasAdded(List<String> users) {
+    public void onUsersAdded(List<String> users) {
       line(
           "copied %s without a password, because no request returns it: etcdctl user passwd"
                   .formatted(count(users.size(), "user"))
@@ -133,14 +135,14 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     @Override
-    public void isEqual(long keys, long revision) {
+    public void onEqual(long keys, long revision) {
       line(
           "both clusters are equal: %s at revision %d there"
               .formatted(count(keys, "key"), revision));
     }
 
     @Override
-    public void isFollowing(long revision) {
+    public void onFollowing(long revision) {
       progress.ifPresent(bar -> bar.say("following, at revision " + revision));
     }
 

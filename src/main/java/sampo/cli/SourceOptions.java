@@ -14,33 +14,33 @@ final class SourceOptions {
       names = "--from",
       required = true,
       paramLabel = "URL[,URL]",
-      description = "Members of the cluster to copy.")
+      description = "Endpoints of the source, the cluster to copy.")
   private String endpoints = "";
 
   @Option(
       names = "--from-cacert",
       paramLabel = "PEM",
-      description = "CAs that their certificates must come from; implies https.")
+      description = "CA bundle to verify the source's certificates; implies https.")
   private @Nullable Path trusted;
 
   @Option(
       names = "--from-cert",
       paramLabel = "PEM",
-      description = "Certificate to show them; implies https.")
+      description = "Client certificate for the source; implies https.")
   private @Nullable Path certificate;
 
-  @Option(names = "--from-key", paramLabel = "PEM", description = "Its private key.")
+  @Option(names = "--from-key", paramLabel = "PEM", description = "Private key of --from-cert.")
   private @Nullable Path key;
 
   @Option(
       names = "--from-insecure-skip-tls-verify",
-      description = "Do not verify their certificates; implies https.")
-  private boolean believesAnybody;
+      description = "Do not verify the source's certificates; implies https.")
+  private boolean skipsVerification;
 
   @Option(
       names = "--from-user",
       paramLabel = "NAME[:PASSWORD]",
-      description = "User to log in as there, with the role root.")
+      description = "User at the source, with the role root.")
   private @Nullable String user;
 
   @Option(
@@ -51,7 +51,7 @@ final class SourceOptions {
 
   /// @param options the options for the other cluster, which report errors
   List<String> endpoints(ClientOptions options) {
-    boolean tls = trusted != null || certificate != null || key != null || believesAnybody;
+    boolean tls = trusted != null || certificate != null || key != null || skipsVerification;
     return options.endpoints("--from", endpoints, tls);
   }
 
@@ -61,7 +61,7 @@ final class SourceOptions {
     return new Dial(
         secure
             ? Security.forGrpc(
-                ClientContext.of(trusted, certificate, key, believesAnybody).context())
+                ClientContext.of(trusted, certificate, key, skipsVerification).context())
             : null,
         UserOptions.login("--from-user", user, password, options),
         "--from-");

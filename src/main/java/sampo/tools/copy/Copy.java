@@ -1,243 +1,254 @@
 package sampo.tools.copy;
 
-import com.google.protobuf.ByteString;
+import com.google.common.collect.Lists;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
-import sampo.etcd.EtcdError;
-import sampo.etcd.mvccpb.Event;
-import sampo.etcd.mvccpb.KeyValue;
+import sampo.etcd.etcdserverpb.KVGrpc;
+import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// Makes the target equal to the source, and keeps it so.
 ///
-/// 1. It puts its [Mark] on the target, which must have no other keys.
-/// 2. It compares the rows of both, page by page, and writes those that differ. After each page it
-///    applies the changes of the pages before, which a [Feed] brings. So every page is read at a
-///    new revision, and a compaction of the source cannot stop the copy.
-/// 3. It compares all rows once more, at one revision of each side, until there is no difference.
-/// 4. It applies the changes, until it is told to end, and then compares again.
+/// 1. [#begin] checks that the target has nothing foreign, and writes the [ImportMarker].
+/// 2. [#copy] copies accounts, leases and keys.
+/// 3. [#awaitEqual] compares all of them, until there is no difference.
+/// 4. [#follow] applies the changes of keys and leases, until it is told to stop.
 ///
-/// Each of the steps can be repeated: rows that are equal are not written.
+/// Each step can be interrupted and repeated: what is equal is not written. Each one throws
+/// [CopyFailed] when it finds a foreign write.
 public final class Copy implements AutoCloseable {
 
-  private static final Duration RENEWAL = Duration.ofHours(1);
-  private static final Duration WAIT = Duration.ofMillis(100);
-  private static final int ATTEMPTS = 10;
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+  private static final int MAX_COMPARISONS = 10;
 
-  /// Hears how far a copy is.
+  /// Receives the progress of a copy.
   public interface Listener {
     /// @param done from 0 to 1
-    void at(String work, double done);
+    void onProgress(String work, double done);
 
-    void hasCopied(long keys, int leases);
+    void onCopied(long keys, int leases);
 
     /// @param users were copied, but not their passwords
-    void hasAdded(List<String> users);
+    void onUsersAdded(List<String> users);
 
-    void isEqual(long keys, long revision);
+    /// The target has the keys that the source had at a revision, and its leases and accounts.
+    void onEqual(long keys, long revision);
 
-    void isFollowing(long revision);
+    void onFollowing(long revision);
   }
 
-  private final Side source;
-  private final Side target;
-  private final boolean merges;
+  private final ClusterClient source;
+  private final ClusterClient target;
   private final Listener listener;
-  private final Accounts accounts;
+  private final Ledger ledger;
+  private final long markerLease;
+  private final TargetHistory history;
+  private final TargetWriter writer;
   private final Leases leases;
-  private final OwnRevisions own;
-  private final Writer writer;
-  private final long markLease;
-  private long nextRenewal = System.nanoTime() + RENEWAL.toNanos();
-  private Feed feed;
-  private long differences;
+  private final Accounts accounts;
+  private final KeyCopier keys;
+  private final Interval keyChecks = new Interval(Duration.ofSeconds(1));
+  private final Interval leaseChecks = new Interval(Duration.ofSeconds(1));
+  private final Interval accountChecks = new Interval(Duration.ofSeconds(2));
+  private final Interval catchUps = new Interval(Duration.ofSeconds(1));
+  private final Interval markerRenewals = new Interval(Duration.ofHours(1));
+
+  /// Whether the target may lack changes that the feed will not bring.
+  private boolean needsPass;
 
   private Copy(
-      Side source, Side target, Leases leases, Claim claim, boolean merges, Listener listener) {
+      ClusterClient source,
+      ClusterClient target,
+      Preflight preflight,
+      long newLease,
+      boolean merges,
+      Listener listener) {
     this.source = source;
     this.target = target;
-    this.leases = leases;
-    this.accounts = new Accounts(source, target);
-    this.own = claim.mark().own();
-    this.markLease = claim.lease();
-    this.writer = new Writer(target, leases, claim);
-    this.merges = merges;
     this.listener = listener;
-    writer.write(List.of());
-    this.feed = new Feed(source, source.revision());
+    var marker = preflight.marker();
+    long oldLease = preflight.found().getLease();
+    ledger = marker.ledger();
+    markerLease = preflight.continues() && ImportMarker.isReserved(oldLease) ? oldLease : newLease;
+    history = new TargetHistory(target, marker, preflight.found().getModRevision(), merges);
+    writer = new TargetWriter(target, marker, markerLease, history);
+    leases =
+        new Leases(
+            source,
+            target,
+            ledger,
+            writer,
+            history,
+            merges,
+            done -> listener.onProgress("leases", done));
+    accounts = new Accounts(source, target, ledger, writer, merges);
+    keys = new KeyCopier(source, target, writer, history, leases);
   }
 
-  /// Puts the mark on the target.
+  /// Checks the target, and writes the marker.
   ///
-  /// @param merges whether the target may have other keys, users and roles
-  /// @throws CopyFailed if the target has some, and may not
+  /// @param merges whether the target may have other keys, leases, users and roles
+  /// @throws CopyFailed if the target has some, and may not; or if both are the same cluster
   public static Copy begin(Endpoints from, Endpoints to, boolean merges, Listener listener) {
-    Side source = from.open("the source");
-    Side target = to.open("the target");
-    Leases leases = new Leases(source, target);
+    var source = new ClusterClient("the source", from);
+    var target = new ClusterClient("the target", to);
     try {
-      var claim = Claim.of(source, target, from.members(), merges);
-      return new Copy(source, target, leases, claim, merges, listener);
+      long lease = ImportMarker.newLeaseId();
+      long _ = target.grant(lease, ImportMarker.TTL.toSeconds());
+      Copy copy;
+      try {
+        // Cluster ids do not tell: different clusters have the same one if their flags are equal.
+        if (source.timeToLive(lease, false).getGrantedTTL() > 0) {
+          throw new CopyFailed("--from and --endpoints are the same cluster");
+        }
+        var preflight = Preflight.read(source, target, from.members());
+        copy = new Copy(source, target, preflight, lease, merges, listener);
+        copy.checkTarget(preflight, merges);
+      } catch (CopyFailed rejected) {
+        boolean _ = target.revoke(lease);
+        throw rejected;
+      }
+      copy.claimTarget();
+      return copy;
     } catch (RuntimeException failed) {
-      leases.close();
       source.close();
       target.close();
       throw failed;
     }
   }
 
+  private void checkTarget(Preflight preflight, boolean merges) {
+    if (merges) {
+      history.skipTo(preflight.revision());
+    } else {
+      preflight.requireOwnKeys(source, target, history);
+    }
+    accounts.start(preflight.continues());
+    leases.start(preflight.continues());
+  }
+
+  private void claimTarget() {
+    boolean _ = target.renew(markerLease);
+    writer.claim();
+    writer.saveLedger();
+    ledger.setComplete();
+    writer.saveLedger();
+    for (long id : target.leaseIds()) {
+      if (ImportMarker.isReserved(id) && id != markerLease) {
+        boolean _ = target.revoke(id);
+      }
+    }
+  }
+
   /// Copies everything.
   public void copy() {
     copyAccounts();
-    listener.hasCopied(copyRows(), leases.count());
+    var snapshot = leases.readSource();
+    boolean _ = leases.copy(snapshot);
+    long _ = pass("copying");
+    listener.onCopied(keys.count(), snapshot.ttls().size());
   }
 
   private void copyAccounts() {
     var users = accounts.copy();
     if (!users.isEmpty()) {
-      listener.hasAdded(users);
+      listener.onUsersAdded(users);
     }
+  }
+
+  /// @return the number of keys that differed
+  private long pass(String work) {
+    boolean _ = history.takeLostKeys();
+    needsPass = false;
+    return keys.pass(
+        done -> {
+          listener.onProgress(work, done);
+          tick();
+        });
   }
 
   /// Applies the changes of the source, until `isOver`.
   public void follow(BooleanSupplier isOver) {
     while (!isOver.getAsBoolean()) {
-      try {
-        apply(feed.next(WAIT), null);
-        tend();
-      } catch (CopyFailed e) {
-        recover(e);
+      needsPass |= !keys.poll(POLL_TIMEOUT);
+      // A watch at a member that hangs looks like one of an idle source.
+      catchUps.runIfDue(() -> needsPass |= !keys.catchUp());
+      tick();
+      if (history.takeLostKeys() || needsPass) {
+        long _ = pass("copying");
       }
-      if (leases.hasLost()) {
-        long unused = copyRows();
-      }
-      listener.isFollowing(feed.revision());
+      listener.onFollowing(keys.revision());
     }
   }
 
-  /// @return the number of keys
-  private long copyRows() {
-    feed.close();
-    feed = new Feed(source, source.revision());
-    var rows = new Rows(source, target, this::repair);
-    while (!rows.isAtEnd()) {
-      try {
-        rows.comparePage(feed.revision(), 0);
-        listener.at("copying", rows.done());
-        tend();
-        catchUp(rows);
-      } catch (CopyFailed e) {
-        if (!e.is(EtcdError.COMPACTED)) {
-          throw e;
-        }
-        feed.close();
-        feed = new Feed(source, source.revision());
-        rows = new Rows(source, target, this::repair);
-      }
-    }
-    writer.flush();
-    return rows.count();
-  }
-
-  /// Applies the latest changes, compares all rows at one revision of each side, and repeats both
-  /// until there is no difference.
+  /// Compares keys, leases and accounts, and repairs them, until there is no difference.
   ///
-  /// @return whether the source has not been changed since then
+  /// @return whether the source has not changed during the last comparison
   public boolean awaitEqual() {
-    copyAccounts();
-    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      try {
-        catchUp(null);
-        long revision = feed.revision();
-        differences = 0;
-        var rows = new Rows(source, target, this::repair);
-        long copy = own.last();
-        while (!rows.isAtEnd()) {
-          rows.comparePage(revision, copy);
-          listener.at("comparing", rows.done());
-          tend();
-        }
-        writer.flush();
-        if (differences == 0 && !leases.hasLost()) {
-          listener.isEqual(rows.count(), revision);
-          return source.revision() == revision;
-        }
-      } catch (CopyFailed e) {
-        recover(e);
-      }
-    }
-    throw new CopyFailed(
-        "the clusters still differ after %d comparisons, the last time in %d keys: does anybody"
-                .formatted(ATTEMPTS, differences)
-            + " else write to the target?");
-  }
-
-  /// Copies again if the source has compacted changes that were not applied.
-  private void recover(CopyFailed failure) {
-    if (!failure.is(EtcdError.COMPACTED)) {
-      throw failure;
-    }
-    long unused = copyRows();
-  }
-
-  /// Makes a row of the target equal to that of the source.
-  private void repair(@Nullable KeyValue row, @Nullable KeyValue copy) {
-    boolean isOwn = copy == null || own.contains(copy.getModRevision());
-    if (copy != null && !isOwn && !merges) {
-      throw Claim.foreign(copy);
-    }
-    if (row != null) {
-      differences++;
-      writer.put(row);
-    } else if (copy != null && isOwn) {
-      differences++;
-      writer.delete(copy.getKey());
-    }
-  }
-
-  /// Applies all changes that the source has now.
-  ///
-  /// @param rows the pages that were copied; null for all
-  private void catchUp(@Nullable Rows rows) {
-    long newest = source.revision();
-    while (feed.revision() < newest || !feed.isEmpty()) {
-      apply(feed.next(WAIT), rows);
-    }
-    writer.flush();
-  }
-
-  private void apply(List<Event> changes, @Nullable Rows rows) {
-    for (Event change : changes) {
-      KeyValue row = change.getKv();
-      ByteString key = row.getKey();
-      if (key.equals(Mark.KEY) || (rows != null && !rows.hasPassed(key))) {
+    CopyFailed cause = stillDiffer("");
+    for (int attempt = 0; attempt < MAX_COMPARISONS; attempt++) {
+      long start = source.revision();
+      long differences = pass("comparing");
+      if (differences > 0 && !history.takeLostKeys()) {
+        cause = stillDiffer("in %d keys".formatted(differences));
         continue;
       }
-      if (change.getType() == Event.EventType.PUT) {
-        writer.put(row);
+      copyAccounts();
+      var snapshot = leases.readSource();
+      if (!keys.catchUp()) {
+        cause = KeyCopier.compactsTooOften();
+        continue;
+      }
+      boolean hasEqualLeases = leases.copy(snapshot) && leases.isEqual(snapshot);
+      boolean hasEqualAccounts = accounts.isEqual();
+      checkKeys();
+      if (history.takeLostKeys() || differences > 0 || !hasEqualLeases) {
+        cause = stillDiffer("in leases, which expire at the target before they can be renewed");
+      } else if (!hasEqualAccounts) {
+        cause = stillDiffer("in users or roles");
       } else {
-        writer.delete(key);
+        ledger.setSyncedRevision(keys.revision());
+        writer.saveLedger();
+        listener.onEqual(keys.count(), keys.revision());
+        return leases.readSource().ttls().equals(snapshot.ttls())
+            && !accounts.hasSourceChanged()
+            && source.revision() == start;
       }
     }
-    if (feed.isEmpty()) {
-      writer.flush();
-    }
+    throw cause;
   }
 
-  /// Keeps the leases of the target alive, and the mark.
-  private void tend() {
-    leases.look(writer);
-    if (System.nanoTime() - nextRenewal > 0) {
-      boolean unused = Leases.renew(target, markLease);
-      nextRenewal = System.nanoTime() + RENEWAL.toNanos();
+  private static CopyFailed stillDiffer(String where) {
+    return new CopyFailed(
+        "the clusters still differ after %d comparisons, the last time %s: check the health of both"
+                .formatted(MAX_COMPARISONS, where)
+            + ", and start the import again");
+  }
+
+  /// The periodic work: it looks for foreign writes, and keeps the leases up to date.
+  private void tick() {
+    keyChecks.runIfDue(this::checkKeys);
+    leaseChecks.runIfDue(leases::follow);
+    accountChecks.runIfDue(accounts::check);
+    markerRenewals.runIfDue(() -> target.renew(markerLease));
+  }
+
+  /// With `--merge`, other clients may write those keys that the source does not have.
+  private void checkKeys() {
+    history.check();
+    for (var batch : Lists.partition(history.takeForeignKeys(), TargetWriter.MAX_KEYS)) {
+      var read = TxnRequest.newBuilder();
+      batch.forEach(key -> read.addSuccess(TargetWriter.get(key, true)));
+      for (var found : source.call(KVGrpc.getTxnMethod(), read.build()).getResponsesList()) {
+        found.getResponseRange().getKvsList().forEach(kv -> history.requireUnchanged(kv.getKey()));
+      }
     }
   }
 
   @Override
   public void close() {
-    feed.close();
-    leases.close();
+    keys.close();
+    history.close();
     source.close();
     target.close();
   }

@@ -4,33 +4,59 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 
-/// A copy cannot go on. The message says why and what to do.
+/// A copy cannot continue. The message says why and what to do.
 public final class CopyFailed extends RuntimeException {
 
   private static final long serialVersionUID = 1;
 
-  private final transient @Nullable Status answer;
+  private final transient @Nullable Status status;
 
   CopyFailed(String message) {
     super(message);
-    this.answer = null;
+    this.status = null;
   }
 
-  /// @param answer the status with which a cluster has refused a request
-  CopyFailed(String message, Status answer) {
+  /// @param status the status with which a cluster has rejected a request
+  CopyFailed(String message, Status status) {
     super(message);
-    this.answer = answer;
+    this.status = status;
   }
 
-  /// Whether a cluster has refused a request with this error.
+  /// The target has something that the import has not written.
+  static CopyFailed foreign(String what) {
+    return new CopyFailed(
+        "the target has %s, which this import has not written: take an empty cluster, or give"
+                .formatted(what)
+            + " --merge to keep its keys and replace those that the source has too");
+  }
+
+  /// Another client has changed something that the import would have to change back.
+  ///
+  /// @param change such as `deleted the key "a"`
+  static CopyFailed conflict(String change) {
+    return new CopyFailed(
+        "another client has %s at the target, so the import has stopped: take an empty cluster,"
+                .formatted(change)
+            + " or stop that client and start again with --merge to prefer the source");
+  }
+
+  /// Whether a cluster has rejected a request with this error.
   boolean is(EtcdError error) {
-    return answer != null && error.text().equals(answer.getDescription());
+    return status != null && error.text().equals(status.getDescription());
   }
 
   /// Whether a response was larger than this program or the cluster allows, or than the memory that
   /// a member has left.
-  boolean isTooMuch() {
+  boolean isResponseTooLarge() {
     return is(EtcdError.TOO_MANY_REQUESTS)
-        || (answer != null && answer.getCode() == Status.Code.RESOURCE_EXHAUSTED);
+        || (status != null && status.getCode() == Status.Code.RESOURCE_EXHAUSTED);
+  }
+
+  /// Whether a request was above `--max-request-bytes`. Far above it, gRPC rejects the request.
+  boolean isRequestTooLarge() {
+    return is(EtcdError.REQUEST_TOO_LARGE)
+        || (status != null
+            && status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+            && String.valueOf(status.getDescription()).contains("larger than max"));
   }
 }

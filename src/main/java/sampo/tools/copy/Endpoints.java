@@ -11,9 +11,4 @@ import java.util.function.Function;
 /// @param dial creates a connection to one of them
 /// @param timeout of one request
 public record Endpoints(
-    List<String> members, Function<String, NettyChannelBuilder> dial, Duration timeout) {
-
-  Side open(String name) {
-    return new Side(name, members, dial, timeout);
-  }
-}
+    List<String> members, Function<String, NettyChannelBuilder> dial, Duration timeout) {}

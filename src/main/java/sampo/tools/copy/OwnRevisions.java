@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// The revisions of the target that a copy has written: all since its begin, except the gaps, in
-/// which somebody else has written, or a lease has expired.
+/// The revisions of the target in which no other client has put a key: all since the first import,
+/// except the gaps. A key with such a mod revision was written by the import.
 ///
 /// Neighbouring gaps become one if there are too many. Then the copy takes some of its own keys for
 /// foreign ones, which it never deletes.
 final class OwnRevisions {
 
-  static final int MOST_GAPS = 200;
+  static final int MAX_GAPS = 200;
 
   private final long base;
   private final TreeMap<Long, Long> gaps = new TreeMap<>();
@@ -47,13 +47,22 @@ final class OwnRevisions {
     json.add("gaps", all);
   }
 
-  /// Adds the revision of a write of the copy, which is later than all before.
+  /// Adds a revision that is later than all before. Those in between are a gap.
   void add(long revision) {
-    if (revision > last + 1) {
-      gaps.put(last + 1, revision - 1);
-    }
+    skipTo(revision - 1);
     last = revision;
-    if (gaps.size() > MOST_GAPS) {
+  }
+
+  /// Makes the revisions after the last one, up to this one, a gap.
+  void skipTo(long revision) {
+    if (revision <= last) {
+      return;
+    }
+    var previous = gaps.lastEntry();
+    boolean continues = previous != null && previous.getValue() == last;
+    gaps.put(continues ? gaps.lastKey() : last + 1, revision);
+    last = revision;
+    if (gaps.size() > MAX_GAPS) {
       joinNearest();
     }
   }
@@ -73,7 +82,7 @@ final class OwnRevisions {
     gaps.put(first, Objects.requireNonNull(gaps.remove(second)));
   }
 
-  /// The last revision that the copy has written.
+  /// The last revision that is known to be the import's, or in a gap.
   long last() {
     return last;
   }

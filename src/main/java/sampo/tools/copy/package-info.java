@@ -1,9 +1,10 @@
 /// Copies a running cluster, of etcd or of Sampo, into another one over etcd's API, and follows its
 /// changes: `sampo import`.
 ///
-/// *Source* is the cluster that is copied, *target* the one that receives the copy. A key of the
-/// target, the *mark*, says which cluster was copied into it, and which revisions of the target the
-/// copy has made. Only what these revisions have written is ever deleted.
+/// The *source* is the cluster that is copied, and the *target* receives the copy. The *marker*, a
+/// key of the target, records the source and what the import has written: revisions, leases, users
+/// and roles. Every other change of the target is *foreign*, except the expiry of a lease. The
+/// import never undoes a foreign change, unless it was there before a start with `--merge`.
 @NullMarked
 package sampo.tools.copy;
 

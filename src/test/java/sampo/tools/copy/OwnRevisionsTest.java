@@ -30,13 +30,13 @@ final class OwnRevisionsTest {
   /// With too many gaps, own revisions count as those of others, and never the other way round.
   @Test
   void manyGapsNeedLittleSpace() {
-    int writes = 3 * OwnRevisions.MOST_GAPS;
+    int writes = 3 * OwnRevisions.MAX_GAPS;
     var own = with(0, LongStream.rangeClosed(1, writes).map(i -> 2 * i).toArray());
     assertThat(LongStream.range(0, 2L * writes).filter(own::contains))
         .allMatch(revision -> revision % 2 == 0)
-        .hasSizeGreaterThan(OwnRevisions.MOST_GAPS - 2);
+        .hasSizeGreaterThan(OwnRevisions.MAX_GAPS - 2);
     var json = new JsonObject();
     own.addTo(json);
-    assertThat(json.getAsJsonArray("gaps").size()).isLessThanOrEqualTo(2 * OwnRevisions.MOST_GAPS);
+    assertThat(json.getAsJsonArray("gaps").size()).isLessThanOrEqualTo(2 * OwnRevisions.MAX_GAPS);
   }
 }

@@ -1,0 +1,191 @@
+package sampo.tools.copy;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.KVGrpc;
+import sampo.etcd.etcdserverpb.LeaseGrantRequest;
+import sampo.etcd.etcdserverpb.LeaseGrpc;
+import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
+import sampo.etcd.etcdserverpb.LeaseLeasesRequest;
+import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
+import sampo.etcd.etcdserverpb.LeaseStatus;
+import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
+import sampo.etcd.etcdserverpb.LeaseTimeToLiveResponse;
+import sampo.etcd.etcdserverpb.RangeRequest;
+
+/// A client of the source or the target. A failed call is [retried][Retry] at the next member, so
+/// every request must be idempotent. All calls require a leader: a member that is cut off rejects
+/// them, and closes its streams. Thread-safe.
+final class ClusterClient implements AutoCloseable {
+
+  /// Above the largest request that a member can be set to accept (64 MiB).
+  private static final int MAX_RESPONSE = 68 << 20;
+
+  private final String name;
+  private final List<ManagedChannel> channels;
+  private final Duration timeout;
+  private final AtomicInteger failovers = new AtomicInteger();
+
+  /// @param name "the source" or "the target", for messages
+  ClusterClient(String name, Endpoints endpoints) {
+    this.name = name;
+    this.timeout = endpoints.timeout();
+    var requiresLeader = new Metadata();
+    requiresLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+    this.channels =
+        endpoints.members().stream()
+            .map(endpoints.dial())
+            .<ManagedChannel>map(
+                builder ->
+                    builder
+                        .intercept(MetadataUtils.newAttachHeadersInterceptor(requiresLeader))
+                        .maxInboundMessageSize(MAX_RESPONSE)
+                        .keepAliveTime(30, TimeUnit.SECONDS)
+                        .keepAliveTimeout(30, TimeUnit.SECONDS)
+                        .disableRetry()
+                        .build())
+            .toList();
+  }
+
+  /// @throws CopyFailed if the cluster rejects the request, or stays unavailable
+  <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+    var retry = new Retry();
+    while (true) {
+      int member = member();
+      try {
+        var options =
+            CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return ClientCalls.blockingUnaryCall(channel(member), method, options, request);
+      } catch (StatusRuntimeException e) {
+        if (!retry.backOff(e.getStatus())) {
+          throw failure(e.getStatus());
+        }
+        leave(member);
+      }
+    }
+  }
+
+  /// @return null if the cluster rejects the call with the error `expected`
+  <Q, R> @Nullable R callUnless(EtcdError expected, MethodDescriptor<Q, R> method, Q request) {
+    try {
+      return call(method, request);
+    } catch (CopyFailed rejected) {
+      if (rejected.is(expected)) {
+        return null;
+      }
+      throw rejected;
+    }
+  }
+
+  /// Identifies the member in use. The number changes with every failover.
+  int member() {
+    return failovers.get();
+  }
+
+  /// Fails over to the next member, unless this one was left already.
+  void leave(int member) {
+    failovers.compareAndSet(member, member + 1);
+  }
+
+  <Q, R> ClientCall<Q, R> newStream(int member, MethodDescriptor<Q, R> method) {
+    return channel(member).newCall(method, CallOptions.DEFAULT);
+  }
+
+  private ManagedChannel channel(int member) {
+    return channels.get(Math.floorMod(member, channels.size()));
+  }
+
+  /// The timeout of one request.
+  Duration timeout() {
+    return timeout;
+  }
+
+  /// The current revision, by a linearizable read.
+  long revision() {
+    var one = RangeRequest.newBuilder().setKey(ImportMarker.KEY).setCountOnly(true).build();
+    return call(KVGrpc.getRangeMethod(), one).getHeader().getRevision();
+  }
+
+  /// The ids of all leases. etcd lists them from local state, so a linearizable read at the same
+  /// member comes first.
+  Set<Long> leaseIds() {
+    while (true) {
+      int member = member();
+      long _ = revision();
+      var list = call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
+      if (member == member()) {
+        return list.getLeasesList().stream().map(LeaseStatus::getID).collect(Collectors.toSet());
+      }
+    }
+  }
+
+  /// The granted TTL of the response is 0 if there is no such lease.
+  LeaseTimeToLiveResponse timeToLive(long id, boolean keys) {
+    return call(
+        LeaseGrpc.getLeaseTimeToLiveMethod(),
+        LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build());
+  }
+
+  /// @return the granted TTL; 0 if the lease exists already
+  long grant(long id, long ttl) {
+    var granted =
+        callUnless(
+            EtcdError.LEASE_EXISTS,
+            LeaseGrpc.getLeaseGrantMethod(),
+            LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build());
+    return granted == null ? 0 : granted.getTTL();
+  }
+
+  /// @return false if the lease has expired, or does not exist
+  boolean renew(long id) {
+    var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
+    return call(LeaseGrpc.getLeaseKeepAliveMethod(), request).getTTL() > 0;
+  }
+
+  /// @return false if the lease does not exist
+  boolean revoke(long id) {
+    var request = LeaseRevokeRequest.newBuilder().setID(id).build();
+    return callUnless(EtcdError.LEASE_NOT_FOUND, LeaseGrpc.getLeaseRevokeMethod(), request) != null;
+  }
+
+  CopyFailed failure(Status status) {
+    String text = status.getDescription() == null ? "" : ": " + status.getDescription();
+    String line = text.lines().findFirst().orElse("");
+    if (isAboutUser(status)) {
+      return new CopyFailed(
+          name + " refuses a request" + line + "; log in there as a user with the role root",
+          status);
+    }
+    return new CopyFailed(
+        Retry.isRetryable(status)
+            ? name + " does not answer" + line + "; start the import again to go on"
+            : name + " refuses a request" + (line.isEmpty() ? ": " + status.getCode() : line),
+        status);
+  }
+
+  private static boolean isAboutUser(Status status) {
+    return Stream.of(EtcdError.USER_EMPTY, EtcdError.AUTH_FAILED, EtcdError.PERMISSION_DENIED)
+        .anyMatch(error -> error.text().equals(status.getDescription()));
+  }
+
+  @Override
+  public void close() {
+    channels.forEach(ManagedChannel::shutdownNow);
+  }
+}

@@ -1,0 +1,206 @@
+package sampo.tools.copy;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.DoubleConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import sampo.etcd.EtcdError;
+import sampo.etcd.mvccpb.Event;
+import sampo.etcd.mvccpb.KeyValue;
+import sampo.tools.copy.TargetWriter.Change;
+
+/// Copies keys: by passes that compare all of them, and by applying the changes of the source.
+///
+/// A pass applies the changes before each page, and reads the page at the revision of the last one.
+/// So the pages that it has compared stay equal, and the source need not keep any revision for
+/// longer than one page takes.
+final class KeyCopier implements AutoCloseable {
+
+  /// The number of compactions in a row after which a page or a pass is given up.
+  private static final int MAX_COMPACTIONS = 10;
+
+  private final ClusterClient source;
+  private final ClusterClient target;
+  private final TargetWriter writer;
+  private final TargetHistory history;
+  private final Leases leases;
+  private final Map<ByteString, Change> pending = new LinkedHashMap<>();
+  private int pendingBytes;
+  private @Nullable ChangeFeed feed;
+  private @Nullable KeyComparison comparison;
+  private long differences;
+
+  KeyCopier(
+      ClusterClient source,
+      ClusterClient target,
+      TargetWriter writer,
+      TargetHistory history,
+      Leases leases) {
+    this.source = source;
+    this.target = target;
+    this.writer = writer;
+    this.history = history;
+    this.leases = leases;
+  }
+
+  /// The revision of the source up to which all changes were applied.
+  long revision() {
+    return feed().revision();
+  }
+
+  /// The number of keys that the source has at that revision, after a pass.
+  long count() {
+    return comparison == null ? 0 : comparison.count();
+  }
+
+  private ChangeFeed feed() {
+    if (feed == null) {
+      feed = new ChangeFeed(source, source.revision(), false);
+    }
+    return feed;
+  }
+
+  /// Compares all keys, and writes those that differ.
+  ///
+  /// @param afterPage receives the fraction that is done
+  /// @return the number of differences
+  long pass(DoubleConsumer afterPage) {
+    for (int attempt = 0; attempt < MAX_COMPACTIONS; attempt++) {
+      if (tryPass(afterPage)) {
+        return differences;
+      }
+    }
+    throw compactsTooOften();
+  }
+
+  private boolean tryPass(DoubleConsumer afterPage) {
+    differences = 0;
+    var pass = new KeyComparison(source, target, new Repair());
+    comparison = pass;
+    int compactions = 0;
+    while (!pass.isAtEnd()) {
+      if (!catchUp()) {
+        return false;
+      }
+      try {
+        pass.comparePage(revision());
+        compactions = 0;
+      } catch (CopyFailed failed) {
+        if (!failed.is(EtcdError.COMPACTED)) {
+          throw failed;
+        }
+        if (++compactions == MAX_COMPACTIONS) {
+          throw compactsTooOften();
+        }
+      }
+      flush();
+      afterPage.accept(pass.progress());
+    }
+    return true;
+  }
+
+  static CopyFailed compactsTooOften() {
+    return new CopyFailed(
+        "the source compacts its history faster than the import can read it: let it keep more"
+            + " (--auto-compaction-retention), or stop its clients, and start the import again");
+  }
+
+  private final class Repair implements KeyComparison.Differences {
+    @Override
+    public void outdated(KeyValue original, boolean isMissing) {
+      differences++;
+      add(new Change(original.getKey(), original));
+    }
+
+    @Override
+    public void surplus(KeyValue copy) {
+      if (history.isOwn(copy)) {
+        differences++;
+        add(new Change(copy.getKey(), null));
+      }
+    }
+  }
+
+  /// Applies all changes that the source has now.
+  ///
+  /// @return false if the source has compacted some, so that a new pass is needed
+  boolean catchUp() {
+    return applying(() -> feed().advanceTo(source.revision(), this::apply));
+  }
+
+  /// Applies the changes that arrive next, if any do in time.
+  ///
+  /// @return as [#catchUp]
+  boolean poll(Duration timeout) {
+    return applying(
+        () -> {
+          boolean hasMore = feed().poll(timeout, this::apply);
+          for (int i = 0; hasMore && i < TargetWriter.MAX_KEYS && !feed().isEmpty(); i++) {
+            hasMore = feed().poll(Duration.ZERO, this::apply);
+          }
+        });
+  }
+
+  private boolean applying(Runnable read) {
+    try {
+      read.run();
+    } catch (CopyFailed failed) {
+      if (!failed.is(EtcdError.COMPACTED)) {
+        throw failed;
+      }
+      close();
+    }
+    flush();
+    return feed != null;
+  }
+
+  private void apply(Event event) {
+    var key = event.getKv().getKey();
+    if (!ImportMarker.isReserved(key)) {
+      if (comparison != null) {
+        comparison.count(event);
+      }
+      add(new Change(key, event.getType() == Event.EventType.PUT ? event.getKv() : null));
+    }
+  }
+
+  private void add(Change change) {
+    if (pendingBytes + change.bytes() > TargetWriter.MAX_BYTES
+        || pending.size() == TargetWriter.MAX_KEYS) {
+      flush();
+    }
+    pending.put(change.key(), change);
+    pendingBytes += change.bytes();
+  }
+
+  private void flush() {
+    leases.renewIfDue();
+    while (!pending.isEmpty()) {
+      var changes = List.copyOf(pending.values());
+      leases.provide(
+          changes.stream().map(Change::lease).filter(id -> id != 0).collect(Collectors.toSet()));
+      try {
+        writer.write(changes);
+        pending.clear();
+        pendingBytes = 0;
+      } catch (CopyFailed rejected) {
+        if (!rejected.is(EtcdError.LEASE_NOT_FOUND)) {
+          throw rejected;
+        }
+        leases.check();
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    if (feed != null) {
+      feed.close();
+      feed = null;
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package sampo.tools.copy;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// [RandomImport] from Sampo to Sampo.
+@Tag("slow")
+final class RandomImportTest extends ImportFixture {
+
+  static LongStream seeds() {
+    return RandomImport.seeds(12);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void equalIsTrueAndNoWriteIsLost(long seed) {
+    RandomImport.check(source, target, seed);
+  }
+}
