@@ -6,8 +6,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
-import sampo.etcd.etcdserverpb.Member;
-import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.ResponseOp;
@@ -71,18 +69,6 @@ record FieldsOutput(PrintStream out, ClientOptions.Format format, boolean hex) i
 
   private ByteString text(Answer answer) {
     return hex && format == ClientOptions.Format.fields ? answer.fieldsInHex() : answer.in(format);
-  }
-
-  @Override
-  public void members(MemberListResponse response) {
-    var answer = Answer.of(response).table(SimpleOutput.table(response));
-    for (Member member : response.getMembersList()) {
-      answer.id("ID", member.getID()).field("Name", GoText.quoted(member.getName()));
-      member.getPeerURLsList().forEach(url -> answer.field("PeerURL", GoText.quoted(url)));
-      member.getClientURLsList().forEach(url -> answer.field("ClientURL", GoText.quoted(url)));
-      answer.field("IsLearner", member.getIsLearner()).endOfFields();
-    }
-    print(answer);
   }
 
   @Override

@@ -8,7 +8,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
-import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.StatusResponse;
@@ -34,11 +33,6 @@ record JsonOutput(PrintStream out) implements Output {
 
   @Override
   public void txn(TxnResponse response) {
-    line(response);
-  }
-
-  @Override
-  public void members(MemberListResponse response) {
     line(response);
   }
 

@@ -34,8 +34,6 @@ import sampo.tls.ClientContext;
     mixinStandardHelpOptions = true)
 final class MakeMirror implements Callable<Integer> {
 
-  private static final int PAGE = 1000;
-
   /// A transaction has at most so many bytes of keys and values, because members refuse larger
   /// requests than 1.5 MiB. A single pair may be larger.
   private static final int MAX_BYTES = 1 << 20;
@@ -175,20 +173,16 @@ final class MakeMirror implements Callable<Integer> {
   /// Copies all pairs as they are at one revision, and returns it.
   private long copyAll(Connection from, Connection to) throws InterruptedException {
     var range = Keys.range(prefix, null, true, false);
-    var page =
-        RangeRequest.newBuilder().setKey(range.first()).setRangeEnd(range.end()).setLimit(PAGE);
-    while (true) {
-      var response = from.read(KVGrpc.getRangeMethod(), page.build());
-      if (page.getRevision() == 0) {
-        page.setRevision(response.getHeader().getRevision());
+    var all = RangeRequest.newBuilder().setKey(range.first()).setRangeEnd(range.end()).build();
+    long copiedRevision = 0;
+    for (var chunks = new RangeChunks(from, all); chunks.hasNext(); ) {
+      var chunk = chunks.next();
+      if (copiedRevision == 0) {
+        copiedRevision = chunk.getHeader().getRevision();
       }
-      write(to, response.getKvsList().stream().map(this::put).toList());
-      if (!response.getMore()) {
-        return page.getRevision();
-      }
-      var last = response.getKvs(response.getKvsCount() - 1).getKey();
-      page.setKey(last.concat(ByteString.copyFrom(new byte[1])));
+      write(to, chunk.getKvsList().stream().map(this::put).toList());
     }
+    return copiedRevision;
   }
 
   /// Copies the changes of whole revisions, each for itself, because a key may be in several.

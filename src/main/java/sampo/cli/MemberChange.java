@@ -66,7 +66,7 @@ abstract class MemberChange implements Callable<Integer> {
   }
 
   final Answer answer(Message response, long member, String change, ResponseHeader header) {
-    return Members.answer(response, spec)
+    return Members.answer(response, Members.isHex(spec))
         .line("Member %16x %s cluster %16x".formatted(member, change, header.getClusterId()));
   }
 

@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListRequest;
+import sampo.etcd.etcdserverpb.MemberListResponse;
 
 /// `sampo members` and `sampo member list`.
 @Command(
@@ -52,17 +53,41 @@ public class Members implements Callable<Integer>, Tabular {
     var request = MemberListRequest.newBuilder().setLinearizable(consistency.equals("l")).build();
     try (Connection cluster = options.connect()) {
       var response = cluster.read(ClusterGrpc.getMemberListMethod(), request);
-      var table = SimpleOutput.table(response);
-      var answer = answer(response, spec).table(table);
-      table.rows().forEach(row -> answer.line(String.join(", ", row)));
-      options.print(answer);
+      options.print(list(response, isHex(spec)));
     }
     return 0;
   }
 
+  static boolean isHex(CommandSpec command) {
+    return command.findOption("--hex").getValue();
+  }
+
+  /// The list of members in all formats.
+  static Answer list(MemberListResponse response, boolean hex) {
+    var table = table(response);
+    var answer = answer(response, hex).table(table);
+    table.rows().forEach(row -> answer.line(String.join(", ", row)));
+    return answer;
+  }
+
+  private static Table table(MemberListResponse response) {
+    return new Table(
+        List.of("ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"),
+        response.getMembersList().stream().map(Members::row).toList());
+  }
+
+  private static List<String> row(Member member) {
+    return List.of(
+        Long.toHexString(member.getID()),
+        member.getName().isEmpty() ? "unstarted" : "started",
+        member.getName(),
+        String.join(",", member.getPeerURLsList()),
+        String.join(",", member.getClientURLsList()),
+        String.valueOf(member.getIsLearner()));
+  }
+
   /// The formats `json` and `fields` of a response with members. With `--hex`, IDs are hexadecimal.
-  static Answer answer(Message response, CommandSpec spec) {
-    boolean hex = spec.findOption("--hex").getValue();
+  static Answer answer(Message response, boolean hex) {
     var answer = Answer.of(response);
     if (hex) {
       answer.json(
@@ -72,9 +97,7 @@ public class Members implements Callable<Integer>, Tabular {
     var members = response.getField(response.getDescriptorForType().findFieldByName("members"));
     for (Object each : (List<?>) members) {
       var member = (Member) each;
-      answer
-          .field("ID", Long.toUnsignedString(member.getID(), hex ? 16 : 10))
-          .field("Name", GoText.quoted(member.getName()));
+      answer.id("ID", member.getID()).field("Name", GoText.quoted(member.getName()));
       member.getPeerURLsList().forEach(url -> answer.field("PeerURL", GoText.quoted(url)));
       member.getClientURLsList().forEach(url -> answer.field("ClientURL", GoText.quoted(url)));
       answer.field("IsLearner", member.getIsLearner()).endOfFields();

@@ -10,7 +10,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
-import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.StatusResponse;
@@ -33,8 +32,6 @@ sealed interface Output permits SimpleOutput, JsonOutput, FieldsOutput, Protobuf
   void del(DeleteRangeResponse response);
 
   void txn(TxnResponse response);
-
-  void members(MemberListResponse response);
 
   /// @param byEndpoint the responses of the endpoints that have answered
   void status(Map<String, StatusResponse> byEndpoint);

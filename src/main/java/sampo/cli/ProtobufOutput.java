@@ -7,7 +7,6 @@ import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.Map;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
-import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.StatusResponse;
@@ -34,11 +33,6 @@ record ProtobufOutput(PrintStream out) implements Output {
 
   @Override
   public void txn(TxnResponse response) {
-    bytes(response);
-  }
-
-  @Override
-  public void members(MemberListResponse response) {
     bytes(response);
   }
 

@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
-import sampo.etcd.etcdserverpb.Member;
-import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.ResponseOp;
@@ -79,27 +77,6 @@ record SimpleOutput(PrintStream out, boolean hex) implements Output {
         case RESPONSE_NOT_SET -> {}
       }
     }
-  }
-
-  @Override
-  public void members(MemberListResponse response) {
-    table(response).rows().forEach(row -> columns(row.toArray()));
-  }
-
-  static Table table(MemberListResponse response) {
-    return new Table(
-        List.of("ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"),
-        response.getMembersList().stream().map(SimpleOutput::row).toList());
-  }
-
-  private static List<String> row(Member member) {
-    return List.of(
-        Long.toHexString(member.getID()),
-        member.getName().isEmpty() ? "unstarted" : "started",
-        member.getName(),
-        String.join(",", member.getPeerURLsList()),
-        String.join(",", member.getClientURLsList()),
-        String.valueOf(member.getIsLearner()));
   }
 
   @Override

@@ -59,7 +59,7 @@ record TransportErrors(String endpoint, String flags) implements ClientIntercept
         ? Status.UNAVAILABLE
             .withCause(cause)
             .withDescription(
-                "the connection to %s was lost (%s): check the member's log; a write may have been applied"
+                "the connection to %s was lost (%s): a write may have been applied"
                     .formatted(
                         endpoint,
                         cause == null ? "connection closed" : Unreachable.rootMessage(cause)))

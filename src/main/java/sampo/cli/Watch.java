@@ -1,7 +1,6 @@
 package sampo.cli;
 
 import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Spec;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
-import sampo.text.SavedText;
 
 /// `sampo watch`.
 @Command(
@@ -114,15 +112,20 @@ final class Watch implements Callable<Integer> {
   }
 
   private interface Task {
-    void run() throws IOException, InterruptedException;
+    void run() throws InterruptedException;
   }
 
-  private void followLines(Connection cluster, Consumer<Task> start)
-      throws IOException, InterruptedException {
+  private void followLines(Connection cluster, Consumer<Task> start) throws InterruptedException {
     var feeds = new ArrayList<WatchFeed>();
-    var lines = SavedText.lines(System.in);
-    for (var line = lines.readLine(); line != null; line = lines.readLine()) {
-      var all = LineScanner.words(line);
+    var lines = new InputLines(System.in);
+    for (var line = lines.next(); line != null; line = lines.next()) {
+      List<String> all;
+      try {
+        all = LineScanner.words(line);
+      } catch (IllegalArgumentException malformed) {
+        complain("Invalid command %s (%s)".formatted(line, malformed.getMessage()));
+        continue;
+      }
       switch (all.isEmpty() ? "" : all.getFirst()) {
         case "watch" -> {
           try {

@@ -133,8 +133,8 @@ final class MemberCommandTest {
     var added = sampo("member add m2 http://127.0.0.1:1 --no-wait -w json --hex");
     var member = JsonParser.parseString(added.out()).getAsJsonObject().getAsJsonObject("member");
     assertThat(member.get("ID").getAsString()).isEqualTo(id("unstarted"));
-    assertThat(sampo("member remove -w fields " + id("unstarted")).out().lines())
-        .contains("\"IsLearner\" : false")
+    assertThat(sampo("member remove -w fields --hex " + id("unstarted")).out().lines())
+        .contains("\"ID\" : " + id("started"), "\"IsLearner\" : false")
         .allMatch(line -> line.isEmpty() || line.startsWith("\""));
   }
 

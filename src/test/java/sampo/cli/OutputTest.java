@@ -76,7 +76,7 @@ final class OutputTest {
 
   @Test
   void simplePrintsMembersInColumns() {
-    assertThat(simple(out -> out.members(members())))
+    assertThat(simple(out -> out.print(Members.list(members(), false))))
         .isEqualTo(
             "d622127685879b3c, started, e1, http://127.0.0.1:12380, http://127.0.0.1:13379,"
                 + " false\n");
@@ -126,7 +126,7 @@ final class OutputTest {
 
   @Test
   void jsonHasTheFieldNamesOfTheProtocol() {
-    assertThat(json(out -> out.members(members())))
+    assertThat(json(out -> out.print(Members.list(members(), false))))
         .isEqualTo(
             """
             {"header":{"cluster_id":11634699950435903345,"member_id":15429915573580438332,\
