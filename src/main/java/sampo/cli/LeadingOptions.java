@@ -43,16 +43,20 @@ final class LeadingOptions {
     return Shared.OPTIONS.optionsMap().get(name);
   }
 
-  /// The name of the command, found without loading any; empty if there is none, or if a flag
-  /// before it is not one of the shared options.
+  /// The name of the command, found without loading any. It is empty if there is none, or if it
+  /// depends on whether a flag of some command takes a value.
   static String command(String... words) {
     int at = 0;
     while (at < words.length && words[at].startsWith("-")) {
-      var option = shared(words[at].split("=", 2)[0]);
+      String flag = words[at++];
+      if (flag.contains("=") || (!flag.startsWith("--") && flag.length() != 2)) {
+        continue;
+      }
+      var option = shared(flag);
       if (option == null) {
         return "";
       }
-      at += !words[at].contains("=") && FlagSyntax.takesValue(option) ? 2 : 1;
+      at += FlagSyntax.takesValue(option) ? 1 : 0;
     }
     return at < words.length ? completed(words[at], OF_ETCDCTL) : "";
   }

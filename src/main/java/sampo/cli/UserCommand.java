@@ -70,7 +70,7 @@ final class UserCommand {
       if (name.isEmpty()) {
         throw options.misuse("empty user name is not allowed");
       }
-      request.setName(name).setOptions(UserAddOptions.newBuilder().setNoPassword(hasNone));
+      request.clear().setName(name).setOptions(UserAddOptions.newBuilder().setNoPassword(hasNone));
       if (isSplit) {
         request.setPassword(user.substring(colon + 1));
       } else if (!hasNone) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import process.fixture.Folders;
 import process.fixture.Ports;
 import sampo.cli.Call.Result;
@@ -42,6 +43,8 @@ final class Comparison implements AutoCloseable {
   private final String etcdctl;
   private final Shell shell = new Shell(directory);
   private final String launcher = shell.installLauncher();
+  private final Map<String, String> variables = new TreeMap<>();
+  private final Map<String, CommandLine> parsers = new TreeMap<>();
   private TwinStore theirs;
   private TwinStore ours;
   private int generation;
@@ -235,7 +238,8 @@ final class Comparison implements AutoCloseable {
     return shell.run(locale + " " + call.inBash(launcher), call.input());
   }
 
-  static Result inThisJvm(Call call) {
+  /// Uses the parser of a command again, because creating it takes most of the time.
+  private Result inThisJvm(Call call) {
     var out = new ByteArrayOutputStream();
     var err = new StringWriter();
     var keyboard = System.in;
@@ -244,10 +248,12 @@ final class Comparison implements AutoCloseable {
       System.setIn(new ByteArrayInputStream(RawText.bytes(call.input()).toByteArray()));
       System.setOut(new PrintStream(out, true, UTF_8));
       String[] words = call.words().toArray(String[]::new);
-      int exit =
-          Main.commandLine(call.variables(), words)
-              .setErr(new PrintWriter(err, true))
-              .execute(words);
+      variables.clear();
+      variables.putAll(call.variables());
+      var parser =
+          parsers.computeIfAbsent(
+              LeadingOptions.command(words), _ -> Main.commandLine(variables, words));
+      int exit = parser.setErr(new PrintWriter(err, true)).execute(words);
       return new Result(exit, RawText.of(ByteString.copyFrom(out.toByteArray())), err.toString());
     } finally {
       System.setIn(keyboard);

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -23,6 +24,8 @@ final class Shell implements AutoCloseable {
     this.directory = directory;
     var builder = new ProcessBuilder("bash").directory(directory.toFile());
     builder.environment().keySet().removeIf(name -> !name.equals("PATH"));
+    // A Go program starts with less CPU time on one thread.
+    builder.environment().putAll(Map.of("GOMAXPROCS", "1", "GOGC", "off"));
     bash = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
   }
 
