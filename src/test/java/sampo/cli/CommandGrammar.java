@@ -96,9 +96,6 @@ final class CommandGrammar {
     boolean hasTarget = draw.chance(20);
     if (hasTarget) {
       line.flag("--sort-by", draw.of("CREATE", "KEY", "MODIFY", "value", "Version", "", "MOD"));
-      if (!hasOrder) {
-        line.flagOfEtcdctl("--order=ASCEND", Difference.SORTED_LIMIT);
-      }
     }
     if (draw.chance(15)) {
       line.flag("--consistency", draw.of("l", "s", "l", "s", "s", "S", ""));

@@ -134,6 +134,8 @@ final class Comparison implements AutoCloseable {
 
   /// Whether the two programs do something else for the same call.
   boolean differ(Call call) throws IOException, InterruptedException {
+    reset(false);
+    replaceStores();
     reset(true);
     var expected = shell.run(etcdctl, theirs.addressed(call));
     var actual = inThisJvm(ours.addressed(call));

@@ -24,7 +24,6 @@ enum Difference {
   FLAG_AND_VARIABLE(Kind.ACCEPTED, "ETCDCTL_WRITE_OUT=json get a -w simple"),
   LENIENT_FLAGS(Kind.ACCEPTED, "put a -5"),
   NO_PAUSE(Kind.ACCEPTED, "del a b"),
-  SORTED_LIMIT(Kind.ACCEPTED, "get a --from-key --sort-by VALUE --limit 1"),
   PERMISSION_FROM_START(Kind.ACCEPTED, "role grant-permission reader read '' b"),
   WHOLE_PASSWORD(Kind.ACCEPTED, "user passwd alice --interactive=false", "two words\n"),
   TXN_LENIENT(Kind.ACCEPTED, "txn", "\nput a 1\n"),
@@ -63,7 +62,15 @@ enum Difference {
   }
 
   Call example() {
-    var variables = new TreeMap<>(Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:{port}"));
+    var variables =
+        new TreeMap<>(
+            Map.of(
+                "ETCDCTL_ENDPOINTS",
+                "127.0.0.1:{port}",
+                "ETCDCTL_DIAL_TIMEOUT",
+                "1m",
+                "ETCDCTL_COMMAND_TIMEOUT",
+                "1m"));
     List<String> words = Arrays.stream(line.split(" ")).map(it -> it.replace("''", "")).toList();
     if (line.startsWith("ETCDCTL_")) {
       variables.put(words.getFirst().split("=", 2)[0], words.getFirst().split("=", 2)[1]);

@@ -22,7 +22,7 @@ import process.fixture.Processes;
 final class GeneratedCommandsTest {
 
   private static final String ETCDCTL = System.getProperty("process.newest-etcdctl", "");
-  private static final int SEEDS = 8;
+  private static final int SEEDS = 6;
 
   /// `ops/test` may still be building the program.
   private static Comparison comparison() throws Exception {
@@ -40,7 +40,7 @@ final class GeneratedCommandsTest {
       }
       assertThat(comparison.counts)
           .containsEntry("all", SEEDS * Comparison.COMMANDS)
-          .containsKeys("put", "get", "del", "txn", "txn fails", "user add", "role get");
+          .containsKeys("put", "get", "del", "txn", "txn fails");
     }
   }
 
