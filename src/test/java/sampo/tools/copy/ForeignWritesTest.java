@@ -152,7 +152,7 @@ final class ForeignWritesTest extends ImportFixture {
   @ValueSource(booleans = {false, true})
   void anExpiryAtTheTargetIsNoForeignWrite(boolean compacts) {
     source.put("a", "1");
-    source.grant(1, 2);
+    source.grant(1, 5);
     source.put("leased", "1", 1);
     try (var copy = begin(false)) {
       copy.copy();
