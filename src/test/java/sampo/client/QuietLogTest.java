@@ -55,13 +55,20 @@ final class QuietLogTest {
   }
 
   @Test
-  void aStartAndAnExitGiveNoWarningAndNoDeadLetter() {
+  void aStartAndAnExitLogNoWarningAndNoDeadLetter() {
     var root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     var collector = new Collector();
     collector.start();
     root.addAppender(collector);
+    // Pekko logs dead letters at INFO, which the log of the tests drops and that of an application
+    // does not.
+    var pekko = (Logger) LoggerFactory.getLogger("org.apache.pekko");
+    var level = pekko.getLevel();
+    pekko.setLevel(Level.INFO);
     try (var cluster = new TinyCluster()) {
       var application = application();
+      // A late response and Pekko's own shutdown cause dead letters only now and then.
+      application.deadLetters().tell("a late response");
       var client = SampoClient.create(application, cluster.start().address());
       client.put("a", "1").toCompletableFuture().join();
       var updates = client.listAndWatch("a").runWith(Sink.queue(1), application);
@@ -73,6 +80,7 @@ final class QuietLogTest {
       application.terminate();
       application.getWhenTerminated().toCompletableFuture().join();
     } finally {
+      pekko.setLevel(level);
       root.detachAppender(collector);
     }
     assertThat(List.copyOf(collector.worse)).isEmpty();
