@@ -10,14 +10,17 @@ import picocli.CommandLine.Mixin;
 import sampo.insight.ClusterDiagnosis;
 import sampo.insight.Finding;
 import sampo.insight.Health;
+import sampo.text.Characters;
 
 /// `sampo doctor`.
 @Command(
     name = "doctor",
     description = {
-      "Looks at all members, and says what is wrong or will be, and what to do.",
-      "Ends with 0 if nothing has to be done, 1 if there is a warning or worse, 2 if no member"
-          + " answers."
+      "Diagnoses the cluster.",
+      "Queries all members, and reports current and upcoming problems with what to do about each."
+          + " With authentication it needs the role root.",
+      "Exit code: 0 if no action is needed, 1 for a warning or a critical finding, 2 if no member"
+          + " responds."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
@@ -63,7 +66,10 @@ final class Doctor implements Callable<Integer>, Tabular {
       answer.line(
           "%s  %s: %s (%s)"
               .formatted(
-                  one.severity().name().toUpperCase(Locale.ROOT), member, one.text(), one.id()));
+                  one.severity().name().toUpperCase(Locale.ROOT),
+                  member,
+                  Characters.visible(one.text()),
+                  one.id()));
       if (!one.command().isEmpty()) {
         answer.line("    " + one.command());
       }
@@ -81,6 +87,6 @@ final class Doctor implements Callable<Integer>, Tabular {
   }
 
   private static List<String> row(Finding one) {
-    return List.of(one.severity().name(), one.member(), one.id(), one.text());
+    return List.of(one.severity().name(), one.member(), one.id(), Characters.visible(one.text()));
   }
 }

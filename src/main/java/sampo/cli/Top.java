@@ -12,9 +12,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "top",
     description = {
-      "Shows the load of all members: requests, the busiest prefixes and clients, and the slowest"
-          + " requests.",
-      "On a terminal it is refreshed until you press q. In a pipe it is printed once."
+      "Shows the load of all members.",
+      "Lists requests by kind, the busiest key prefixes and clients, and the slowest requests. On a"
+          + " terminal it refreshes until you press q; in a pipe it prints once. With"
+          + " authentication it needs the role root."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
@@ -22,8 +23,14 @@ final class Top implements Callable<Integer> {
 
   private static final String[] REPORTS = {"load", "history", "health"};
 
-  /// Clears the screen and goes to its first line.
-  private static final String CLEAR = "\u001b[H\u001b[2J\u001b[3J";
+  /// Goes to the first line, and turns wrapping off: a terminal may draw a character wider than
+  /// [TerminalWidth] says.
+  private static final String BEGIN_SCREEN = "\u001b[H\u001b[?7l";
+
+  private static final String ERASE_LINE = "\u001b[2K";
+
+  /// Erases the rest of the screen, and turns wrapping on.
+  private static final String END_SCREEN = "\u001b[J\u001b[?7h";
 
   @Mixin private ClientOptions options = new ClientOptions();
 
@@ -31,10 +38,10 @@ final class Top implements Callable<Integer> {
       names = "--interval",
       paramLabel = "SECONDS",
       defaultValue = "2",
-      description = "Time between two refreshes (default: ${DEFAULT-VALUE}).")
+      description = "Refresh interval (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
-  @Option(names = "--once", description = "Print it once, also on a terminal.")
+  @Option(names = "--once", description = "Print once, also on a terminal.")
   private boolean once;
 
   @Override
@@ -48,7 +55,9 @@ final class Top implements Callable<Integer> {
       } else if (options.format() != ClientOptions.Format.simple) {
         throw CommandFailed.unsupported(options.format());
       } else if (once || !Keyboard.isThere()) {
-        System.out.print(TopScreen.of(ask(reports)).text(Integer.MAX_VALUE, Integer.MAX_VALUE));
+        TopScreen.of(ask(reports))
+            .lines(Integer.MAX_VALUE, Integer.MAX_VALUE)
+            .forEach(System.out::println);
       } else {
         refresh(reports);
       }
@@ -59,8 +68,11 @@ final class Top implements Callable<Integer> {
   private void refresh(MemberReports reports) throws InterruptedException {
     try (var keyboard = Keyboard.open()) {
       do {
-        var screen = TopScreen.of(ask(reports)).text(keyboard.rows() - 1, keyboard.columns());
-        System.out.print(CLEAR + screen);
+        var screen = new StringBuilder(BEGIN_SCREEN);
+        for (var line : TopScreen.of(ask(reports)).lines(keyboard.rows() - 1, keyboard.columns())) {
+          screen.append(ERASE_LINE).append(line).append('\n');
+        }
+        System.out.print(screen.append(END_SCREEN));
         System.out.flush();
       } while (!keyboard.quits(seconds));
     }

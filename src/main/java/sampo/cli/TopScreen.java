@@ -1,5 +1,8 @@
 package sampo.cli;
 
+import static sampo.cli.TopTable.Column.number;
+import static sampo.cli.TopTable.Column.text;
+
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -23,19 +26,6 @@ import sampo.text.Characters;
 /// The screen of `sampo top`: the members, and the load of all of them together.
 final class TopScreen {
 
-  private static final String[] MEMBER_TITLES = {
-    "MEMBER",
-    "WRITES/S",
-    "READS/S",
-    "P99 MS",
-    "SYNC MS",
-    "KEYS",
-    "DATA MB",
-    "HEAP MB",
-    "WATCHERS",
-    "LEASES"
-  };
-
   private static final int MOST = 10;
   private static final int KEY = 36;
 
@@ -51,37 +41,59 @@ final class TopScreen {
     return new TopScreen(answers);
   }
 
-  /// The text, cut to the size of a terminal.
-  String text(int rows, int columns) {
-    var lines = new ArrayList<String>();
-    members(lines);
-    requests(lines);
-    prefixes(lines);
-    clients(lines);
-    slowest(lines);
-    var text = new StringBuilder();
-    lines.stream()
-        .limit(rows)
+  /// The lines for a terminal of this size. All tables keep their titles, and share the other rows.
+  List<String> lines(int rows, int columns) {
+    var lines = new ArrayList<>(members().lines(Integer.MAX_VALUE, columns));
+    answers
+        .silent()
         .forEach(
-            line ->
-                text.append(line.length() > columns ? line.substring(0, columns) : line)
-                    .append('\n'));
-    return text.toString();
+            (name, reason) -> lines.add(Characters.visible("%-12s %s".formatted(name, reason))));
+    lines.add(legend());
+    var tables = List.of(requests(), prefixes(), clients(), slowest());
+    int free = rows - lines.size() - tables.size();
+    // An empty line before each table, unless that leaves less than two rows for it.
+    boolean isSpaced = free >= 3 * tables.size();
+    int[] shares = shares(tables, isSpaced ? free - tables.size() : free);
+    for (int i = 0; i < tables.size(); i++) {
+      if (isSpaced) {
+        lines.add("");
+      }
+      lines.addAll(tables.get(i).lines(shares[i], columns));
+    }
+    return lines.stream().limit(rows).map(line -> TerminalWidth.head(line, columns)).toList();
   }
 
-  private static void line(List<String> lines, String format, Object... values) {
-    lines.add(String.format(Locale.ROOT, format, values).stripTrailing());
+  /// Gives one row after the other to each table that has more.
+  private static int[] shares(List<TopTable> tables, int rows) {
+    int[] shares = new int[tables.size()];
+    int left = rows;
+    for (int turn = 0; turn < MOST * shares.length && left > 0; turn++) {
+      int table = turn % shares.length;
+      if (shares[table] < tables.get(table).size()) {
+        shares[table]++;
+        left--;
+      }
+    }
+    return shares;
   }
 
-  private void members(List<String> lines) {
-    var row = "%-12s %8s %8s %9s %9s %10s %8s %8s %8s %7s";
-    line(lines, row, (Object[]) MEMBER_TITLES);
+  private TopTable members() {
+    var table =
+        new TopTable(
+            text("MEMBER", 12),
+            number("WRITES/S", 8),
+            number("READS/S", 8),
+            number("P99 MS", 9),
+            number("SYNC MS", 9),
+            number("KEYS", 10),
+            number("DATA MB", 8).optional(),
+            number("HEAP MB", 8).optional(),
+            number("WATCHERS", 8),
+            number("LEASES", 7));
     for (var member : answers.members()) {
       var health = member.as("health", Health.class);
       var series = member.as("history", History.Hour.class).series();
-      line(
-          lines,
-          row,
+      table.add(
           health.member() + (health.id().equals(health.leader()) ? " *" : ""),
           (long) last(series, "putsPerSecond"),
           (long) last(series, "readsPerSecond"),
@@ -93,19 +105,15 @@ final class TopScreen {
           (long) last(series, "watchers"),
           (long) last(series, "leases"));
     }
-    answers.silent().forEach((name, reason) -> line(lines, "%-12s %s", name, reason));
-    findings(lines);
+    return table;
   }
 
-  private void findings(List<String> lines) {
+  private String legend() {
     long findings =
         answers.members().stream()
             .mapToLong(member -> member.as("health", Health.class).findings().size())
             .sum();
-    line(
-        lines,
-        "* leads%s",
-        findings == 0 ? "" : "; sampo doctor explains " + findings + " findings");
+    return "* leads" + (findings == 0 ? "" : "; sampo doctor explains " + findings + " findings");
   }
 
   private static double last(Map<String, double[]> series, String name) {
@@ -121,10 +129,14 @@ final class TopScreen {
     return String.format(Locale.ROOT, "%.1f", micros / 1000);
   }
 
-  private void requests(List<String> lines) {
-    var row = "%-22s %10s %8s %10s %10s";
-    lines.add("");
-    line(lines, row, "REQUESTS, LAST MINUTE", "COUNT", "ERRORS", "P50 MS", "P99 MS");
+  private TopTable requests() {
+    var table =
+        new TopTable(
+            text("REQUESTS, LAST MINUTE", 22),
+            number("COUNT", 10),
+            number("ERRORS", 8),
+            number("P50 MS", 10),
+            number("P99 MS", 10));
     merged(
             Load::requests,
             Load.Kind::kind,
@@ -141,20 +153,24 @@ final class TopScreen {
         .limit(MOST)
         .forEach(
             kind ->
-                line(
-                    lines,
-                    row,
+                table.add(
                     kind.kind(),
                     kind.count(),
                     kind.errors(),
                     millis(kind.p50Micros()),
                     millis(kind.p99Micros())));
+    return table;
   }
 
-  private void prefixes(List<String> lines) {
-    var row = "%-" + KEY + "s %10s %10s %9s %9s %8s";
-    lines.add("");
-    line(lines, row, "KEYS BELOW", "READS", "WRITES", "READ MB", "WRITE MB", "WATCHERS");
+  private TopTable prefixes() {
+    var table =
+        new TopTable(
+            text("KEYS BELOW", KEY),
+            number("READS", 10),
+            number("WRITES", 10),
+            number("READ MB", 9),
+            number("WRITE MB", 9),
+            number("WATCHERS", 8));
     merged(
             Load::prefixes,
             Load.Prefix::prefixBase64,
@@ -174,21 +190,20 @@ final class TopScreen {
         .limit(MOST)
         .forEach(
             one ->
-                line(
-                    lines,
-                    row,
+                table.add(
                     one.prefixBase64().isEmpty() ? "(all keys)" : key(one.prefixBase64()),
                     one.reads(),
                     one.writes(),
                     one.readBytes() / 1_000_000,
                     one.writtenBytes() / 1_000_000,
                     one.watchers()));
+    return table;
   }
 
-  private void clients(List<String> lines) {
-    var row = "%-" + KEY + "s %10s %10s %9s";
-    lines.add("");
-    line(lines, row, "CLIENTS", "REQUESTS", "ERRORS", "MB");
+  private TopTable clients() {
+    var table =
+        new TopTable(
+            text("CLIENTS", KEY), number("REQUESTS", 10), number("ERRORS", 10), number("MB", 9));
     merged(
             Load::clients,
             client -> client.address() + " " + client.user(),
@@ -204,30 +219,34 @@ final class TopScreen {
         .limit(MOST)
         .forEach(
             one ->
-                line(
-                    lines,
-                    row,
+                table.add(
                     (one.address() + " " + one.user()).strip(),
                     one.requests(),
                     one.errors(),
                     one.bytes() / 1_000_000));
+    return table;
   }
 
-  private void slowest(List<String> lines) {
-    var row = "%-8s %-12s %-" + KEY + "s %8s %7s %7s %7s %7s %7s  %s";
-    lines.add("");
-    line(
-        lines, row, "SLOWEST", "REQUEST", "KEY", "MS", "QUEUE", "DISK", "OTHERS", "APPLY", "SEND",
-        "CLIENT");
+  private TopTable slowest() {
+    var table =
+        new TopTable(
+            text("SLOWEST", 8),
+            text("REQUEST", 12),
+            text("KEY", KEY),
+            number("MS", 8),
+            number("QUEUE", 7),
+            number("DISK", 7),
+            number("OTHERS", 7),
+            number("APPLY", 7),
+            number("SEND", 7).optional(),
+            text("CLIENT", 0).optional());
     loads.stream()
         .flatMap(load -> load.slowest().stream())
         .sorted(Comparator.comparingLong(one -> -one.totalMicros()))
         .limit(MOST)
         .forEach(
             one ->
-                line(
-                    lines,
-                    row,
+                table.add(
                     time(one.time()),
                     one.kind(),
                     key(one.keyBase64()),
@@ -238,6 +257,7 @@ final class TopScreen {
                     millis(one.stages().apply()),
                     millis(one.stages().send()),
                     one.client()));
+    return table;
   }
 
   private static LocalTime time(long millis) {
@@ -249,7 +269,7 @@ final class TopScreen {
   private static String key(String base64) {
     var bytes = ByteString.copyFrom(Base64.getDecoder().decode(base64));
     var text = bytes.isValidUtf8() ? Characters.visible(bytes.toStringUtf8()) : base64;
-    return text.length() > KEY ? "…" + text.substring(text.length() - KEY + 1) : text;
+    return TerminalWidth.tail(text, KEY);
   }
 
   /// The values of all members, those with the same name as one.

@@ -156,7 +156,7 @@ public final class Diagnosis {
         "The keys below \"%s\" only grow: from %,d to %,d in %d minutes. If none ends, give"
                 .formatted(prefix, from, to, minutes)
             + " them leases or delete old ones.",
-        "sampo get --prefix '%s' --count-only -w fields".formatted(prefix));
+        "sampo get --prefix '%s' --count-only -w fields".formatted(prefix.replace("'", "'\\''")));
   }
 
   /// @param free the usable bytes of the disk of the data folder

@@ -39,6 +39,13 @@ final class DiagnosisTest {
     assertThat(found.findings().getFirst().text()).contains("for peers ends in 20 hours");
   }
 
+  /// Clients choose the prefix, and an operator pastes the command into a shell.
+  @Test
+  void aQuoteInAPrefixStaysPartOfItsArgument() {
+    found.growth("it's/", 0, 5000, 2);
+    assertThat(found.findings().getFirst().command()).contains("--prefix 'it'\\''s/' ");
+  }
+
   @Test
   void aSlowDiskMattersMostAtTheLeader() {
     found.disk(Duration.ofMillis(300), Duration.ofMillis(300), true);
