@@ -1,6 +1,6 @@
 // Two texts, line by line.
 
-import { plural, tags } from "./lib.js";
+import { bytesOf, plural, tags, utf8, visible } from "./lib.js";
 
 const { div, p, pre, span } = tags;
 
@@ -17,6 +17,9 @@ function shorten(lines, first, last) {
   return [...lines.slice(0, head), null, ...(tail ? lines.slice(-tail) : [])];
 }
 
+// A change of a line end or of an invisible character must be seen too.
+const shown = (line) => line.replaceAll("\r", "␍").split("\t").map(visible).join("\t");
+
 export function Difference({ before, after }) {
   if (before === after) return p({ class: "empty" }, "Both are the same.");
   const parts = Diff.diffLines(before, after, { maxEditLength: MOST_EDITS });
@@ -31,5 +34,12 @@ export function Difference({ before, after }) {
   return div({ class: "difference" },
     p({ class: "note" }, `${plural(number("added"), "line")} added, ${plural(number("removed"), "line")} removed`),
     pre({ tabIndex: 0, "aria-label": "Changes" }, lines.map(([tone, text], i) =>
-      span({ class: "line " + tone, key: i }, text === null ? "⋯" : `${{ added: "+", removed: "−" }[tone] ?? " "} ${text}`))));
+      span({ class: "line " + tone, key: i }, text === null ? "⋯" : `${{ added: "+", removed: "−" }[tone] ?? " "} ${shown(text)}`))));
+}
+
+// The difference between two values in base64: as text if both are text.
+export function ValueDifference({ before, after }) {
+  const texts = [before, after].map((value) => utf8(bytesOf(value)));
+  const [old, now] = texts.includes(null) ? [before, after].map((value) => value.replace(/.{76}/g, "$&\n")) : texts;
+  return Difference({ before: old, after: now });
 }

@@ -2,7 +2,7 @@
 
 import { api, bytesOf, Choice, count, keyOf, Pending, plural, size, tags, usePolled, useState, utf8,
   view } from "./lib.js";
-import { Difference } from "./difference.js";
+import { Difference, ValueDifference } from "./difference.js";
 import { Editor } from "./editor.js";
 
 const { button, dd, div, dl, dt, h2, li, p, pre, span, ul } = tags;
@@ -58,19 +58,24 @@ function Value({ value, onWhole }) {
       button({ type: "button", onClick: onWhole }, `Show all ${size(value.size)}`)));
 }
 
-// The difference between a revision and the one before it.
-function Revision({ base64, revision, before, session, onRestore }) {
+// The difference between a revision and the one before it. The oldest one that a compaction has left can be read only
+// at the revision of that compaction.
+function Revision({ base64, revision, before, compacted, onRestore }) {
   const polled = usePolled(async () => {
-    const at = (one) => one && one.version > 0 ? api("value", { key: base64, revision: one.revision }) : undefined;
+    const at = (one) => one && one.version > 0
+      ? api("value", { key: base64, revision: Math.max(one.revision, compacted), whole: true }) : undefined;
     const [now, old] = await Promise.all([at(revision), at(before)]);
     return { now, old };
   }, `${base64} ${revision.revision}`);
   if (!polled.data) return view(Pending, { of: polled, what: "this revision" });
   const { now, old } = polled.data;
-  const text = (value) => value ? formats(value)[0][1] : "";
-  return div(view(Difference, { before: text(old), after: text(now) }),
-    now && session.editable && !now.cut && button({ type: "button", onClick: () => onRestore(now) },
-      "Edit the key from this value"));
+  const [first, second] = [old, now].map((value) => value && formats(value)[0]);
+  // The best format, unless it hides the change or the two values do not share it.
+  const isLaidOut = first?.[1] !== second?.[1] && (!first || !second || first[0] === second[0]);
+  return div(isLaidOut ? view(Difference, { before: first?.[1] ?? "", after: second?.[1] ?? "" })
+    : view(ValueDifference, { before: old?.value ?? "", after: now?.value ?? "" }),
+  now && onRestore && !now.kubernetes && button({ type: "button", onClick: () => onRestore(now) },
+    "Edit the key from this value"));
 }
 
 function History({ base64, at, ...shared }) {
@@ -85,7 +90,8 @@ function History({ base64, at, ...shared }) {
       span({ class: "name" }, one.version === 0 ? "deleted" : one.version === 1 ? "created" : "changed"),
       span({ class: "number" }, `revision ${count(one.revision)}`),
       span({ class: "number" }, one.version === 0 ? "" : size(one.bytes))),
-      open === one.revision && view(Revision, { base64, revision: one, before: revisions[i + 1], ...shared })))),
+      open === one.revision && view(Revision, { base64, revision: one, before: revisions[i + 1], compacted,
+        ...shared })))),
     compacted > 0 && p({ class: "note" }, `Older revisions than ${count(compacted)} are compacted.`));
 }
 
@@ -109,6 +115,9 @@ export function KeyPage({ base64, session, onChange }) {
   if (editing) return view(Editor, { base64, value: editing.key ? editing : undefined, from: editing.from, onDone: done });
   if (!value) return view(Pending, { of: polled, what: "this key" });
   const editable = session.editable && !value.kubernetes;
+  // The editor compares and merges with all of the current value.
+  const restore = async (old) =>
+    setEditing({ ...(value.cut ? await api("value", { key: base64, whole: true }) : value), from: old.value });
   return div(
     h2({ class: "key" }, keyOf(base64)),
     value.exists ? [view(Facts, { value }), view(Value, { value, onWhole: () => setWhole(true) })]
@@ -118,6 +127,5 @@ export function KeyPage({ base64, session, onChange }) {
     !session.editable && p({ class: "note" }, "This page only reads, because authentication is off."),
     session.editable && value.kubernetes && p({ class: "note" }, "Change this object with kubectl."),
     tags.h3("History"),
-    view(History, { base64, at: value.revision, session,
-      onRestore: (old) => setEditing({ ...value, from: old.value }) }));
+    view(History, { base64, at: value.revision, onRestore: editable && restore }));
 }

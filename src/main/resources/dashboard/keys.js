@@ -34,7 +34,7 @@ function keyWithin(prefix, key) {
   return begin.every((byte, i) => byte === all[i]);
 }
 
-// The entries directly below a prefix, page by page.
+// The entries directly below a prefix, page by page. `after` and `end` are the range that the user may read.
 function Level({ prefix, after, end, separator, selected, towards, changes }) {
   const [pages, setPages] = useState([]);
   const [error, setError] = useState();
@@ -58,7 +58,8 @@ function Level({ prefix, after, end, separator, selected, towards, changes }) {
   if (!entries.length) return p({ class: "empty" }, prefix ? "No key is left here." : "There are no keys yet.");
   return ul(
     entries.map((entry) => view(entry.branch ? Branch : Leaf, {
-      key: entry.key, entry, prefix, separator, selected, towards, changes, alone: entries.length === 1 && !next,
+      key: entry.key, entry, prefix, after, end, separator, selected, towards, changes,
+      alone: entries.length === 1 && !next,
     })),
     next && li(button({ type: "button", class: "more", disabled: busy, onClick: () => load(next, pages) },
       busy ? "Loading …" : `Show more after ${rest(entries.at(-1).key, prefix)}`)));

@@ -108,15 +108,17 @@ export function utf8(bytes) {
 }
 
 // Characters that cannot be seen, or change the order of others.
-const INVISIBLE = /[\u0000-\u001f\u007f-\u009f\u00ad\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]/g;
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 const hex = (number, digits) => number.toString(16).padStart(digits, "0");
+
+export const visible = (text) => text.replace(INVISIBLE, (c) => "\\u" + hex(c.codePointAt(0), 4));
 
 // A key as one line, in which every byte can be told.
 export function keyText(bytes) {
   const text = utf8(bytes);
   return text === null
     ? Array.from(bytes, (b) => b > 31 && b < 127 ? String.fromCharCode(b) : "\\x" + hex(b, 2)).join("")
-    : text.replace(INVISIBLE, (c) => "\\u" + hex(c.charCodeAt(0), 4));
+    : visible(text);
 }
 
 export const keyOf = (base64) => keyText(bytesOf(base64));

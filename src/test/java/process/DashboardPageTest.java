@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 import process.fixture.Browser;
@@ -27,6 +30,8 @@ import sampo.etcd.etcdserverpb.AuthRoleGrantPermissionRequest;
 import sampo.etcd.etcdserverpb.AuthUserAddRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
+import sampo.etcd.etcdserverpb.CompactionRequest;
+import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -81,7 +86,7 @@ final class DashboardPageTest {
     browser.awaitText("\\xff\\x00");
     browser.click("many/");
     browser.awaitText("099");
-    assertThat(browser.text()).doesNotContain("101");
+    assertThat(browser.text().lines()).contains("099").doesNotContain("100");
     browser.click("Show more after");
     browser.awaitText("119");
     browser.click("<img src=x");
@@ -93,7 +98,7 @@ final class DashboardPageTest {
     Member member = cluster.awaitLeader();
     var key = Bytes.of("merge");
     put(member, key, "first\nsecond\nthird\nfourth\nfifth\n");
-    open(member, "keys/" + Base64.getEncoder().encodeToString(key.toByteArray()));
+    open(member, key);
     browser.click("Edit");
     browser.find("textarea").sendKeys(Keys.chord(Keys.CONTROL, Keys.HOME), "my ");
     put(member, key, "first\nsecond\nthird\nfourth\ntheir fifth\n");
@@ -103,7 +108,99 @@ final class DashboardPageTest {
     browser.awaitText("Their change and yours are merged");
     browser.click("Write");
     browser.awaitText("Written\n3 times");
-    assertThat(value(member, key)).isEqualTo("my first\nsecond\nthird\nfourth\ntheir fifth\n");
+    assertThat(value(member, key).toStringUtf8())
+        .isEqualTo("my first\nsecond\nthird\nfourth\ntheir fifth\n");
+  }
+
+  /// Each value is followed by one of another kind, or deleted, before the editor restores it. The
+  /// compaction leaves it older than the oldest revision that can be read.
+  @ParameterizedTest
+  @CsvSource({
+    "fffe, deleted",
+    "74657874, fffe",
+    "610d0a620d0a, 610a620a",
+    "610d620a630d0a, deleted",
+    "0aefbbbf1bc285e280a8f09f9880, deleted"
+  })
+  void aValueIsRestoredFromTheHistoryWithAllItsBytes(String old, String next) {
+    Member member = cluster.awaitLeader();
+    var key = ByteString.fromHex("fbff0d0a" + old + "00").concat(Bytes.of(next));
+    var kv = member.kv(Member.TIMEOUT);
+    put(member, key, ByteString.fromHex(old));
+    var _ =
+        kv.compact(
+            CompactionRequest.newBuilder().setRevision(put(member, Bytes.of("other"), "")).build());
+    if (next.equals("deleted")) {
+      var _ = kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
+    } else {
+      put(member, key, ByteString.fromHex(next));
+    }
+    open(member, key);
+    browser.click("created");
+    browser.click("Edit the key from this value");
+    browser.click("Compare");
+    write();
+    assertThat(value(member, key)).isEqualTo(ByteString.fromHex(old));
+  }
+
+  private static void write() {
+    browser.click("Write");
+    browser.awaitText("Changed in revision");
+  }
+
+  /// The others write a form feed, a U+0085 and no last line end, which tools for patches change.
+  @Test
+  void anEditAndAMergeKeepTheByteOrderMarkAndTheLineEnds() {
+    Member member = cluster.awaitLeader();
+    var key = Bytes.of("windows");
+    put(member, key, "\ufeffone\r\ntwo\fpages\r\nthree\r\nfour\r\n");
+    open(member, key);
+    browser.click("Edit");
+    browser.find("textarea").sendKeys(Keys.chord(Keys.CONTROL, Keys.HOME), "zero\n");
+    put(member, key, "\ufeffone\r\ntwo\fpages\r\nthree\r\nfour\u0085\nfive");
+    browser.click("Compare");
+    browser.click("Write");
+    browser.awaitText("Their change and yours are merged");
+    write();
+    assertThat(value(member, key).toStringUtf8())
+        .isEqualTo("\ufeffzero\r\none\r\ntwo\fpages\r\nthree\r\nfour\u0085\nfive");
+  }
+
+  @Test
+  void bytesThatSomebodyElseWritesMeanwhileDoNotBecomeTheirBase64() {
+    Member member = cluster.awaitLeader();
+    var key = Bytes.of("becomes binary");
+    put(member, key, "text");
+    open(member, key);
+    browser.click("Edit");
+    put(member, key, bytes(0xff, 0xfe));
+    browser.click("Delete …");
+    browser.find("[role=alertdialog] .danger").click();
+    browser.awaitText("so it is not deleted");
+    browser.find("textarea").sendKeys("!");
+    browser.click("Compare");
+    browser.awaitText("The value is not valid base64.");
+    browser.find("textarea").sendKeys(Keys.BACK_SPACE);
+    browser.click("Compare");
+    write();
+    assertThat(value(member, key)).isEqualTo(bytes(0xff, 0xfe));
+  }
+
+  @Test
+  void anObjectOfKubernetesHasNoEditorAlsoInItsHistory() {
+    Member member = cluster.awaitLeader();
+    var key = Bytes.of("/registry/pods/shop/cart");
+    put(member, key, "k8s\0\n\t\n\2v1\22\3Pod");
+    open(member, key);
+    browser.click("created");
+    browser.awaitText("lines added");
+    assertThat(browser.text()).contains("Change this object with kubectl").doesNotContain("Edit");
+    var delete = DeleteRangeRequest.newBuilder().setKey(key).build();
+    var _ = member.kv(Member.TIMEOUT).deleteRange(delete);
+    open(member, key);
+    browser.click("created");
+    browser.awaitText("lines added");
+    assertThat(browser.text()).contains("\"kind\": \"Pod\"").doesNotContain("Edit");
   }
 
   @Test
@@ -124,19 +221,13 @@ final class DashboardPageTest {
     Member member = cluster.awaitLeader();
     put(member, Bytes.of("ann/letter"), "for ann");
     put(member, Bytes.of("bob/letter"), "for bob");
+    List.of("apples", "nails", "oats", "zinc")
+        .forEach(name -> put(member, Bytes.of("shelf/row/" + name), ""));
     var auth = AuthGrpc.newBlockingStub(member.channel());
     addUser(auth, "root", "root");
     var _ = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("letters").build());
-    var _ =
-        auth.roleGrantPermission(
-            AuthRoleGrantPermissionRequest.newBuilder()
-                .setName("letters")
-                .setPerm(
-                    Permission.newBuilder()
-                        .setPermType(Permission.Type.READ)
-                        .setKey(Bytes.of("ann/"))
-                        .setRangeEnd(Bytes.of("ann0")))
-                .build());
+    grant(auth, "ann/", "ann0");
+    grant(auth, "shelf/row/m", "shelf/row/p");
     addUser(auth, "ann", "letters");
     var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
     try {
@@ -149,12 +240,26 @@ final class DashboardPageTest {
       browser.click("Log in");
       browser.click("letter");
       browser.awaitText("for ann");
-      assertThat(browser.text()).contains("as ann").doesNotContain("bob");
+      browser.awaitText("oats");
+      assertThat(browser.text())
+          .contains("as ann", "shelf/\n2\n", "nails")
+          .doesNotContain("bob", "apples", "zinc");
       browser.click("Log out");
       browser.find("input[name=user]");
     } finally {
       var _ = as(auth, "root").authDisable(AuthDisableRequest.getDefaultInstance());
     }
+  }
+
+  private static void grant(AuthGrpc.AuthBlockingStub auth, String key, String end) {
+    var read =
+        Permission.newBuilder()
+            .setPermType(Permission.Type.READ)
+            .setKey(Bytes.of(key))
+            .setRangeEnd(Bytes.of(end));
+    var _ =
+        auth.roleGrantPermission(
+            AuthRoleGrantPermissionRequest.newBuilder().setName("letters").setPerm(read).build());
   }
 
   /// Adds a user whose password is its name.
@@ -181,6 +286,7 @@ final class DashboardPageTest {
     try {
       open(cluster.awaitLeader(), view);
       browser.find("main > div");
+      browser.awaitNone(".loading");
       assertThat(browser.overflow()).isLessThanOrEqualTo(0);
     } finally {
       browser.resize(1280, 800, "light");
@@ -191,6 +297,11 @@ final class DashboardPageTest {
     browser.open("http://" + member.endpoint() + "/#" + view);
   }
 
+  private static void open(Member member, ByteString key) {
+    var base64 = Base64.getEncoder().encodeToString(key.toByteArray());
+    open(member, "keys/" + URLEncoder.encode(base64, StandardCharsets.UTF_8));
+  }
+
   private static ByteString bytes(int... all) {
     var text = new StringBuilder();
     for (int one : all) {
@@ -199,13 +310,18 @@ final class DashboardPageTest {
     return ByteString.copyFrom(text.toString(), StandardCharsets.ISO_8859_1);
   }
 
-  private static void put(Member member, ByteString key, String value) {
-    var put = PutRequest.newBuilder().setKey(key).setValue(Bytes.of(value)).build();
-    var _ = member.kv(Member.TIMEOUT).put(put);
+  private static long put(Member member, ByteString key, String value) {
+    return put(member, key, Bytes.of(value));
   }
 
-  private static String value(Member member, ByteString key) {
+  /// Returns the revision of the write.
+  private static long put(Member member, ByteString key, ByteString value) {
+    var put = PutRequest.newBuilder().setKey(key).setValue(value).build();
+    return member.kv(Member.TIMEOUT).put(put).getHeader().getRevision();
+  }
+
+  private static ByteString value(Member member, ByteString key) {
     var range = RangeRequest.newBuilder().setKey(key).build();
-    return member.kv(Member.TIMEOUT).range(range).getKvs(0).getValue().toStringUtf8();
+    return member.kv(Member.TIMEOUT).range(range).getKvs(0).getValue();
   }
 }
