@@ -348,6 +348,33 @@ func TestAMemberStartsWithTheSettingsOfTheChart(t *testing.T) {
 	}
 }
 
+// Kubernetes runs an init container again after it was killed, and at each restart of the pod.
+func TestTheInitContainerRestoresUntilTheMemberHasData(t *testing.T) {
+	objects, err := render(t, "{replicaCount: 1, startFromSnapshot: {enabled: true, existingClaim: old, snapshotFilename: db}}")
+	if err != nil {
+		t.Fatal(err)
+	}
+	container := objects["StatefulSet/my-sampo"].(*apps.StatefulSet).Spec.Template.Spec.InitContainers[0]
+	for existing, restores := range map[string]bool{
+		"lost+found":                  true,
+		"data/member.restoring/store": true,
+		"data/member":                 true,
+		"data/member/store":           false,
+	} {
+		place := t.TempDir()
+		if err := os.MkdirAll(filepath.Join(place, existing), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		script := strings.NewReplacer("/var/lib/etcd", place, "exec sampo", "echo").Replace(container.Args[0])
+		command := exec.Command(container.Command[0], append(container.Command[1:], script)...)
+		command.Env = append(os.Environ(), "POD_NAME=m", "FIRST=m=url", "FILE=db", "TOKEN=token", "URL=url")
+		output, err := command.CombinedOutput()
+		if err != nil || strings.HasPrefix(string(output), "snapshot restore") != restores {
+			t.Errorf("with %s, the container runs %q: %v", existing, output, err)
+		}
+	}
+}
+
 func freePorts(t *testing.T, count int) []int {
 	var ports []int
 	for range count {
