@@ -105,12 +105,7 @@ public final class DataFolder implements AutoCloseable {
     Path folder = of(settings.dataDir());
     FileChannel lock = null;
     try {
-      new EtcdFolder(folder).takeOver(settings);
-      RestoredFolder.requireFinished(folder);
-      if (Files.isDirectory(folder) && !Files.exists(folder.resolve(FolderManifest.FILE))) {
-        requireUnused(folder);
-      }
-      PrivateFiles.createFolder(folder);
+      prepare(folder, settings);
       lock = lock(folder, "another member");
       FolderManifest found = manifest(folder);
       var restored = found.origin() == 0 || found.isRemoved() ? null : restoredMembers(folder);
@@ -123,14 +118,7 @@ public final class DataFolder implements AutoCloseable {
         own = joinAgain(folder, settings, found, joining);
         found = FolderManifest.EMPTY;
       } else if (restored != null) {
-        var members = restored.cluster().membership();
-        own =
-            restored
-                .complete(settings)
-                .beganWith(found.origin())
-                .identifiedAs(
-                    new Identity(
-                        clusterId(settings, found), new MemberId(found.member()), members));
+        own = belonging(settings, found, restored);
       } else {
         own = belonging(settings, found, joining);
       }
@@ -147,6 +135,16 @@ public final class DataFolder implements AutoCloseable {
       close(lock);
       throw refused;
     }
+  }
+
+  /// Converts or creates the directory. One that is rejected stays as it was.
+  private static void prepare(Path folder, Settings settings) throws IOException {
+    new EtcdFolder(folder).takeOver(settings);
+    RestoredFolder.requireFinished(folder);
+    if (Files.isDirectory(folder) && !Files.exists(folder.resolve(FolderManifest.FILE))) {
+      requireUnused(folder);
+    }
+    PrivateFiles.createFolder(folder);
   }
 
   private static @Nullable RestoredMembers restoredMembers(Path folder) throws IOException {
@@ -272,6 +270,14 @@ public final class DataFolder implements AutoCloseable {
     }
     var joined = joins(settings, manifest) ? joining.find(settings) : null;
     return joined == null ? settings : settings.identifiedAs(joined);
+  }
+
+  /// Adds to the settings the ids and the members of a restore.
+  private static Settings belonging(
+      Settings given, FolderManifest manifest, RestoredMembers restored) {
+    var members = restored.cluster().membership();
+    var ids = new Identity(clusterId(given, manifest), new MemberId(manifest.member()), members);
+    return restored.complete(given).beganWith(manifest.origin()).identifiedAs(ids);
   }
 
   private static boolean joins(Settings settings, FolderManifest manifest) {

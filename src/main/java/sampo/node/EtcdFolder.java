@@ -84,8 +84,8 @@ final class EtcdFolder {
   }
 
   private String conversion() {
-    return "give another --data-dir, and make it with \"sampo snapshot restore --skip-hash-check %s\""
-        .formatted(folder.resolve("snap/db"));
+    return "give another --data-dir, and make it with \"%s\""
+        .formatted("sampo snapshot restore --skip-hash-check " + folder.resolve("snap/db"));
   }
 
   /// Whether etcdutl has written its Raft snapshot, which it does after the log.

@@ -44,7 +44,7 @@ final class EtcdWal {
   /// Whether the log has a hard state, which `etcdutl` writes after the members.
   private boolean hasState;
 
-  /// What a log says about its member.
+  /// The state of a member according to its log.
   sealed interface Content {}
 
   /// A restore has written the log, and no etcd has run.

@@ -24,7 +24,7 @@ import sampo.bolt.Samples;
 @Tag("process")
 final class SnapshotInputTest {
 
-  /// What `etcdutl snapshot status` prints for the backup.
+  /// The output of `etcdutl snapshot status` for the backup.
   private static final String STATUS = "d127eda8, 411, 202, 209 kB, 3.7.0\n";
 
   @TempDir private Path directory;
