@@ -51,7 +51,7 @@ final class TopScreenTest {
                 each(
                     i ->
                         ("{kind: 'DeleteRange', keyBase64: '%s', client: '10.244.13.7:51234',"
-                             + " totalMicros: 1234567, stages: {disk: 1200000}}")
+                                + " totalMicros: 1234567, stages: {disk: 1200000}}")
                             .formatted(key(i))));
     var health =
         "{member: 'etcd-%d', id: '%d', leader: '0', findings: []}".formatted(number, number);
