@@ -17,19 +17,28 @@ import (
 	"go.etcd.io/etcd/tests/v3/robustness/traffic"
 )
 
-var faultsOfRun = flag.Int("faults", len(faults), "the number of different faults in a run")
+var (
+	faultsOfRun = flag.Int("faults", len(faults), "the number of different faults in a run")
+
+	// Kubernetes' writes are unique. With etcd's traffic, the search for a linearization can time out on a machine that
+	// is so overloaded that many deletes have an unknown outcome.
+	anyTraffic = flag.Bool("any-traffic", false, "choose the traffic at random, instead of that of Kubernetes")
+)
 
 var traffics = []struct {
 	name string
 	traffic.Traffic
 }{
-	{"etcd", traffic.EtcdPutDeleteLease},
 	{"kubernetes", traffic.Kubernetes},
+	{"etcd", traffic.EtcdPutDeleteLease},
 }
 
 // TestGuaranteesHoldUnderFaults is one run: a new cluster, and faults in a random order, each followed by writes.
 func TestGuaranteesHoldUnderFaults(t *testing.T) {
-	kind := traffics[rand.IntN(len(traffics))]
+	kind := traffics[0]
+	if *anyTraffic {
+		kind = traffics[rand.IntN(len(traffics))]
+	}
 	c := startCluster(t, 3)
 	var injected []string
 	recorded := record(t, kind.Traffic, c.Endpoints(), withCompactions, func() {

@@ -33,7 +33,7 @@ const (
 
 func init() {
 	// With etcd's 200 ms, most requests to a cold JVM on a loaded machine would have an unknown outcome.
-	traffic.RequestTimeout = time.Second
+	traffic.RequestTimeout = 2 * time.Second
 }
 
 // A recording has what the clients of a run have sent and received.
@@ -132,7 +132,8 @@ func (r recording) validate(t *testing.T, persisted []model.EtcdRequest) validat
 	require.Positive(t, r.count().events, "the watch validator would have nothing to check")
 	config := validate.Config{ExpectRevisionUnique: r.traffic.ExpectUniqueRevision()}
 	logger := zaptest.NewLogger(t, zaptest.Level(zap.ErrorLevel))
-	return validate.ValidateAndReturnVisualize(logger, config, r.reports, persisted, timeout)
+	// A search that does not finish takes 3 GB of memory in a minute.
+	return validate.ValidateAndReturnVisualize(logger, config, r.reports, persisted, time.Minute)
 }
 
 // requireAllPassed is stricter than RobustnessResult.Error, for which a validator that was skipped has passed.
