@@ -58,10 +58,7 @@ final class ImportRulesTest {
           List.of("sampo.insight", "sampo.memory"),
           List.of("sampo.audit", "sampo.config"),
           List.of("sampo.state.mvcc.index", "sampo.raft.proposal", "sampo.storage", "sampo.tls"),
-          List.of(
-              "sampo.tools.verify.compactions",
-              "sampo.tools.verify.leases",
-              "sampo.tools.verify.permissions"),
+          List.of("sampo.tools.verify.leases"),
           List.of("sampo.tools.verify.watches"),
           List.of("sampo.tools.verify"),
           List.of("sampo.bolt", "sampo.etcd", "sampo.raft", "sampo.text", "sampo.threads"));

@@ -8,11 +8,11 @@ import sampo.raft.MemberId;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.tools.verify.PlainEventHistory;
 import sampo.tools.verify.Violation;
-import sampo.tools.verify.watches.StreamJudge;
+import sampo.tools.verify.watches.StreamChecker;
 import sampo.tools.verify.watches.StreamTranscript;
 
 /// Every watcher at every member receives the events of the log: each event once, in order, and
-/// whole revisions at a time. [StreamJudge] documents the rules. The previous pairs of the events
+/// whole revisions at a time. [StreamChecker] documents the rules. The previous pairs of the events
 /// must also be right, unless they are compacted by then. An entry of the log takes effect when the
 /// first member begins to apply it.
 public final class WatchGuarantees implements Checker {
@@ -57,7 +57,7 @@ public final class WatchGuarantees implements Checker {
   /// Checks all transcripts.
   public void check() {
     transcripts.forEach(
-        transcript -> StreamJudge.judge(transcript, log.eventHistory(), this::fail));
+        transcript -> StreamChecker.judge(transcript, log.eventHistory(), this::fail));
   }
 
   private void fail(Violation violation) {

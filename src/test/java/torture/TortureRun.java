@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import sampo.client.ClientSettings;
+import sampo.tools.probe.CompactionsAndPermissions;
 import sampo.tools.probe.Findings;
 import sampo.tools.probe.FindingsReport;
 import sampo.tools.probe.Login;
@@ -36,8 +37,10 @@ record TortureRun(
   private static final int KEYS = 10;
   private static final int CALLS_PER_SECOND = 40;
   private static final int MOST_VIOLATIONS = 20;
-  private static final Plan.SideCounts WITHOUT_USERS = new Plan.SideCounts(4, 3, 2, 0);
-  private static final Plan.SideCounts WITH_USERS = new Plan.SideCounts(4, 3, 2, 3);
+  private static final Plan.SideCounts SIDE_CLIENTS = new Plan.SideCounts(4, 3);
+  private static final int HISTORY_READERS = 2;
+  private static final int PERMISSION_CLIENTS = 3;
+  private static final Duration LONGEST_COMPACTION_INTERVAL = Duration.ofSeconds(4);
 
   /// Longer than any pause of a member, so that its late responses are judged, too.
   private static final Duration DEADLINE = Duration.ofSeconds(6);
@@ -81,9 +84,12 @@ record TortureRun(
         RootUser.enableAuth(processes.members().getFirst().channel());
       }
       Plan plan = plan(processes, interceptors);
-      try (Probe probe = Probe.start(plan);
+      var extension =
+          new CompactionsAndPermissions(
+              HISTORY_READERS, auth ? PERMISSION_CLIENTS : 0, LONGEST_COMPACTION_INTERVAL);
+      try (Probe probe = extension.start(plan);
           AskClients askClients = askClients(processes, plan, probe)) {
-        return torture(network, processes, probe, askClients, plan.prefixOfOthers());
+        return torture(network, processes, probe, extension, askClients, plan.prefixOfOthers());
       }
     }
   }
@@ -101,6 +107,7 @@ record TortureRun(
       Network network,
       MemberProcesses processes,
       Probe probe,
+      CompactionsAndPermissions extension,
       AskClients askClients,
       String prefixOfOthers)
       throws InterruptedException {
@@ -138,7 +145,7 @@ record TortureRun(
     }
     if (!findings.sideFindings().holds()) {
       Path transcript = folder.resolve("watches-and-leases.txt");
-      probe.writeTranscript(transcript);
+      extension.writeTranscript(transcript);
       System.out.println("everything that watchers received is in " + transcript);
     }
     errors.forEach(error -> System.out.println("NO: " + error));
@@ -179,7 +186,7 @@ record TortureRun(
         seed,
         Plan.Revisions.OURS,
         program == Program.ETCD,
-        auth ? WITH_USERS : WITHOUT_USERS);
+        SIDE_CLIENTS);
   }
 
   /// Waits until all members follow one leader.

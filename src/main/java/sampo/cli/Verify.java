@@ -134,7 +134,7 @@ public final class Verify implements Callable<Integer> {
           seed == null ? ThreadLocalRandom.current().nextLong() : seed,
           Plan.Revisions.SHARED,
           /* mayBeEtcd= */ true,
-          new Plan.SideCounts(watchers, leases, 0, 0));
+          new Plan.SideCounts(watchers, leases));
     } catch (IllegalArgumentException e) {
       throw options.misuse(String.valueOf(e.getMessage()));
     }

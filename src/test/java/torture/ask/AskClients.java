@@ -183,12 +183,13 @@ public final class AskClients implements AutoCloseable {
     var served = new ServedTime(writes);
     putClients.forEach(
         client ->
-            PutJudge.judge(
+            PutChecker.judge(
                 "a client", client.attempts(), !access.isGrpc(), eventHistory, violations::add));
-    LockJudge.judge(lock, turns, violations::add);
+    LockChecker.judge(lock, turns, violations::add);
     var longestDelay = Duration.ZERO;
     for (var client : watchClients) {
-      var judge = new WatchJudge(client.toString(), client.prefix(), eventHistory, violations::add);
+      var judge =
+          new WatchChecker(client.toString(), client.prefix(), eventHistory, violations::add);
       client.received().forEach(judge::judge);
       if (!client.failure().isEmpty()) {
         violations.add(new Violation(Guarantee.KEEPS_UP, client.toString(), client.failure()));

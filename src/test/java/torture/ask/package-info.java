@@ -3,9 +3,9 @@
 /// which the members send over gRPC.
 ///
 /// - [AskClients]: starts, stops and judges all of them
-/// - [PutClient], [PutAttempt], [PutJudge]: writes that are sent again
-/// - [LockOwner], [LockTurn], [LockJudge]: sessions and locks
-/// - [WatchClient], [WatchJudge], [ServedTime]: watches
+/// - [PutClient], [PutAttempt], [PutChecker]: writes that are sent again
+/// - [LockOwner], [LockTurn], [LockChecker]: sessions and locks
+/// - [WatchClient], [WatchChecker], [ServedTime]: watches
 @NullMarked
 package torture.ask;
 

@@ -198,24 +198,11 @@ public final class FindingsReport {
     switch (findings.sideFindings()) {
       case SideFindings.NotRun _ -> {}
       case SideFindings.Unread(var reason) -> line(text, "watches       not judged: %s", reason);
-      case SideFindings.Judged(
-              var watches,
-              var leases,
-              var compactions,
-              var permissions,
-              var violations) -> {
+      case SideFindings.Judged(var watches, var leases, var added, var violations) -> {
         watches(text, watches);
         leases(text, leases);
-        if (compactions.compactions() > 0) {
-          compactions(text, compactions);
-        }
-        if (permissions.changes() > 0) {
-          permissions(text, permissions);
-        }
-        line(
-            text,
-            "promises      %s",
-            guarantees(subjects(compactions, permissions), violations, watches.happened()));
+        added.forEach(subject -> line(text, "%s", subject.counts()));
+        line(text, "promises      %s", guarantees(subjects(added), violations, watches.happened()));
       }
     }
   }
@@ -244,30 +231,10 @@ public final class FindingsReport {
         leases.others());
   }
 
-  private static void compactions(StringBuilder text, SideFindings.Compactions compactions) {
-    line(
-        text,
-        "past          %,d compactions, %,d reads of what was, %,d of what was compacted",
-        compactions.compactions(),
-        compactions.reads(),
-        compactions.refused());
-  }
-
-  private static void permissions(StringBuilder text, SideFindings.Permissions permissions) {
-    line(
-        text,
-        "rights        %,d times changed; %,d watches were given and %,d denied",
-        permissions.changes(),
-        permissions.given(),
-        permissions.denied());
-  }
-
-  /// Returns the subjects that were judged.
-  private static String subjects(
-      SideFindings.Compactions compactions, SideFindings.Permissions permissions) {
+  /// Returns the subjects that were checked.
+  private static String subjects(List<SideFindings.Subject> added) {
     return "watches and leases"
-        + (compactions.compactions() > 0 ? ", of the past" : "")
-        + (permissions.changes() > 0 ? ", of rights" : "");
+        + added.stream().map(subject -> ", of " + subject.name()).collect(Collectors.joining());
   }
 
   private static String guarantees(String subjects, List<Violation> violations, int events) {

@@ -61,7 +61,7 @@ final class LeaseClient implements Runnable {
   private final int number;
   private final Keys keys;
   private final Plan plan;
-  private final Pace pace;
+  private final Duration longestUse;
   private final Endpoints endpoints;
   private final Recorder recorder;
   private final Queue<LeaseHistory> histories;
@@ -76,7 +76,7 @@ final class LeaseClient implements Runnable {
   LeaseClient(
       int number,
       Plan plan,
-      Pace pace,
+      Duration longestUse,
       Endpoints endpoints,
       Recorder recorder,
       Queue<LeaseHistory> histories,
@@ -84,7 +84,7 @@ final class LeaseClient implements Runnable {
     this.number = number;
     this.keys = Keys.leased(plan);
     this.plan = plan;
-    this.pace = pace;
+    this.longestUse = longestUse;
     this.endpoints = endpoints;
     this.recorder = recorder;
     this.histories = histories;
@@ -127,7 +127,7 @@ final class LeaseClient implements Runnable {
     for (int i = 0; i < count; i++) {
       attach(lease);
     }
-    long until = recorder.now() + random.nextLong(pace.longestLeaseUse().toNanos());
+    long until = recorder.now() + random.nextLong(longestUse.toNanos());
     boolean isAlive = true;
     while (isAlive && recorder.now() < until && !isStopped.getAsBoolean()) {
       isAlive = renew(lease);

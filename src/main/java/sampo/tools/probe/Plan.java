@@ -40,24 +40,18 @@ public record Plan(
   ///
   /// @param watchers clients that watch all keys
   /// @param leaseClients clients that use one lease after another
-  /// @param historyReaders clients that read old revisions; if there are any, one more client
-  ///   compacts
-  /// @param permissionClients clients that watch keys in the name of a user; if there are any, one
-  ///   more client changes the permissions of that user. Authentication must be enabled, and all
-  ///   connections must be in the name of root ([Login]).
-  public record SideCounts(
-      int watchers, int leaseClients, int historyReaders, int permissionClients) {
+  public record SideCounts(int watchers, int leaseClients) {
 
     /// No side clients.
-    public static final SideCounts NONE = new SideCounts(0, 0, 0, 0);
+    public static final SideCounts NONE = new SideCounts(0, 0);
 
     /// @throws IllegalArgumentException if a number is negative, or if there are side clients but
     ///   no watchers
     public SideCounts {
-      if (watchers < 0 || leaseClients < 0 || historyReaders < 0 || permissionClients < 0) {
+      if (watchers < 0 || leaseClients < 0) {
         throw new IllegalArgumentException("the number of clients must not be negative");
       }
-      if (watchers == 0 && leaseClients + historyReaders + permissionClients > 0) {
+      if (watchers == 0 && leaseClients > 0) {
         throw new IllegalArgumentException(
             "leases and compactions are judged by the events that watchers receive");
       }
@@ -82,9 +76,6 @@ public record Plan(
     if (prefix.isEmpty()) {
       throw new IllegalArgumentException(
           "the prefix must not be empty: all keys under it are deleted at the end");
-    }
-    if (revisions == Revisions.SHARED && sideCounts.historyReaders() > 0) {
-      throw new IllegalArgumentException("the history of other clients must not be compacted");
     }
   }
 

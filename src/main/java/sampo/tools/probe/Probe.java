@@ -1,14 +1,8 @@
 package sampo.tools.probe;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +11,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.tools.verify.Guarantee;
@@ -40,7 +33,11 @@ public final class Probe implements AutoCloseable {
   private static final int ROUNDS = 5;
   private static final int MOST_LOOKUPS = 20_000;
 
+  /// The longest time for which a lease client uses one lease.
+  static final Duration LONGEST_LEASE_USE = Duration.ofSeconds(9);
+
   private final Plan plan;
+  private final Extension extension;
   private final Keys allKeys;
   private final Keys keys;
   private final Endpoints endpoints;
@@ -52,11 +49,12 @@ public final class Probe implements AutoCloseable {
   private long length;
   private long lastRevision;
   private boolean allReceived;
-  private Optional<Judgement> judgement = Optional.empty();
+  private Optional<SideChecker> checker = Optional.empty();
   private volatile boolean isStopped;
 
-  private Probe(Plan plan, Pace pace, Endpoints endpoints) {
+  private Probe(Plan plan, Duration longestLeaseUse, Extension extension, Endpoints endpoints) {
     this.plan = plan;
+    this.extension = extension;
     this.endpoints = endpoints;
     this.allKeys = Keys.everything(plan);
     this.keys = Keys.shared(plan);
@@ -66,7 +64,8 @@ public final class Probe implements AutoCloseable {
     }
     this.before = found.getHeader().getRevision();
     this.started = recorder.now();
-    this.sideClients = new SideClients(plan, pace, before, endpoints, recorder);
+    this.sideClients =
+        new SideClients(plan, longestLeaseUse, extension, before, endpoints, recorder);
   }
 
   /// Checks that the prefix is empty, and starts the clients.
@@ -74,13 +73,13 @@ public final class Probe implements AutoCloseable {
   /// @throws PrefixInUse if there are keys under the prefix
   /// @throws StatusRuntimeException if no member answers
   public static Probe start(Plan plan) {
-    return start(plan, Pace.DEFAULT);
+    return start(plan, LONGEST_LEASE_USE, Extension.NONE);
   }
 
-  static Probe start(Plan plan, Pace pace) {
+  static Probe start(Plan plan, Duration longestLeaseUse, Extension extension) {
     Endpoints endpoints = new Endpoints(plan.endpoints(), plan.dial());
     try {
-      Probe probe = new Probe(plan, pace, endpoints);
+      Probe probe = new Probe(plan, longestLeaseUse, extension, endpoints);
       for (int i = 0; i < plan.clients(); i++) {
         probe.clients.execute(
             new KeyClient(i, plan, endpoints, probe.recorder, () -> probe.isStopped));
@@ -108,18 +107,6 @@ public final class Probe implements AutoCloseable {
   /// Returns the number of leases that were renewed, then expired, and deleted their keys.
   long expiries() {
     return sideClients.expiries();
-  }
-
-  /// Returns the recorded changes of permissions.
-  PermissionHistory permissions() {
-    return sideClients.permissions();
-  }
-
-  /// Returns the number of compactions that were sent.
-  long compactions() {
-    return sideClients.compactions().operations().stream()
-        .filter(operation -> operation.request() instanceof CompactionRequest)
-        .count();
   }
 
   /// Stops the clients and waits for all leases to end. Then it puts one more key, reads all keys
@@ -166,25 +153,21 @@ public final class Probe implements AutoCloseable {
     return outcome;
   }
 
-  /// Judges the workload, which must have been stopped. If no other client uses the store, this
-  /// compacts it.
+  /// Checks the workload, which must have been stopped.
   public Findings judge() {
     List<Call> calls = recorder.calls();
     LiveHistory history = new LiveHistory(recorder.operations(), before);
     List<AcknowledgedWrite> writes =
         calls.stream().flatMap(call -> AcknowledgedWrite.by(call.operation())).toList();
-    HistoryReplay replay =
-        new HistoryReplay(
-            plan, endpoints, recorder, sideClients.receivedEvents(), sideClients.compactions());
-    judgement = judgement(replay);
+    checker = newChecker();
     Durability durability = durability(writes);
     explain(history);
-    judgement.ifPresent(judge -> judge.judge(calls, writes, endpoints));
+    checker.ifPresent(found -> found.check(calls, writes, endpoints));
     long started = System.nanoTime();
     Verdict verdict =
-        verdict(history, judgement.map(Judgement::revisionsOfSideClients).orElse(Set.of()));
+        verdict(history, checker.map(SideChecker::revisionsOfSideClients).orElse(Set.of()));
     long judging = System.nanoTime() - started;
-    judgement.ifPresent(judge -> finishJudgement(judge, replay));
+    checker.ifPresent(found -> extension.check(found, lastRevision));
     return new Findings(
         plan,
         calls,
@@ -197,65 +180,59 @@ public final class Probe implements AutoCloseable {
   }
 
   private Durability durability(List<AcknowledgedWrite> writes) {
-    if (judgement.isEmpty() && sideClients.compactions().isAnySent()) {
+    if (checker.isEmpty() && extension.compactRevision() > 0) {
       return new Durability.Unread("compacted, and the events before were not read");
     }
-    return Durability.check(
-        endpoints, writes, sideClients.compactions().firstUncompacted(), plan.deadline());
+    return Durability.check(endpoints, writes, firstUncompacted(), plan.deadline());
   }
 
   private void explain(LiveHistory history) {
     if (history.unknownWrites() > 0 || plan.revisions() == Plan.Revisions.OURS) {
       RevisionLookup revisionLookup = new RevisionLookup(endpoints, keys, plan.deadline());
-      if (sideClients.compactions().isAnySent()) {
-        judgement.ifPresent(
-            judge ->
-                revisionLookup.explain(
-                    history, judge.eventHistory(), sideClients.compactions().firstUncompacted()));
+      if (extension.compactRevision() > 0) {
+        checker.ifPresent(
+            found -> revisionLookup.explain(history, found.eventHistory(), firstUncompacted()));
       }
       revisionLookup.explain(history, MOST_LOOKUPS);
     }
   }
 
-  private void finishJudgement(Judgement judge, HistoryReplay replay) {
-    if (plan.revisions() == Plan.Revisions.OURS) {
-      replay.compact(sideClients.compactions().firstUncompacted(), lastRevision, judge);
-      judge.judgeCompactions();
-    }
+  /// Returns the first revision of the workload that no client has tried to compact.
+  private long firstUncompacted() {
+    return Math.max(before + 1, extension.compactRevision());
   }
 
   /// @return empty if there are no watchers, or if no member sends the event history
-  private Optional<Judgement> judgement(HistoryReplay replay) {
+  private Optional<SideChecker> newChecker() {
     if (plan.sideCounts().watchers() == 0 || lastRevision == before) {
       return Optional.empty();
     }
-    CompactionHistory compactions = sideClients.compactions();
-    List<StreamTranscript> transcripts =
-        replay.ofAllMembers(compactions.firstUncompacted(), lastRevision);
+    var replay = new HistoryReplay(plan, endpoints, recorder, sideClients.receivedEvents());
+    List<StreamTranscript> transcripts = replay.ofAllMembers(firstUncompacted(), lastRevision);
     if (transcripts.isEmpty()) {
       return Optional.empty();
     }
     EventHistory eventHistory =
         EventHistory.of(
-            Stream.concat(compactions.savedEvents().stream(), transcripts.stream())
+            Stream.concat(extension.savedEvents().stream(), transcripts.stream())
                 .flatMap(StreamTranscript::received)
                 .flatMap(received -> received.response().getEventsList().stream()));
-    return Optional.of(new Judgement(plan, sideClients, eventHistory, transcripts));
+    return Optional.of(new SideChecker(plan, sideClients, extension, eventHistory, transcripts));
   }
 
   private SideFindings sideFindings() {
     if (plan.sideCounts().watchers() == 0) {
       return new SideFindings.NotRun();
     }
-    if (judgement.isEmpty()) {
+    if (checker.isEmpty()) {
       return new SideFindings.Unread("no member sent the event history");
     }
     if (!allReceived) {
-      judgement
+      checker
           .get()
           .add(Guarantee.RELIABLE, "did not receive all events up to " + lastRevision + " in time");
     }
-    return judgement.get().result();
+    return checker.get().result();
   }
 
   private Verdict verdict(LiveHistory history, Set<Long> revisionsOfLeases) {
@@ -270,20 +247,7 @@ public final class Probe implements AutoCloseable {
 
   /// Returns the events of all keys under the prefix after [#judge]. Empty if no member sent them.
   public Optional<EventHistory> eventHistory() {
-    return judgement.map(Judgement::eventHistory);
-  }
-
-  /// Writes the event history and everything that the side clients recorded to a file, for people
-  /// to read.
-  public void writeTranscript(Path file) {
-    judgement.ifPresent(
-        judge -> {
-          try (PrintWriter writer = new PrintWriter(file.toFile(), UTF_8)) {
-            judge.write(writer);
-          } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-          }
-        });
+    return checker.map(SideChecker::eventHistory);
   }
 
   /// Deletes all keys under the prefix.

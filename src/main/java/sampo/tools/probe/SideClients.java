@@ -18,8 +18,8 @@ import sampo.etcd.mvccpb.Event;
 import sampo.tools.verify.leases.LeaseHistory;
 import sampo.tools.verify.leases.LeaseOperation;
 
-/// The clients that run beside the clients of the shared keys: watchers, lease clients, history
-/// readers with a compactor, and permission clients with a permission changer.
+/// The clients that run beside the clients of the shared keys: watchers, lease clients, and those
+/// of an [Extension].
 final class SideClients implements AutoCloseable {
 
   /// The number of events that all watchers together may receive, so that a small heap is enough.
@@ -37,41 +37,29 @@ final class SideClients implements AutoCloseable {
   private final AtomicLong lastRevision = new AtomicLong(Long.MAX_VALUE);
   private final ExecutorService watchers = Executors.newVirtualThreadPerTaskExecutor();
   private final ExecutorService others = Executors.newVirtualThreadPerTaskExecutor();
-  private final CompactionHistory compactions;
-  private final PermissionHistory permissions;
   private volatile boolean isStopped;
 
   /// @param before the last store revision before the workload
-  SideClients(Plan plan, Pace pace, long before, Endpoints endpoints, Recorder recorder) {
+  SideClients(
+      Plan plan,
+      Duration longestLeaseUse,
+      Extension extension,
+      long before,
+      Endpoints endpoints,
+      Recorder recorder) {
     this.plan = plan;
     this.endpoints = endpoints;
-    this.compactions = new CompactionHistory(before, endpoints, recorder);
-    this.permissions = new PermissionHistory(plan);
     for (int i = 0; i < plan.sideCounts().watchers(); i++) {
       watchers.execute(
           new Watcher(i, plan, before, endpoints, recorder, receivedEvents, lastRevision));
     }
     for (int i = 0; i < plan.sideCounts().leaseClients(); i++) {
-      others.execute(new LeaseClient(i, plan, pace, endpoints, recorder, leases, () -> isStopped));
-    }
-    for (int i = 0; i < plan.sideCounts().historyReaders(); i++) {
       others.execute(
-          new HistoryReader(
-              i, plan, before, endpoints, compactions, () -> isStopped || receivedEvents.isFull()));
+          new LeaseClient(i, plan, longestLeaseUse, endpoints, recorder, leases, () -> isStopped));
     }
-    for (int i = 0; i < plan.sideCounts().permissionClients(); i++) {
-      others.execute(
-          new PermissionClient(i, plan, endpoints, recorder, permissions, () -> isStopped));
-    }
-    if (plan.sideCounts().permissionClients() > 0) {
-      others.execute(
-          new PermissionChanger(plan, endpoints, recorder, permissions, () -> isStopped));
-    }
-    if (plan.sideCounts().historyReaders() > 0) {
-      others.execute(
-          new Compactor(
-              plan, pace, endpoints, recorder, receivedEvents, compactions, () -> isStopped));
-    }
+    var context =
+        new Extension.Context(plan, before, endpoints, recorder, receivedEvents, () -> isStopped);
+    extension.clients(context).forEach(others::execute);
   }
 
   ReceivedEvents receivedEvents() {
@@ -96,16 +84,6 @@ final class SideClients implements AutoCloseable {
         .filter(lease -> lease.operations(LeaseOperation.Revoked.class).findAny().isEmpty())
         .filter(lease -> lease.operations(LeaseOperation.Confirmed.class).count() > 1)
         .count();
-  }
-
-  /// Returns the recorded compactions and reads of old revisions.
-  CompactionHistory compactions() {
-    return compactions;
-  }
-
-  /// Returns the recorded changes of permissions.
-  PermissionHistory permissions() {
-    return permissions;
   }
 
   /// Stops all clients except the watchers, and waits until all leases should have ended.

@@ -16,15 +16,9 @@ public sealed interface SideFindings {
   ///
   /// @param watches numbers about watchers
   /// @param leases numbers about leases
-  /// @param compactions numbers about compactions and old revisions
-  /// @param permissions numbers about permissions
+  /// @param added what an [Extension] checked
   /// @param violations all broken guarantees
-  record Judged(
-      Watches watches,
-      Leases leases,
-      Compactions compactions,
-      Permissions permissions,
-      List<Violation> violations)
+  record Judged(Watches watches, Leases leases, List<Subject> added, List<Violation> violations)
       implements SideFindings {}
 
   /// @param happened the number of events
@@ -43,21 +37,15 @@ public sealed interface SideFindings {
   /// @param others the number of puts without a lease or with `ignore_lease`
   record Leases(int granted, long renewals, long revoked, long keys, long others) {}
 
-  /// @param compactions the number of successful compactions
-  /// @param reads the number of successful reads at old revisions
-  /// @param refused the number of reads that failed because the revision is compacted
-  record Compactions(long compactions, long reads, long refused) {}
-
-  /// @param changes the number of changes that were sent
-  /// @param given the number of watchers that were created in the name of the user
-  /// @param denied the number of watchers that were denied
-  record Permissions(long changes, long given, long denied) {}
+  /// @param name the name in the list of the subjects whose guarantees were kept
+  /// @param counts a line for the report
+  record Subject(String name, String counts) {}
 
   /// Returns whether no guarantee is known to be broken.
   default boolean holds() {
     return switch (this) {
       case NotRun _, Unread _ -> true;
-      case Judged(_, _, _, _, var violations) -> violations.isEmpty();
+      case Judged(_, _, _, var violations) -> violations.isEmpty();
     };
   }
 }

@@ -9,14 +9,13 @@
 /// - [SideClients]: starts the clients beside them
 /// - [Watcher], [WatcherStream], [ReceivedEvents]: clients that watch
 /// - [LeaseClient], [KeepAliveStream]: clients with leases
-/// - [Compactor], [HistoryReader], [CompactionHistory]: compactions, and reads of old revisions
-/// - [PermissionChanger], [PermissionClient], [UserWatchStream], [PermissionHistory]: permissions
+/// - [Extension]: lets tests add clients that compact and that change permissions
 /// - [Endpoints], [Keys]: connections and requests
 /// - [Login], [AuthenticatedCall]: calls in the name of a user
 /// - [Recorder], [Call]: the recorded calls
 /// - [RevisionLookup], [HistoryReplay], [Durability], [AcknowledgedWrite]: what is read from the
 ///   members after the workload
-/// - [Judgement]: the judge of the side clients
+/// - [SideChecker]: the checker of the side clients
 /// - [Findings], [SideFindings], [FindingsReport]: the results
 @NullMarked
 package sampo.tools.probe;

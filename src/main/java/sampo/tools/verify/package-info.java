@@ -17,7 +17,7 @@
 ///    verdict is [Verdict.NotLinearizable]. If the search takes too many steps, the verdict is
 ///    [Verdict.Undecided].
 ///
-/// How a verdict about watches, leases, permissions and compactions is reached:
+/// How a verdict about watches and leases is reached:
 ///
 /// 1. The events that all members send at the end are merged into one event history.
 /// 2. The event history is compared with the writes that clients tried, and with the keys that
@@ -35,7 +35,8 @@
 /// - [KvModel], [KvState], [Compares], [Selection]: the sequential model
 /// - [OperationText], [Headers]: formatting of operations, and response headers
 /// - [Guarantee], [Violation]: the guarantees beside linearizability
-/// - `watches`, `leases`, `permissions`, `compactions`: the judge of each subject
+/// - `watches`, `leases`: the checker of each subject; the tests add `permissions` and
+///   `compactions`
 @NullMarked
 package sampo.tools.verify;
 

@@ -14,7 +14,7 @@ import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.state.mvcc.RevisionEvents;
 import sampo.tools.verify.Violation;
-import sampo.tools.verify.watches.WatcherJudge;
+import sampo.tools.verify.watches.WatcherChecker;
 
 /// A client that compares every response with the [ModelEvents].
 final class CheckedStream implements ResponseSink {
@@ -39,7 +39,7 @@ final class CheckedStream implements ResponseSink {
   private long inPartsId;
   private long lastProgressOfAll;
 
-  private record Watching(WatchCreateRequest request, WatcherJudge judge) {
+  private record Watching(WatchCreateRequest request, WatcherChecker judge) {
 
     boolean hasBegun(long revision) {
       return request.getStartRevision() <= revision;
@@ -160,7 +160,7 @@ final class CheckedStream implements ResponseSink {
         id,
         new Watching(
             request,
-            new WatcherJudge(
+            new WatcherChecker(
                 "watcher " + id, model.eventHistory(), request, at, CheckedStream::fail)));
   }
 

@@ -30,9 +30,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 import sampo.api.grpc.ClientPort;
+import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveResponse;
+import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.tools.verify.Guarantee;
+import sampo.tools.verify.Outcome;
 import sampo.tools.verify.Violation;
 
 /// The probe accepts the responses of a correct member to watchers and other side clients. It
@@ -51,11 +54,16 @@ final class WatchedWorkloadTest {
   /// All workloads run at the same time, which takes 40 s on 2 slow cores without other tests.
   private static final Duration PATIENCE = Duration.ofMinutes(4);
 
-  private static final Plan.SideCounts WATCHERS = new Plan.SideCounts(3, 0, 0, 0);
-  private static final Plan.SideCounts WITH_LEASES = new Plan.SideCounts(3, 4, 0, 0);
-  private static final Plan.SideCounts WITH_COMPACTIONS = new Plan.SideCounts(3, 4, 2, 0);
-  private static final Plan.SideCounts WITH_USERS = new Plan.SideCounts(1, 0, 0, 3);
-  private static final Pace FAST = new Pace(Duration.ofSeconds(2), Duration.ofMillis(500));
+  private static final Counts WATCHERS = new Counts(3, 0, 0, 0);
+  private static final Counts WITH_LEASES = new Counts(3, 4, 0, 0);
+  private static final Counts WITH_COMPACTIONS = new Counts(3, 4, 2, 0);
+  private static final Counts WITH_USERS = new Counts(1, 0, 0, 3);
+  private static final Duration LONGEST_LEASE_USE = Duration.ofSeconds(2);
+  private static final Duration LONGEST_COMPACTION_INTERVAL = Duration.ofMillis(500);
+
+  /// The number of side clients of each kind.
+  private record Counts(
+      int watchers, int leaseClients, int historyReaders, int permissionClients) {}
 
   /// The responses of one member.
   private enum Responses {
@@ -91,11 +99,11 @@ final class WatchedWorkloadTest {
     PERMISSION_IGNORED(
         WITH_USERS, Guarantee.PERMITTED, all(response -> List.of(withPermission(response))));
 
-    private final Plan.SideCounts sideCounts;
+    private final Counts sideCounts;
     private final List<Guarantee> broken;
     private final List<TamperingInterceptor> tampering;
 
-    Responses(Plan.SideCounts sideCounts) {
+    Responses(Counts sideCounts) {
       this.sideCounts = sideCounts;
       this.broken = List.of();
       this.tampering = List.of();
@@ -105,7 +113,7 @@ final class WatchedWorkloadTest {
       this(WATCHERS, broken, tampering);
     }
 
-    Responses(Plan.SideCounts sideCounts, Guarantee broken, TamperingInterceptor tampering) {
+    Responses(Counts sideCounts, Guarantee broken, TamperingInterceptor tampering) {
       this.sideCounts = sideCounts;
       this.broken = List.of(broken);
       this.tampering = List.of(tampering);
@@ -113,7 +121,11 @@ final class WatchedWorkloadTest {
   }
 
   /// The results of one workload.
-  private record Run(Findings findings, boolean isCleanedUp, String transcript) {
+  private record Run(
+      Findings findings,
+      CompactionsAndPermissions extension,
+      boolean isCleanedUp,
+      String transcript) {
 
     SideFindings.Judged judged() {
       return (SideFindings.Judged) findings.sideFindings();
@@ -144,32 +156,40 @@ final class WatchedWorkloadTest {
         RootUser.enableAuth(port.channel());
         interceptors.add(new Login(RootUser.NAME, RootUser.NAME));
       }
-      try (Probe probe = Probe.start(plan(port, responses.sideCounts, interceptors), FAST)) {
-        Awaitility.await(responses.name()).atMost(PATIENCE).until(() -> isEnough(probe, responses));
+      Counts counts = responses.sideCounts;
+      var extension =
+          new CompactionsAndPermissions(
+              counts.historyReaders(), counts.permissionClients(), LONGEST_COMPACTION_INTERVAL);
+      try (Probe probe = extension.start(plan(port, counts, interceptors), LONGEST_LEASE_USE)) {
+        Awaitility.await(responses.name())
+            .atMost(PATIENCE)
+            .until(() -> isEnough(probe, extension, responses));
         // The event history that all members send at the end must be right: the judge needs it.
         responses.tampering.forEach(TamperingInterceptor::stop);
         probe.stop();
         Findings findings = probe.judge();
         Path transcript = folder.resolve(responses.name());
-        probe.writeTranscript(transcript);
-        return new Run(findings, probe.cleanUp(), Files.readString(transcript));
+        extension.writeTranscript(transcript);
+        return new Run(findings, extension, probe.cleanUp(), Files.readString(transcript));
       }
     }
   }
 
-  private static boolean isEnough(Probe probe, Responses responses) {
-    Plan.SideCounts counts = responses.sideCounts;
+  private static boolean isEnough(
+      Probe probe, CompactionsAndPermissions extension, Responses responses) {
+    Counts counts = responses.sideCounts;
     return probe.recorder().calls().size() >= ENOUGH_CALLS
         && (counts.leaseClients() == 0 || probe.expiries() > 0)
-        && (counts.historyReaders() == 0 || probe.compactions() >= ENOUGH_COMPACTIONS)
+        && (counts.historyReaders() == 0
+            || extension.count(CompactionRequest.class, Outcome.class) >= ENOUGH_COMPACTIONS)
         && (counts.permissionClients() == 0
-            || probe.permissions().decisions().size() >= ENOUGH_DECISIONS)
+            || extension.permissions().decisions().size() >= ENOUGH_DECISIONS)
         && responses.tampering.stream()
             .allMatch(tampering -> tampering.changes() >= enoughWrongResponses(counts));
   }
 
   /// Only a few responses are about compactions.
-  private static int enoughWrongResponses(Plan.SideCounts counts) {
+  private static int enoughWrongResponses(Counts counts) {
     return counts.historyReaders() > 0 ? 1 : ENOUGH_WRONG_RESPONSES;
   }
 
@@ -177,7 +197,7 @@ final class WatchedWorkloadTest {
   ///
   /// @param interceptors between the clients and the member, the nearest to the member first
   private static Plan plan(
-      ClientPort port, Plan.SideCounts sideCounts, List<ClientInterceptor> interceptors) {
+      ClientPort port, Counts sideCounts, List<ClientInterceptor> interceptors) {
     return new Plan(
         List.of("127.0.0.1:" + port.port()),
         endpoint ->
@@ -192,7 +212,7 @@ final class WatchedWorkloadTest {
         1,
         Plan.Revisions.OURS,
         /* mayBeEtcd= */ false,
-        sideCounts);
+        new Plan.SideCounts(sideCounts.watchers(), sideCounts.leaseClients()));
   }
 
   private static Run result(Responses responses) throws InterruptedException, ExecutionException {
@@ -206,8 +226,8 @@ final class WatchedWorkloadTest {
     SideFindings.Judged judged = run.judged();
     assertThat(judged.watches().received()).isGreaterThan(3L * judged.watches().happened());
     assertThat(judged.leases().granted()).isPositive();
-    assertThat(judged.compactions().reads()).isPositive();
-    assertThat(judged.compactions().refused()).isPositive();
+    assertThat(run.extension().count(RangeRequest.class, Outcome.Answered.class)).isPositive();
+    assertThat(run.extension().count(RangeRequest.class, Outcome.Refused.class)).isPositive();
     assertThat(run.isCleanedUp()).isTrue();
   }
 
@@ -215,10 +235,11 @@ final class WatchedWorkloadTest {
   void correctDecisionsAboutPermissionsAreAccepted() throws Exception {
     Run run = result(Responses.CORRECT_FOR_USERS);
     assertThat(run.findings().holds()).as(new FindingsReport(run.findings()).text()).isTrue();
-    SideFindings.Permissions permissions = run.judged().permissions();
-    assertThat(permissions.changes()).isPositive();
-    assertThat(permissions.given()).isPositive();
-    assertThat(permissions.denied()).isPositive();
+    assertThat(new FindingsReport(run.findings()).text())
+        .contains("\npast   ", "\nrights   ", "of watches and leases, of the past, of rights all");
+    assertThat(run.extension().permissions().changes()).isNotEmpty();
+    assertThat(run.extension().decisions(true)).isPositive();
+    assertThat(run.extension().decisions(false)).isPositive();
   }
 
   @ParameterizedTest

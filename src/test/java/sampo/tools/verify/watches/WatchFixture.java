@@ -144,7 +144,7 @@ final class WatchFixture {
 
   static List<Guarantee> broken(EventHistory eventHistory, List<StreamTranscript.Line> lines) {
     var violations = new ArrayList<Violation>();
-    StreamJudge.judge(new StreamTranscript("a client", lines), eventHistory, violations::add);
+    StreamChecker.judge(new StreamTranscript("a client", lines), eventHistory, violations::add);
     return violations.stream().map(Violation::guarantee).toList();
   }
 }

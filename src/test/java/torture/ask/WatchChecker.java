@@ -27,12 +27,12 @@ import sampo.etcd.mvccpb.KeyValue;
 import sampo.tools.verify.Guarantee;
 import sampo.tools.verify.Violation;
 import sampo.tools.verify.watches.EventHistory;
-import sampo.tools.verify.watches.WatcherJudge;
+import sampo.tools.verify.watches.WatcherChecker;
 
 /// Compares the updates of one watch with the event history. Each list must have exactly the pairs
 /// of its revision. The changes after a list are judged as those of a watcher of etcd's API. So a
 /// client that applies all updates has the keys of the store at each revision that it is told.
-final class WatchJudge {
+final class WatchChecker {
 
   /// `SampoClient` says that a watch is interrupted after three attempts of 3 s, and then waits for
   /// 1.5 s. The rest is for a busy machine.
@@ -48,9 +48,10 @@ final class WatchJudge {
   private final NavigableMap<Long, Long> complete = new TreeMap<>();
 
   /// The judge of the changes since the last list; null while there is no whole list.
-  private @Nullable WatcherJudge changes;
+  private @Nullable WatcherChecker changes;
 
-  WatchJudge(String who, String prefix, EventHistory eventHistory, Consumer<Violation> violations) {
+  WatchChecker(
+      String who, String prefix, EventHistory eventHistory, Consumer<Violation> violations) {
     this.who = who;
     this.prefix = ByteString.copyFromUtf8(prefix);
     this.eventHistory = eventHistory;
@@ -84,7 +85,7 @@ final class WatchJudge {
     }
   }
 
-  private WatcherJudge changes() {
+  private WatcherChecker changes() {
     if (changes == null) {
       report(RESUMABLE, "received changes before a whole list");
       changes = watcher(0);
@@ -92,14 +93,14 @@ final class WatchJudge {
     return changes;
   }
 
-  private WatcherJudge watcher(long listedRevision) {
+  private WatcherChecker watcher(long listedRevision) {
     var request =
         WatchCreateRequest.newBuilder()
             .setKey(prefix)
             .setRangeEnd(KeyRange.endOfPrefix(prefix))
             .setStartRevision(listedRevision + 1)
             .build();
-    return new WatcherJudge(who, eventHistory, request, listedRevision, violations);
+    return new WatcherChecker(who, eventHistory, request, listedRevision, violations);
   }
 
   private static WatchResponse response(long revision, List<Event> events) {

@@ -14,9 +14,9 @@ import sampo.tools.verify.Violation;
 import sampo.tools.verify.watches.EventHistory;
 
 /// Compares the puts of a key with the events of this key. No other client writes it.
-final class PutJudge {
+final class PutChecker {
 
-  private PutJudge() {}
+  private PutChecker() {}
 
   /// @param attempts all puts of one client, in their order
   /// @param isNumbered whether the members recognize the writes of a client. Otherwise one of

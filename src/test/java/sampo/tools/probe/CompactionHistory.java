@@ -39,9 +39,9 @@ final class CompactionHistory {
     this.newest = new AtomicLong(before);
   }
 
-  /// Returns whether any client sent a compaction.
-  boolean isAnySent() {
-    return highestSent.get() > 0;
+  /// Returns the highest existing revision that a client has tried to compact, or 0.
+  long highestSent() {
+    return highestSent.get();
   }
 
   /// Returns the first revision of the workload that no client has tried to compact.

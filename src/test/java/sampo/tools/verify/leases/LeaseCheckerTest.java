@@ -17,7 +17,7 @@ import sampo.tools.verify.watches.EventHistory;
 
 /// Correct histories of leases are accepted, and each broken guarantee is reported. Times are in
 /// seconds. Clients observe each revision at the second with the same number.
-final class LeaseJudgeTest {
+final class LeaseCheckerTest {
 
   private static final long LEASE = 77;
   private static final long OTHER = 78;
@@ -250,7 +250,7 @@ final class LeaseJudgeTest {
 
   private static List<Guarantee> broken(List<LeaseOperation> operations, Event... events) {
     var violations = new ArrayList<Violation>();
-    new LeaseJudge(EventHistory.of(Stream.of(events)), LeaseJudgeTest::nanos, violations::add)
+    new LeaseChecker(EventHistory.of(Stream.of(events)), LeaseCheckerTest::nanos, violations::add)
         .judge(List.of(new LeaseHistory(LEASE, operations)));
     return violations.stream().map(Violation::guarantee).toList();
   }

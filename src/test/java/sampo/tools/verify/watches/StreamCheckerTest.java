@@ -27,7 +27,7 @@ import sampo.etcd.mvccpb.Event;
 import sampo.tools.verify.Guarantee;
 
 /// Correct streams are accepted, and each broken guarantee about watches is reported.
-final class StreamJudgeTest {
+final class StreamCheckerTest {
 
   @Test
   void aResponseMayHaveAnyNumberOfWholeRevisions() {

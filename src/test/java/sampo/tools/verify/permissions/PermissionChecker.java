@@ -18,7 +18,7 @@ import sampo.tools.verify.Violation;
 /// A member checks the permissions when it creates a watcher, and again after each change, with the
 /// users and roles that it has applied by then. So there must be a moment between `since` and the
 /// response at which the permissions of the user justify the decision.
-public final class PermissionJudge {
+public final class PermissionChecker {
 
   /// A period in which a role may have had these permissions.
   private record Period(long from, long to, Set<KeySpan> spans) {
@@ -38,7 +38,7 @@ public final class PermissionJudge {
   private final Consumer<Violation> violations;
 
   /// @param changes all permission changes; those of one user in order
-  public PermissionJudge(List<PermissionChange> changes, Consumer<Violation> violations) {
+  public PermissionChecker(List<PermissionChange> changes, Consumer<Violation> violations) {
     this.violations = violations;
     changes.stream()
         .collect(Collectors.groupingBy(PermissionChange::user))

@@ -10,7 +10,7 @@ import sampo.tools.verify.Violation;
 
 /// A watcher may only be created for a user who may read its whole range. Alice may read the keys 0
 /// to 3 from time 10 on, and the keys 3 to 5 from time 20 to 30. Each change takes 1.
-final class PermissionJudgeTest {
+final class PermissionCheckerTest {
 
   private static final List<PermissionChange> CHANGES =
       List.of(
@@ -81,7 +81,7 @@ final class PermissionJudgeTest {
 
   private static List<Guarantee> broken(List<PermissionChange> changes, WatchDecision decision) {
     var violations = new ArrayList<Violation>();
-    new PermissionJudge(changes, violations::add).judge(decision);
+    new PermissionChecker(changes, violations::add).judge(decision);
     return violations.stream().map(Violation::guarantee).toList();
   }
 }

@@ -36,7 +36,7 @@ final class Compactor implements Runnable {
   private static final int PAST = 200;
 
   private final Plan plan;
-  private final Pace pace;
+  private final Duration longestPause;
   private final Endpoints endpoints;
   private final Recorder recorder;
   private final ReceivedEvents receivedEvents;
@@ -47,27 +47,27 @@ final class Compactor implements Runnable {
 
   Compactor(
       Plan plan,
-      Pace pace,
+      Duration longestPause,
       Endpoints endpoints,
       Recorder recorder,
       ReceivedEvents receivedEvents,
       CompactionHistory compactions,
       BooleanSupplier isStopped) {
     this.plan = plan;
-    this.pace = pace;
+    this.longestPause = longestPause;
     this.endpoints = endpoints;
     this.recorder = recorder;
     this.receivedEvents = receivedEvents;
     this.compactions = compactions;
     this.isStopped = isStopped;
-    this.replay = new HistoryReplay(plan, endpoints, recorder, receivedEvents, compactions);
+    this.replay = new HistoryReplay(plan, endpoints, recorder, receivedEvents);
     this.random = new SplittableRandom(plan.seed() ^ NUMBER);
   }
 
   @Override
   public void run() {
     while (!isDone()) {
-      pause(random.nextLong(SHORTEST_PAUSE.toNanos(), pace.longestCompactionPause().toNanos()));
+      pause(random.nextLong(SHORTEST_PAUSE.toNanos(), longestPause.toNanos()));
       if (!isDone()) {
         compactOnce(randomMember());
       }

@@ -28,7 +28,7 @@ import sampo.tools.verify.watches.StreamTranscript;
 /// A request that was sent after a response arrived must respect that response. A request that runs
 /// at the same time as a compaction may take effect before or after it. A serializable read may be
 /// answered by a member that does not know of a compaction yet.
-public final class CompactionJudge {
+public final class CompactionChecker {
 
   private static final long NEVER = -1;
 
@@ -39,7 +39,7 @@ public final class CompactionJudge {
 
   /// @param eventHistory the events of all keys that were read
   /// @param operations compactions, and reads of all keys at a revision; no other client compacts
-  public CompactionJudge(
+  public CompactionChecker(
       EventHistory eventHistory, List<Operation> operations, Consumer<Violation> violations) {
     this.eventHistory = eventHistory;
     this.violations = violations;
@@ -131,7 +131,7 @@ public final class CompactionJudge {
   /// Returns the revision below which everything was known to be compacted when an operation was
   /// sent.
   private long compactedBefore(Operation operation) {
-    return endedBefore(operation).mapToLong(CompactionJudge::compactedBelow).max().orElse(NEVER);
+    return endedBefore(operation).mapToLong(CompactionChecker::compactedBelow).max().orElse(NEVER);
   }
 
   private static long compactedBelow(Operation operation) {

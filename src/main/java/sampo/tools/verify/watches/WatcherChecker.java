@@ -24,7 +24,7 @@ import sampo.tools.verify.Guarantee;
 import sampo.tools.verify.Violation;
 
 /// Compares the responses to one watcher with the event history, one response after another.
-public final class WatcherJudge {
+public final class WatcherChecker {
 
   private final String who;
   private final EventHistory eventHistory;
@@ -47,7 +47,7 @@ public final class WatcherJudge {
   private boolean inFragments;
 
   /// @param createdAt the revision in the response that created the watcher
-  public WatcherJudge(
+  public WatcherChecker(
       String who,
       EventHistory eventHistory,
       WatchCreateRequest request,

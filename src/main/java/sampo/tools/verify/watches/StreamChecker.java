@@ -17,7 +17,7 @@ import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.tools.verify.Violation;
 
 /// Judges the responses on one watch stream, for all its watchers.
-public final class StreamJudge {
+public final class StreamChecker {
 
   /// The watch id of a response to all watchers of the stream.
   private static final long ALL = -1;
@@ -35,13 +35,13 @@ public final class StreamJudge {
   private final Consumer<Violation> violations;
   private final Queue<Creation> pendingCreations = new ArrayDeque<>();
   private final Set<Long> pendingCancellations = new HashSet<>();
-  private final Map<Long, WatcherJudge> watchers = new HashMap<>();
+  private final Map<Long, WatcherChecker> watchers = new HashMap<>();
   private final Set<Long> compactedWatchers = new HashSet<>();
   private final Map<Long, Long> belowCompaction = new HashMap<>();
   private long compacted;
   private long fragmentsOf = ALL;
 
-  public StreamJudge(String who, EventHistory eventHistory, Consumer<Violation> violations) {
+  public StreamChecker(String who, EventHistory eventHistory, Consumer<Violation> violations) {
     this.who = who;
     this.eventHistory = eventHistory;
     this.violations = violations;
@@ -50,7 +50,7 @@ public final class StreamJudge {
   /// Judges all messages of a stream that is closed.
   public static void judge(
       StreamTranscript transcript, EventHistory eventHistory, Consumer<Violation> violations) {
-    var judge = new StreamJudge(transcript.who(), eventHistory, violations);
+    var judge = new StreamChecker(transcript.who(), eventHistory, violations);
     for (var line : transcript.lines()) {
       switch (line) {
         case StreamTranscript.Sent(var request) -> judge.sent(request);
@@ -58,7 +58,7 @@ public final class StreamJudge {
         case StreamTranscript.Compacted(var revision) -> judge.compacted = revision;
       }
     }
-    judge.watchers.values().forEach(WatcherJudge::ended);
+    judge.watchers.values().forEach(WatcherChecker::ended);
   }
 
   private void sent(WatchRequest request) {
@@ -110,7 +110,7 @@ public final class StreamJudge {
       compactedWatchers.remove(id);
       watchers.put(
           id,
-          new WatcherJudge(
+          new WatcherChecker(
               who + " (watcher " + id + ")", eventHistory, creation.request(), at, violations));
       if (creation.isBelowCompaction()) {
         belowCompaction.put(id, creation.compacted());

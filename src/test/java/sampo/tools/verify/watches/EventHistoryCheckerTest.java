@@ -18,12 +18,12 @@ import sampo.tools.verify.Violation;
 
 /// An event history must follow from the requests of the clients and lead to the keys that exist at
 /// the end.
-final class EventHistoryJudgeTest {
+final class EventHistoryCheckerTest {
 
   private static final List<KeyValue> FINAL_PAIRS = List.of(RECREATED_A.getKv(), WROTE_B.getKv());
 
   private final List<Violation> violations = new ArrayList<>();
-  private final EventHistoryJudge judge = new EventHistoryJudge(violations::add);
+  private final EventHistoryChecker judge = new EventHistoryChecker(violations::add);
 
   @Test
   void acceptsEventsThatWereRequestedAndLeadToTheFinalKeys() {

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import sampo.tools.verify.Violation;
 
 /// Compares each turn at a lock with the turns that began before it.
-final class LockJudge {
+final class LockChecker {
 
-  private LockJudge() {}
+  private LockChecker() {}
 
   /// @param turns in any order
   static void judge(String lock, Collection<LockTurn> turns, Consumer<Violation> violations) {

@@ -21,7 +21,7 @@ import sampo.tools.verify.watches.EventHistory;
 /// Checks which lease each key belongs to: the lease of its last put, no lease after a put without
 /// one, and the same lease as before after a put with `ignore_lease`. This also holds for a put
 /// without a response, if it took effect. No two puts of a key have the same value.
-final class KeyLeaseJudge {
+final class KeyLeaseChecker {
 
   private record PutId(ByteString key, ByteString value) {}
 
@@ -30,7 +30,7 @@ final class KeyLeaseJudge {
   private final Consumer<Violation> violations;
 
   /// @param eventHistory the events of the keys of leases, which no client deletes
-  KeyLeaseJudge(EventHistory eventHistory, Consumer<Violation> violations) {
+  KeyLeaseChecker(EventHistory eventHistory, Consumer<Violation> violations) {
     this.eventHistory = eventHistory;
     this.violations = violations;
     eventHistory
@@ -89,7 +89,7 @@ final class KeyLeaseJudge {
         .forEach(
             event ->
                 deletionsByRevision.merge(
-                    event.getKv().getModRevision(), List.of(event), KeyLeaseJudge::concat));
+                    event.getKv().getModRevision(), List.of(event), KeyLeaseChecker::concat));
     deletionsByRevision.forEach(
         (revision, deletions) -> {
           var leases = new TreeSet<Long>();

@@ -26,7 +26,7 @@ import sampo.tools.verify.watches.StreamTranscript;
 
 /// Correct histories of compactions and reads are accepted, and each broken guarantee is reported.
 /// At each revision from 2 to 9, the same key is written.
-final class CompactionJudgeTest {
+final class CompactionCheckerTest {
 
   private static final Outcome COMPACTED = new Outcome.Refused(EtcdError.COMPACTED);
   private static final Outcome FUTURE = new Outcome.Refused(EtcdError.FUTURE_REVISION);
@@ -128,7 +128,7 @@ final class CompactionJudgeTest {
 
   private static List<Guarantee> broken(Operation... operations) {
     var violations = new ArrayList<Violation>();
-    new CompactionJudge(eventHistory(), List.of(operations), violations::add).judge();
+    new CompactionChecker(eventHistory(), List.of(operations), violations::add).judge();
     return violations.stream().map(Violation::guarantee).toList();
   }
 
@@ -136,7 +136,7 @@ final class CompactionJudgeTest {
       long nanos, long compactRevision, Operation... operations) {
     var violations = new ArrayList<Violation>();
     var response = WatchResponse.newBuilder().setCompactRevision(compactRevision).build();
-    new CompactionJudge(eventHistory(), List.of(operations), violations::add)
+    new CompactionChecker(eventHistory(), List.of(operations), violations::add)
         .judge(
             new StreamTranscript(
                 "a client", List.of(new StreamTranscript.Received(nanos, response))));

@@ -19,7 +19,7 @@ import sampo.tools.verify.Violation;
 import sampo.tools.verify.watches.EventHistory;
 
 /// Correct histories of `SampoClient` are accepted, and each broken guarantee is reported.
-final class AskJudgesTest {
+final class AskCheckersTest {
 
   private static final String KEY = "k";
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -71,7 +71,7 @@ final class AskJudgesTest {
     }
     return broken(
         violations ->
-            PutJudge.judge(
+            PutChecker.judge(
                 "a client", attempts, isNumbered, EventHistory.of(events.stream()), violations));
   }
 
@@ -125,7 +125,7 @@ final class AskJudgesTest {
   }
 
   private static List<Guarantee> brokenByTurns(LockTurn... turns) {
-    return broken(violations -> LockJudge.judge("a lock", Arrays.asList(turns), violations));
+    return broken(violations -> LockChecker.judge("a lock", Arrays.asList(turns), violations));
   }
 
   @Test
@@ -154,10 +154,10 @@ final class AskJudgesTest {
         });
   }
 
-  private static WatchJudge judge(Consumer<Violation> violations) {
+  private static WatchChecker judge(Consumer<Violation> violations) {
     var history = EventHistory.of(EVENTS.stream());
     history.compacted(4);
-    return new WatchJudge("a watch", "", history, violations);
+    return new WatchChecker("a watch", "", history, violations);
   }
 
   private static WatchUpdate list(long revision, int... events) {

@@ -26,7 +26,7 @@ import sampo.tools.verify.watches.EventHistory;
 /// A client observes a deletion some time after it happened. So if it observes the deletion before
 /// the TTL is over, the lease ended too early, however slow the machine is. A late end is only
 /// judged when the workload is over, because each new leader may extend a lease.
-public final class LeaseJudge {
+public final class LeaseChecker {
 
   private final EventHistory eventHistory;
   private final LongUnaryOperator seenAt;
@@ -35,7 +35,7 @@ public final class LeaseJudge {
   /// @param eventHistory the events of the keys of leases, until all leases should have ended
   /// @param seenAt returns when a client first observed a revision, on the clock of the lease
   ///   clients; [Long#MAX_VALUE] if no client did
-  public LeaseJudge(
+  public LeaseChecker(
       EventHistory eventHistory, LongUnaryOperator seenAt, Consumer<Violation> violations) {
     this.eventHistory = eventHistory;
     this.seenAt = seenAt;
@@ -44,9 +44,9 @@ public final class LeaseJudge {
 
   /// Judges all leases that keys were ever attached to.
   public void judge(List<LeaseHistory> leases) {
-    KeyLeaseJudge keyJudge = new KeyLeaseJudge(eventHistory, violations);
-    leases.forEach(keyJudge::judge);
-    keyJudge.judgeDeletions();
+    KeyLeaseChecker keyChecker = new KeyLeaseChecker(eventHistory, violations);
+    leases.forEach(keyChecker::judge);
+    keyChecker.judgeDeletions();
     leases.forEach(this::judge);
   }
 

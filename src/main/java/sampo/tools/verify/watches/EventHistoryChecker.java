@@ -20,7 +20,7 @@ import sampo.tools.verify.Violation;
 /// Checks whether an event history can be true, if none of its keys existed before. Each event must
 /// follow from the events before it, a client must have tried to cause it, and the last events must
 /// lead to the keys that exist at the end.
-public final class EventHistoryJudge {
+public final class EventHistoryChecker {
 
   private static final String SUBJECT = "the event history";
 
@@ -30,7 +30,7 @@ public final class EventHistoryJudge {
   private final Set<ByteString> deletions = new HashSet<>();
   private final Consumer<Violation> violations;
 
-  public EventHistoryJudge(Consumer<Violation> violations) {
+  public EventHistoryChecker(Consumer<Violation> violations) {
     this.violations = violations;
   }
 
