@@ -56,7 +56,7 @@ final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
   private static final int INTERVALS_OF_LEADER = 10;
 
   /// The number of intervals after which unreachable nodes that others wait for are marked as down.
-  private static final int INTERVALS_OF_PATIENCE = 120;
+  private static final int TIMEOUT_INTERVALS = 120;
 
   /// The number of intervals between two checks once this node has joined.
   private static final int INTERVALS_WHEN_JOINED = 10;
@@ -170,7 +170,7 @@ final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
                     node -> blocking.getOrDefault(node, 0) + INTERVALS_WHEN_JOINED));
     blocking.forEach(
         (node, intervals) -> {
-          if (intervals >= INTERVALS_OF_PATIENCE) {
+          if (intervals >= TIMEOUT_INTERVALS) {
             cluster.manager().tell(new Down(node.address()));
           }
         });

@@ -36,7 +36,7 @@ final class Leader extends Role {
   /// The peers that have answered since the last check of the quorum.
   private final Set<MemberId> heardSinceQuorumCheck = new HashSet<>();
 
-  private final Standstill standstill = new Standstill();
+  private final Standstill stallDetector = new Standstill();
 
   /// The peers that have answered since the last heartbeat.
   private final Set<MemberId> heardSinceTick = new HashSet<>();
@@ -296,11 +296,11 @@ final class Leader extends Role {
       state.explain(ElectionCause.LOST_QUORUM);
       return stepDown("lost touch with a quorum");
     }
-    if (standstill.lasts(replicator.quorumIndex(), state.log().lastIndex())) {
+    if (stallDetector.lasts(replicator.quorumIndex(), state.log().lastIndex())) {
       state.explain(ElectionCause.STANDSTILL);
       return stepDown(
           "a quorum answers, but has stored no entry for "
-              + standstill.checks()
+              + stallDetector.checks()
               + " election timeouts");
     }
     if (othersAreQuorum && state.isDiskBehind() && !transfer.isInProgress()) {

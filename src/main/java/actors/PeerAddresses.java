@@ -24,7 +24,7 @@ public final class PeerAddresses {
   private static final int CALLS_KEPT_AFTER_REMOVAL = 5;
 
   /// The most members that are learned from others. Clusters have few.
-  private static final int MOST_MEMBERS = 100;
+  private static final int MAX_MEMBERS = 100;
 
   private static final int MAX_LENGTH = 400;
 
@@ -78,14 +78,14 @@ public final class PeerAddresses {
   /// address is malformed.
   synchronized void learn(Map<MemberId, String> others) {
     if (members.keySet().containsAll(others.keySet())
-        || others.size() > MOST_MEMBERS
+        || others.size() > MAX_MEMBERS
         || !others.values().stream().allMatch(PeerAddresses::isAddress)) {
       return;
     }
     var all = new HashMap<>(others);
     all.keySet().removeAll(removed.keySet());
     all.putAll(members);
-    members = all.size() > MOST_MEMBERS ? members : Map.copyOf(all);
+    members = all.size() > MAX_MEMBERS ? members : Map.copyOf(all);
   }
 
   private static boolean isAddress(String text) {

@@ -30,7 +30,7 @@ final class SnapshotReceiver {
   private static final int RETRY_TICKS = 2;
 
   /// The ticks without a new piece after which the transfer is aborted.
-  static final int PATIENCE_TICKS = 10;
+  static final int TIMEOUT_TICKS = 10;
 
   private static final int TICKS_PER_REPORT = 10;
 
@@ -225,7 +225,7 @@ final class SnapshotReceiver {
       }
       boolean waits = !complete && received < read + SnapshotTransfer.WINDOW;
       silentTicks = waits ? silentTicks + 1 : 0;
-      if (silentTicks >= PATIENCE_TICKS) {
+      if (silentTicks >= TIMEOUT_TICKS) {
         stream.abort("member " + from + " does not answer");
       } else if (!waits || silentTicks >= RETRY_TICKS) {
         request(received);

@@ -17,16 +17,16 @@ import sampo.state.mvcc.BackupSource;
 /// The side of [SnapshotTransfer] that sends snapshots. There is at most one transfer for each
 /// member; a new one replaces the old one.
 ///
-/// A transfer ends when it has had no request for [#PATIENCE_TICKS]. After the last piece it goes
-/// on for at least as long as it took, because the receiver must still install the snapshot, and
-/// then needs the entries of the log after it.
+/// A transfer ends when it has had no request for [#TIMEOUT_TICKS]. After the last piece it goes on
+/// for at least as long as it took, because the receiver must still install the snapshot, and then
+/// needs the entries of the log after it.
 final class SnapshotSender {
 
   /// The most transfers that read the store at the same time. Each of them prevents the member from
   /// freeing the disk space of deleted data.
   private static final int MAX_READING = 2;
 
-  static final int PATIENCE_TICKS = 30;
+  static final int TIMEOUT_TICKS = 30;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotSender.class);
 
@@ -49,8 +49,8 @@ final class SnapshotSender {
     /// @return whether the receiver has been silent for too long
     boolean isOver() {
       readingTicks += pieces.isAtEnd() ? 0 : 1;
-      int patience = pieces.isAtEnd() ? Math.max(PATIENCE_TICKS, readingTicks) : PATIENCE_TICKS;
-      return ++silentTicks >= patience;
+      int timeout = pieces.isAtEnd() ? Math.max(TIMEOUT_TICKS, readingTicks) : TIMEOUT_TICKS;
+      return ++silentTicks >= timeout;
     }
   }
 

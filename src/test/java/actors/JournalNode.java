@@ -31,7 +31,7 @@ import sampo.raft.journal.JournalSettings;
 /// actor and for [Journal].
 public final class JournalNode implements AutoCloseable {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   final ActorTestKit kit;
   final JournalSettings settings;
@@ -96,12 +96,12 @@ public final class JournalNode implements AutoCloseable {
     this.failure = kit.createTestProbe();
     var started = kit.<ActorRef<JournalStore.Message>>createTestProbe();
     this.guardian = kit.spawn(guardian(applied, started.getRef()));
-    this.store = started.receiveMessage(PATIENCE);
+    this.store = started.receiveMessage(TIMEOUT);
   }
 
   /// Starts the journal again, in the same actor system and so with the same plugin.
   JournalNode restart(long lastApplied) {
-    kit.stop(guardian, PATIENCE);
+    kit.stop(guardian, TIMEOUT);
     return new JournalNode(kit, settings, notBySnapshot(lastApplied));
   }
 
@@ -129,12 +129,12 @@ public final class JournalNode implements AutoCloseable {
   }
 
   public Raft.Recovered recovered() {
-    return raft.expectMessageClass(Raft.Recovered.class, PATIENCE);
+    return raft.expectMessageClass(Raft.Recovered.class, TIMEOUT);
   }
 
   public void write(@Nullable HardState hardState, List<Entry> entries) {
     store.tell(new JournalStore.Persist(hardState, entries, journal.getRef()));
-    journal.expectMessageClass(Journal.Stored.class, PATIENCE);
+    journal.expectMessageClass(Journal.Stored.class, TIMEOUT);
   }
 
   /// Compacts the log. The events are deleted later, see [#awaitDeletion].
@@ -142,7 +142,7 @@ public final class JournalNode implements AutoCloseable {
   /// @return the new base
   EntryId compact(long upTo) {
     store.tell(new JournalStore.Compact(upTo));
-    base = raft.expectMessageClass(Raft.LogCompacted.class, PATIENCE).base();
+    base = raft.expectMessageClass(Raft.LogCompacted.class, TIMEOUT).base();
     return base;
   }
 
@@ -161,7 +161,7 @@ public final class JournalNode implements AutoCloseable {
 
   List<Entry> read(long fromIndex, int maxBytes) {
     store.tell(new JournalStore.Read(fromIndex, maxBytes, journal.getRef()));
-    return journal.expectMessageClass(Journal.EntriesFound.class, PATIENCE).entries();
+    return journal.expectMessageClass(Journal.EntriesFound.class, TIMEOUT).entries();
   }
 
   /// Reads the log from `fromIndex` to `lastIndex` with several reads.
@@ -178,7 +178,7 @@ public final class JournalNode implements AutoCloseable {
   ///
   /// @return the reason, in one line
   public String whyStopped() {
-    String line = failure.receiveMessage(PATIENCE);
+    String line = failure.receiveMessage(TIMEOUT);
     raft.expectNoMessage(Duration.ZERO);
     journal.expectNoMessage(Duration.ZERO);
     return line;

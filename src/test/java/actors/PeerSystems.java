@@ -60,7 +60,7 @@ public final class PeerSystems implements AutoCloseable {
 
   /// Starts the actor system of a member.
   public <T> ActorSystem<T> start(long id, Behavior<T> guardian) {
-    var entrance =
+    var inboundFilter =
         new Entrance(
             cluster,
             new MemberId(id),
@@ -76,7 +76,7 @@ public final class PeerSystems implements AutoCloseable {
             guardian,
             "sampo",
             ActorSystemSetup.create(BootstrapSetup.create(config(address(id))))
-                .withSetup(entrance));
+                .withSetup(inboundFilter));
     started.add(system);
     return system;
   }

@@ -268,7 +268,7 @@ final class SnapshotTransferTest {
     sender.write(100);
     receiver.reading = new CountDownLatch(1);
     tell(receiver.id, new Fetch(silent));
-    tick(SnapshotReceiver.PATIENCE_TICKS);
+    tick(SnapshotReceiver.TIMEOUT_TICKS);
     // The restorer still runs, so the next transfer waits for its end.
     fetch();
     tick(1);
@@ -283,7 +283,7 @@ final class SnapshotTransferTest {
     sender.write(3000);
     receiver.reading = new CountDownLatch(1);
     fetch();
-    tick(3 * SnapshotSender.PATIENCE_TICKS);
+    tick(3 * SnapshotSender.TIMEOUT_TICKS);
     assertThat(sent.stream().filter(Piece.class::isInstance)).hasSize(SnapshotTransfer.WINDOW);
     assertThat(sent.stream().filter(Piece.class::isInstance).map(Piece.class::cast))
         .allMatch(piece -> piece.bytes().size() == SnapshotTransfer.PIECE_BYTES);
@@ -297,7 +297,7 @@ final class SnapshotTransferTest {
     fetch();
     awaitReceived(1);
     assertThat(sender.backend.openCursors()).isZero();
-    tick(SnapshotSender.PATIENCE_TICKS - 1);
+    tick(SnapshotSender.TIMEOUT_TICKS - 1);
     assertThat(sender.sending).containsExactly("begins 1 at 101");
     tick(1);
     assertThat(sender.sending).containsExactly("begins 1 at 101", "ends 1");
@@ -307,7 +307,7 @@ final class SnapshotTransferTest {
   void aTransferWithoutRequestsEnds() {
     sender.write(1000);
     tell(sender.id, new RequestPieces(receiver.id, 7, 0, 1));
-    tick(SnapshotSender.PATIENCE_TICKS - 1);
+    tick(SnapshotSender.TIMEOUT_TICKS - 1);
     assertThat(sender.backend.openCursors()).isEqualTo(1);
     tick(1);
     assertThat(sender.backend.openCursors()).isZero();

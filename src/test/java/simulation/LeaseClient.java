@@ -51,7 +51,7 @@ final class LeaseClient extends SimulatedClient {
 
   private final Knowledge known;
   private final Consumer<Exchange> listener;
-  private int patience = 1;
+  private int maxWait = 1;
 
   LeaseClient(
       SimulatedCluster cluster,
@@ -66,7 +66,7 @@ final class LeaseClient extends SimulatedClient {
   /// From now on the client waits longer for each response. Clients that give up early and send the
   /// next request can overload a slow disk for ever, which is no fault of the members.
   void bePatient() {
-    patience = 20;
+    maxWait = 20;
   }
 
   @Override
@@ -74,7 +74,7 @@ final class LeaseClient extends SimulatedClient {
     var request = Workload.LEASES.request(known, cluster.chance().clients());
     var call = new Call(request, cluster.eventQueue().now());
     long timeout = cluster.weather().clients().timeout().duration().toNanos();
-    cluster.eventQueue().after(patience * timeout, call::end);
+    cluster.eventQueue().after(maxWait * timeout, call::end);
     member.whenAwake(call::send);
   }
 

@@ -33,7 +33,7 @@ final class LockSimulation extends Simulation {
   }
 
   @Override
-  int patience() {
+  int maxWait() {
     var weather = cluster.weather();
     var retries = weather.limits().requestTimeout().multipliedBy(3);
     return 200 + (int) retries.dividedBy(weather.settings().electionTimeout());

@@ -13,8 +13,8 @@ import sampo.raft.proposal.wire.Proposal;
 /// data, it changes nothing: without another voter, the cluster could lose its quorum for ever.
 final class MemberChanger {
 
-  private static final int MOST_MEMBERS = 7;
-  private static final int MOST_AT_ONCE = 2;
+  private static final int MAX_MEMBERS = 7;
+  private static final int MAX_CONCURRENT = 2;
 
   private final SimulatedCluster cluster;
   private final RandomGenerator random;
@@ -28,7 +28,7 @@ final class MemberChanger {
   }
 
   void start() {
-    cluster.expectRemovals(MOST_AT_ONCE);
+    cluster.expectRemovals(MAX_CONCURRENT);
     later();
   }
 
@@ -45,7 +45,7 @@ final class MemberChanger {
     if (stopped) {
       return;
     }
-    for (int changes = random.nextInt(4) == 0 ? MOST_AT_ONCE : 1; changes > 0; changes--) {
+    for (int changes = random.nextInt(4) == 0 ? MAX_CONCURRENT : 1; changes > 0; changes--) {
       change();
     }
     later();
@@ -58,7 +58,7 @@ final class MemberChanger {
     }
     switch (random.nextInt(6)) {
       case 0, 1 -> {
-        if (members.members().size() < MOST_MEMBERS && lastId < SimulatedCluster.MOST_MEMBERS) {
+        if (members.members().size() < MAX_MEMBERS && lastId < SimulatedCluster.MAX_MEMBERS) {
           add(random.nextInt(4) > 0);
         }
       }

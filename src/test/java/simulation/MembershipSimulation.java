@@ -24,7 +24,7 @@ final class MembershipSimulation extends Simulation {
 
   /// A member that was added last still takes the whole log.
   @Override
-  int patience() {
+  int maxWait() {
     return 200;
   }
 

@@ -81,11 +81,11 @@ final class RepeatingClient extends KeyClient {
           && id.sequence() == sequence
           && id.writer() == writer) {
         copy();
-        var patience = cluster.weather().clients().timeout().duration().toNanos() / 4;
+        var maxWait = cluster.weather().clients().timeout().duration().toNanos() / 4;
         var random = cluster.chance().clients();
-        cluster.eventQueue().after(Chance.exponential(patience, random), this::sendAgain);
+        cluster.eventQueue().after(Chance.exponential(maxWait, random), this::sendAgain);
         if (random.nextInt(4) == 0) {
-          cluster.eventQueue().after(Chance.exponential(4 * patience, random), this::copy);
+          cluster.eventQueue().after(Chance.exponential(4 * maxWait, random), this::copy);
         }
       }
     }

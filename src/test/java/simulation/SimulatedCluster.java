@@ -41,7 +41,7 @@ final class SimulatedCluster {
   static final long CLUSTER_ID = 7;
 
   /// The greatest number of members in a run, one after the other.
-  static final int MOST_MEMBERS = 20;
+  static final int MAX_MEMBERS = 20;
 
   private final BehaviorPool behaviors;
   private final EventQueue eventQueue = new EventQueue();
@@ -88,7 +88,7 @@ final class SimulatedCluster {
     this.peers =
         new PeerAddresses(
             CLUSTER_ID,
-            LongStream.rangeClosed(1, MOST_MEMBERS)
+            LongStream.rangeClosed(1, MAX_MEMBERS)
                 .mapToObj(MemberId::new)
                 .collect(toMap(id -> id, id -> "")));
     ids.forEach(id -> create(id, membership));

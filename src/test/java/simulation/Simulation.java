@@ -97,7 +97,7 @@ class Simulation {
   }
 
   /// The number of election timeouts in which a cluster without faults must recover.
-  int patience() {
+  int maxWait() {
     return 40;
   }
 
@@ -190,10 +190,10 @@ class Simulation {
   final void awaitLiveness(String failure, BooleanSupplier condition) {
     var step = election / 10;
     for (var waited = 0L; !condition.getAsBoolean(); waited += step) {
-      if (waited > patience() * election) {
+      if (waited > maxWait() * election) {
         cluster.note(cluster.states());
         throw new Violation(
-            "Liveness", failure + " in " + patience() + " election timeouts without faults");
+            "Liveness", failure + " in " + maxWait() + " election timeouts without faults");
       }
       cluster.runFor(step);
     }

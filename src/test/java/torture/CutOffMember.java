@@ -68,14 +68,14 @@ final class CutOffMember {
   }
 
   private int awaitLeader() {
-    Awaitility.await("one leader").atMost(Nemesis.PATIENCE).until(members::allFollowOne);
+    Awaitility.await("one leader").atMost(Nemesis.TIMEOUT).until(members::allFollowOne);
     return members.leader().orElseThrow();
   }
 
   private static <T> T get(CompletionStage<T> stage) {
     return stage
         .toCompletableFuture()
-        .orTimeout(Nemesis.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        .orTimeout(Nemesis.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join();
   }
 
@@ -120,7 +120,7 @@ final class CutOffMember {
   /// Repeats a put until it succeeds. Without an answer its outcome is unknown.
   private static void put(SampoClient client, String key, String value) {
     Awaitility.await("a put of " + value)
-        .atMost(Nemesis.PATIENCE)
+        .atMost(Nemesis.TIMEOUT)
         .pollInterval(Duration.ofMillis(100))
         .ignoreExceptions()
         .until(() -> get(client.put(key, value)).hasHeader());
@@ -129,7 +129,7 @@ final class CutOffMember {
   /// Takes changes until a value has come. A put that was repeated may come twice.
   private static void await(
       SinkQueueWithCancel<WatchUpdate> updates, Set<String> received, String value) {
-    long end = System.nanoTime() + Nemesis.PATIENCE.toNanos();
+    long end = System.nanoTime() + Nemesis.TIMEOUT.toNanos();
     while (!received.contains(value)) {
       if (System.nanoTime() > end) {
         throw new AssertionError("the watch goes on, but without " + value);

@@ -27,7 +27,7 @@ final class CutOffMemberTest {
     Path folder = Folders.create("CutOffMember-");
     var command =
         Sandbox.command(CutOffMember.class, List.of(folder.toString(), program.toString()));
-    var run = Processes.run(Map.of(), "", command, Nemesis.PATIENCE.multipliedBy(3));
+    var run = Processes.run(Map.of(), "", command, Nemesis.TIMEOUT.multipliedBy(3));
     assertThat(run.exitCode()).as("%s, logs in %s", run, folder).isZero();
     Folders.delete(folder);
   }

@@ -16,8 +16,8 @@ final class FaultPlan {
 
   private static final int SHORTEST_MS = 1000;
   private static final int LONGEST_MS = 5000;
-  private static final int LEAST_LOSS = 5;
-  private static final int MOST_LOSS = 40;
+  private static final int MIN_LOSS = 5;
+  private static final int MAX_LOSS = 40;
   private static final int LONGEST_DELAY_MS = 200;
 
   private enum Kind {
@@ -116,7 +116,7 @@ final class FaultPlan {
       case DEAFEN -> new Fault.Deafen(any, lasts);
       case DEAFEN_LEADER -> new Fault.Deafen(leader, lasts);
       case PART -> part(lasts);
-      case LOSE -> new Fault.Lose(random.nextInt(LEAST_LOSS, MOST_LOSS), lasts);
+      case LOSE -> new Fault.Lose(random.nextInt(MIN_LOSS, MAX_LOSS), lasts);
       case DELAY -> new Fault.Delay(Duration.ofMillis(random.nextInt(1, LONGEST_DELAY_MS)), lasts);
     };
   }

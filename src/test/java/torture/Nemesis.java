@@ -23,7 +23,7 @@ import sampo.tools.probe.Recorder;
 final class Nemesis {
 
   /// Longer than any start or election of a correct member, even on a busy machine.
-  static final Duration PATIENCE = Duration.ofMinutes(3);
+  static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   static final Duration POLL = Duration.ofMillis(20);
 
@@ -140,7 +140,7 @@ final class Nemesis {
 
   private void terminate(int index, Duration lasts) throws InterruptedException {
     MemberProcess member = processes.members().get(index);
-    if (!member.terminate(PATIENCE)) {
+    if (!member.terminate(TIMEOUT)) {
       errors.add(member + " does not end when told to: " + member.lastLogLines());
     }
     waitFor(lasts);
@@ -208,8 +208,8 @@ final class Nemesis {
           errors.add(member + " ended by itself: " + member.lastLogLines());
         }
       }
-      if (recorder.now() - healedAt > PATIENCE.toNanos()) {
-        errors.add("not all serve again within " + PATIENCE + " after " + fault);
+      if (recorder.now() - healedAt > TIMEOUT.toNanos()) {
+        errors.add("not all serve again within " + TIMEOUT + " after " + fault);
       }
       waitFor(POLL);
     }

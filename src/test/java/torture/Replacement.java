@@ -31,7 +31,7 @@ record Replacement(List<MemberProcess> members, MemberProcess old, MemberProcess
 
   /// Adds the new member to the cluster, starts it, and waits until it votes.
   ///
-  /// @throws TimeoutException if this takes longer than [Nemesis#PATIENCE]
+  /// @throws TimeoutException if this takes longer than [Nemesis#TIMEOUT]
   void join() throws InterruptedException, TimeoutException {
     var request = MemberAddRequest.newBuilder().addPeerURLs(by.peerUrl()).build();
     await(
@@ -47,7 +47,7 @@ record Replacement(List<MemberProcess> members, MemberProcess old, MemberProcess
 
   /// Removes the old member from the cluster, and waits until its process has ended by itself.
   ///
-  /// @throws TimeoutException if this takes longer than [Nemesis#PATIENCE]
+  /// @throws TimeoutException if this takes longer than [Nemesis#TIMEOUT]
   void removeOld() throws InterruptedException, TimeoutException {
     await(this::isRemoved, () -> old + " is not removed");
     await(() -> !old.runs(), () -> old + " was removed and still runs: " + old.lastLogLines());
@@ -94,7 +94,7 @@ record Replacement(List<MemberProcess> members, MemberProcess old, MemberProcess
 
   private static void await(BooleanSupplier condition, Supplier<String> failure)
       throws InterruptedException, TimeoutException {
-    long end = System.nanoTime() + Nemesis.PATIENCE.toNanos();
+    long end = System.nanoTime() + Nemesis.TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
         throw new TimeoutException(failure.get());

@@ -36,7 +36,7 @@ record TortureRun(
   private static final int CLIENTS = 8;
   private static final int KEYS = 10;
   private static final int CALLS_PER_SECOND = 40;
-  private static final int MOST_VIOLATIONS = 20;
+  private static final int MAX_VIOLATIONS = 20;
   private static final Plan.SideCounts SIDE_CLIENTS = new Plan.SideCounts(4, 3);
   private static final int HISTORY_READERS = 2;
   private static final int PERMISSION_CLIENTS = 3;
@@ -166,7 +166,7 @@ record TortureRun(
     findings.ifPresent(found -> System.out.println(found.text()));
     return findings.stream()
         .flatMap(found -> found.violations().stream())
-        .limit(MOST_VIOLATIONS)
+        .limit(MAX_VIOLATIONS)
         .map(Violation::toString)
         .toList();
   }
@@ -191,9 +191,9 @@ record TortureRun(
 
   /// Waits until all members follow one leader.
   ///
-  /// @return false if a member has ended, or after [Nemesis#PATIENCE]
+  /// @return false if a member has ended, or after [Nemesis#TIMEOUT]
   private static boolean awaitAll(MemberProcesses processes) throws InterruptedException {
-    long end = System.nanoTime() + Nemesis.PATIENCE.toNanos();
+    long end = System.nanoTime() + Nemesis.TIMEOUT.toNanos();
     while (System.nanoTime() < end) {
       if (processes.allFollowOne()) {
         return true;

@@ -120,7 +120,7 @@ final class Answer {
 
   /// Adds the ID of a lease to the fields.
   Answer lease(String name, long id) {
-    return number(name, Long.toString(id), LeaseCommand.hex(id));
+    return number(name, Long.toString(id), GoText.hex(id));
   }
 
   private Answer number(String name, String decimal, String hexadecimal) {
@@ -155,8 +155,8 @@ final class Answer {
   /// The whole text in a format, with its last line break.
   ///
   /// @throws CommandFailed if this answer has no table
-  ByteString in(ClientOptions.Format format) {
-    return switch (isText ? ClientOptions.Format.simple : format) {
+  ByteString in(OutputFormat format) {
+    return switch (isText ? OutputFormat.simple : format) {
       case simple -> lines(simple);
       case json ->
           ByteString.copyFromUtf8(
@@ -164,13 +164,13 @@ final class Answer {
       case fields -> joined(Field::line);
       case table -> {
         if (table == null) {
-          throw CommandFailed.unsupported(format);
+          throw format.unsupported();
         }
         yield ByteString.copyFromUtf8(table.text());
       }
       case protobuf -> {
         if (response == null) {
-          throw CommandFailed.unsupported(format);
+          throw format.unsupported();
         }
         yield response.toByteString();
       }

@@ -26,15 +26,6 @@ import sampo.tools.proxy.Endpoint;
 /// The options of every client command: endpoints, timeouts, output format, TLS and user.
 final class ClientOptions {
 
-  /// The values of `--write-out`.
-  enum Format {
-    simple,
-    json,
-    fields,
-    table,
-    protobuf
-  }
-
   private static final String MEMORY = "process_resident_memory_bytes ";
 
   @Option(
@@ -48,7 +39,7 @@ final class ClientOptions {
       names = {"-w", "--write-out"},
       defaultValue = "simple",
       description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-  private Format format = Format.simple;
+  private OutputFormat format = OutputFormat.simple;
 
   @Option(
       names = "--dial-timeout",
@@ -113,8 +104,8 @@ final class ClientOptions {
   ///
   /// @throws sampo.tls.InvalidTls if a file cannot be used
   Dial dial() {
-    if (format == Format.table && !(spec.userObject() instanceof Tabular)) {
-      throw CommandFailed.unsupported(format);
+    if (format == OutputFormat.table && !(spec.userObject() instanceof Tabular)) {
+      throw format.unsupported();
     }
     boolean secure = endpoints().stream().anyMatch(Dial::isSecure);
     return new Dial(secure ? security.context() : null, user.login(this));
@@ -174,7 +165,7 @@ final class ClientOptions {
     output().print(answer);
   }
 
-  Format format() {
+  OutputFormat format() {
     return format;
   }
 

@@ -18,10 +18,6 @@ final class CommandFailed extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  static CommandFailed unsupported(ClientOptions.Format format) {
-    return new CommandFailed(UNSUPPORTED, format + " not supported as output format");
-  }
-
   int exitCode() {
     return exitCode;
   }

@@ -29,9 +29,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import sampo.client.LostConnection;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.StatusRequest;
+import sampo.net.RetryPolicy;
 import sampo.tools.probe.Login;
 
 /// The connections of a command to the members, which it tries in the given order.
@@ -107,7 +107,7 @@ final class Connection implements AutoCloseable {
       try {
         return stream(method, request).next();
       } catch (NoMemberAnswers | StatusRuntimeException failed) {
-        if (!mayPass(failed)) {
+        if (!isRetryable(RetryPolicy.FAILOVER, failed)) {
           throw failed;
         }
         pause();
@@ -115,11 +115,11 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /// Whether a request can succeed when it is sent again: its member has failed, or none was there.
-  static boolean mayPass(RuntimeException failed) {
+  /// Whether a request is retried: by the policy, or because no member was reached.
+  static boolean isRetryable(RetryPolicy policy, RuntimeException failed) {
     return failed instanceof NoMemberAnswers
         || (failed instanceof StatusRuntimeException refused
-            && LostConnection.isUnavailable(refused.getStatus()));
+            && policy.isRetryable(refused.getStatus()));
   }
 
   /// Waits before a request is sent again.
@@ -259,7 +259,7 @@ final class Connection implements AutoCloseable {
   }
 
   private static boolean isUnavailable(StatusRuntimeException failure) {
-    return neverReached(failure) || LostConnection.isUnavailable(failure.getStatus());
+    return neverReached(failure) || RetryPolicy.FAILOVER.isRetryable(failure.getStatus());
   }
 
   static boolean neverReached(StatusRuntimeException failure) {

@@ -15,6 +15,7 @@ import sampo.etcd.mvccpb.KeyValue;
 import sampo.etcd.v3electionpb.CampaignRequest;
 import sampo.etcd.v3electionpb.ElectionGrpc;
 import sampo.etcd.v3electionpb.LeaderRequest;
+import sampo.net.RetryPolicy;
 
 /// `sampo elect`.
 @Command(
@@ -107,7 +108,8 @@ final class ElectCommand implements Callable<Integer> {
         if (Thread.interrupted()) {
           return;
         }
-        if (!Connection.mayPass(failed) || (!hasBegun && last.getKey().isEmpty())) {
+        if (!Connection.isRetryable(RetryPolicy.FAILOVER, failed)
+            || (!hasBegun && last.getKey().isEmpty())) {
           throw failed;
         }
       }
@@ -116,7 +118,7 @@ final class ElectCommand implements Callable<Integer> {
   }
 
   private void print(RangeResponse leader) {
-    options.output().get(leader, Get.Show.PAIRS);
+    options.output().get(leader, RangeView.PAIRS);
     System.out.flush();
   }
 }

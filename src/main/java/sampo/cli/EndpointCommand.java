@@ -141,7 +141,7 @@ final class EndpointCommand {
           answer.line(
               "%s is healthy: successfully committed proposal: took = %s"
                   .formatted(one.endpoint(), GoText.duration(one.took())));
-        } else if (options.format() == ClientOptions.Format.simple) {
+        } else if (options.format() == OutputFormat.simple) {
           spec.commandLine()
               .getErr()
               .printf(

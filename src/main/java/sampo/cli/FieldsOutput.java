@@ -16,7 +16,7 @@ import sampo.etcd.mvccpb.KeyValue;
 /// Prints responses as etcdctl's `-w fields` and `-w table` do.
 ///
 /// @param hex whether IDs are printed as hexadecimal numbers
-record FieldsOutput(PrintStream out, ClientOptions.Format format, boolean hex) implements Output {
+record FieldsOutput(PrintStream out, OutputFormat format, boolean hex) implements Output {
 
   @Override
   public void put(PutResponse response) {
@@ -25,7 +25,7 @@ record FieldsOutput(PrintStream out, ClientOptions.Format format, boolean hex) i
   }
 
   @Override
-  public void get(Iterator<RangeResponse> chunks, Get.Show show) {
+  public void get(Iterator<RangeResponse> chunks, RangeView show) {
     var chunk = chunks.next();
     print(Answer.of(chunk));
     pairs("", chunk.getKvsList());
@@ -47,7 +47,7 @@ record FieldsOutput(PrintStream out, ClientOptions.Format format, boolean hex) i
     print(Answer.of(response).field("Succeeded", response.getSucceeded()));
     for (ResponseOp op : response.getResponsesList()) {
       switch (op.getResponseCase()) {
-        case RESPONSE_RANGE -> get(op.getResponseRange(), Get.Show.PAIRS);
+        case RESPONSE_RANGE -> get(op.getResponseRange(), RangeView.PAIRS);
         case RESPONSE_PUT -> put(op.getResponsePut());
         case RESPONSE_DELETE_RANGE -> del(op.getResponseDeleteRange());
         case RESPONSE_TXN -> txn(op.getResponseTxn());
@@ -68,13 +68,13 @@ record FieldsOutput(PrintStream out, ClientOptions.Format format, boolean hex) i
   }
 
   private ByteString text(Answer answer) {
-    return hex && format == ClientOptions.Format.fields ? answer.fieldsInHex() : answer.in(format);
+    return hex && format == OutputFormat.fields ? answer.fieldsInHex() : answer.in(format);
   }
 
   @Override
   public void status(Map<String, StatusResponse> byEndpoint) {
     print(MemberStatus.answer(byEndpoint, true));
-    if (format == ClientOptions.Format.table) {
+    if (format == OutputFormat.table) {
       MemberStatus.sampoVersions(byEndpoint).forEach(out::println);
     }
   }

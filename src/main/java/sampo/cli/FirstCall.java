@@ -24,7 +24,7 @@ import sampo.threads.Threads;
 /// 2. A transaction that waits for the leader. It never writes, but is proposed like one that does.
 final class FirstCall {
 
-  private static final int PATIENCE_SECONDS = 5;
+  private static final int TIMEOUT_SECONDS = 5;
   private static final ByteString KEY = ByteString.copyFromUtf8("\0");
 
   private FirstCall() {}
@@ -44,7 +44,7 @@ final class FirstCall {
         NettyChannelBuilder.forAddress(address).usePlaintext().directExecutor().build();
     try {
       var member =
-          KVGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+          KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       var read = RangeRequest.newBuilder().setKey(KEY);
       var ignored = member.range(read.setSerializable(true).build());
       var _ = member.txn(withoutEffect());

@@ -33,6 +33,9 @@ import sampo.config.flags.GoSyntax;
 /// word that is not UTF-8 is rejected for it.
 final class FlagSyntax {
 
+  /// The name of the command that runs a member.
+  static final String SERVER = "server";
+
   /// Stands for `--`, which can be the value of a flag. No [RawText] has an unpaired high
   /// surrogate.
   private static final String END_OF_FLAGS = "\uD800";
@@ -93,9 +96,9 @@ final class FlagSyntax {
       Stack<String> stack, CommandSpec program, Map<String, String> variables) {
     var line = LeadingOptions.split(program, List.copyOf(stack).reversed());
     var rewritten = new ArrayList<String>();
-    if (line.commands().getLast().userObject() instanceof Server) {
+    if (line.commands().getLast().name().equals(SERVER)) {
       // etcd reads its flags with Go's own package, which FlagNames imitates.
-      rewritten.add(Server.NAME);
+      rewritten.add(SERVER);
       line.words().forEach(word -> rewritten.add(word.equals("--") ? END_OF_FLAGS : word));
     } else {
       new FlagSyntax(line).read(variables).write(rewritten);

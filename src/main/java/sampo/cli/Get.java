@@ -21,14 +21,6 @@ import sampo.etcd.etcdserverpb.RangeResponse;
     mixinStandardHelpOptions = true)
 public final class Get implements Callable<Integer> {
 
-  /// The part of a response that is printed.
-  enum Show {
-    PAIRS,
-    KEYS,
-    VALUES,
-    COUNT
-  }
-
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private Arguments arguments = new Arguments();
 
@@ -168,13 +160,13 @@ public final class Get implements Callable<Integer> {
         .iterator();
   }
 
-  private Show show() {
+  private RangeView show() {
     if (arguments.countOnly) {
-      return Show.COUNT;
+      return RangeView.COUNT;
     }
     if (arguments.keysOnly) {
-      return Show.KEYS;
+      return RangeView.KEYS;
     }
-    return valuesOnly ? Show.VALUES : Show.PAIRS;
+    return valuesOnly ? RangeView.VALUES : RangeView.PAIRS;
   }
 }

@@ -94,4 +94,9 @@ final class GoText {
         .stripTrailingZeros()
         .toPlainString();
   }
+
+  /// The ID as Go's `%016x` prints it, which has a sign.
+  static String hex(long id) {
+    return id < 0 ? String.format(Locale.ROOT, "-%015x", -id) : HexFormat.of().toHexDigits(id);
+  }
 }

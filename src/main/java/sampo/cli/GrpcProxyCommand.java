@@ -49,7 +49,7 @@ final class GrpcProxyCommand implements Callable<Integer> {
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.proxy");
 
   /// The time for a connection, and for a handshake.
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /// How long a member that cannot be reached is left out.
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
@@ -172,10 +172,10 @@ final class GrpcProxyCommand implements Callable<Integer> {
     }
     var members = options.endpoints(security.isOn());
     boolean secure = members.stream().anyMatch(Endpoint::secure);
-    var dialer = new Dialer(secure ? security.ofJdk() : null, PATIENCE);
+    var dialer = new Dialer(secure ? security.ofJdk() : null, TIMEOUT);
     var pool = new EndpointPool(members, dialer, RETRY_DELAY, System::nanoTime);
     LiveTls tls = tls();
-    try (var port = options.listen(new GrpcProxy(pool, tls, PATIENCE));
+    try (var port = options.listen(new GrpcProxy(pool, tls, TIMEOUT));
         var _ = listenForMetrics(pool, tls);
         var worker = Worker.start("endpoints")) {
       if (syncInterval.isPositive()) {
@@ -230,14 +230,14 @@ final class GrpcProxyCommand implements Callable<Integer> {
     }
     var ofPort = metricsAddress.startsWith("http://") ? null : tls;
     return ProxyOptions.listen(
-        "--metrics-addr", metricsAddress, new GrpcProxy(pool, ofPort, PATIENCE));
+        "--metrics-addr", metricsAddress, new GrpcProxy(pool, ofPort, TIMEOUT));
   }
 
   /// Asks the cluster for its members. Learners serve no linearizable reads, so they are left out.
   private void update(EndpointPool pool, boolean secure) {
     var known = pool.endpoints().stream().map(Endpoint::toString).toList();
     var dial = new Dial(secure ? security.context() : null, null);
-    try (var cluster = new Connection(known, dial, PATIENCE, PATIENCE)) {
+    try (var cluster = new Connection(known, dial, TIMEOUT, TIMEOUT)) {
       MemberListResponse members =
           cluster.read(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
       pool.replace(

@@ -49,12 +49,12 @@ final class HeapReturn {
   static void start() {
     if (Boolean.getBoolean(CONCURRENT)) {
       var tended = new HeapReturn(new OfJvm());
-      var _ = Worker.start("heap-return").every("the return of memory", INTERVAL, tended::tend);
+      var _ = Worker.start("heap-return").every("the return of memory", INTERVAL, tended::tick);
     }
   }
 
   /// Must be called once in each interval.
-  void tend() {
+  void tick() {
     long allocated = heap.used() - used;
     long committed = heap.committed();
     atRest = Math.min(atRest, committed);

@@ -22,7 +22,7 @@ record JsonOutput(PrintStream out) implements Output {
   }
 
   @Override
-  public void get(Iterator<RangeResponse> chunks, Get.Show show) {
+  public void get(Iterator<RangeResponse> chunks, RangeView show) {
     line(chunks);
   }
 
@@ -43,7 +43,7 @@ record JsonOutput(PrintStream out) implements Output {
 
   @Override
   public void print(Answer answer) {
-    Output.write(answer.in(ClientOptions.Format.json), out);
+    Output.write(answer.in(OutputFormat.json), out);
   }
 
   private void line(Message message) {

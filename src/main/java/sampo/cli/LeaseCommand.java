@@ -2,8 +2,6 @@ package sampo.cli;
 
 import io.grpc.StatusRuntimeException;
 import java.util.Base64;
-import java.util.HexFormat;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -37,11 +35,6 @@ final class LeaseCommand {
 
   private LeaseCommand() {}
 
-  /// The ID as Go's `%016x` prints it, which has a sign.
-  static String hex(long id) {
-    return id < 0 ? String.format(Locale.ROOT, "-%015x", -id) : HexFormat.of().toHexDigits(id);
-  }
-
   /// Reads an ID with a sign, or as 64 bits without one.
   ///
   /// @throws IllegalArgumentException if it is no hexadecimal number
@@ -63,7 +56,8 @@ final class LeaseCommand {
   private static Answer answer(LeaseKeepAliveResponse response) {
     return Answer.of(response)
         .line(
-            "lease %s keepalived with TTL(%d)".formatted(hex(response.getID()), response.getTTL()))
+            "lease %s keepalived with TTL(%d)"
+                .formatted(GoText.hex(response.getID()), response.getTTL()))
         .lease("ID", response.getID())
         .field("TTL", response.getTTL())
         .json(
@@ -105,7 +99,8 @@ final class LeaseCommand {
       var response = trying("grant", () -> cluster.write(LeaseGrpc.getLeaseGrantMethod(), request));
       return Answer.of(response)
           .line(
-              "lease %s granted with TTL(%ds)".formatted(hex(response.getID()), response.getTTL()))
+              "lease %s granted with TTL(%ds)"
+                  .formatted(GoText.hex(response.getID()), response.getTTL()))
           .lease("ID", response.getID())
           .field("TTL", response.getTTL())
           .json(
@@ -128,7 +123,7 @@ final class LeaseCommand {
       var request = LeaseRevokeRequest.newBuilder().setID(id).build();
       return Answer.of(
               trying("revoke", () -> cluster.write(LeaseGrpc.getLeaseRevokeMethod(), request)))
-          .line("lease %s revoked".formatted(hex(id)));
+          .line("lease %s revoked".formatted(GoText.hex(id)));
     }
   }
 
@@ -166,13 +161,13 @@ final class LeaseCommand {
                               keys.isEmpty() ? "null" : base64)));
       keys.forEach(key -> answer.field("Key", GoText.quoted(key)));
       if (response.getGrantedTTL() == 0 && response.getTTL() == -1) {
-        return answer.line("lease %s already expired".formatted(hex(response.getID())));
+        return answer.line("lease %s already expired".formatted(GoText.hex(response.getID())));
       }
       var names = keys.stream().map(RawText::of).collect(Collectors.joining(" "));
       return answer.line(
           "lease %s granted with TTL(%ds), remaining(%ds)%s"
               .formatted(
-                  hex(response.getID()),
+                  GoText.hex(response.getID()),
                   response.getGrantedTTL(),
                   response.getTTL(),
                   withKeys ? ", attached keys([" + names + "])" : ""));
@@ -196,7 +191,7 @@ final class LeaseCommand {
                       leases.stream()
                           .map(lease -> "{\"id\":%d}".formatted(lease.getID()))
                           .collect(Collectors.joining(",", "\"leases\":[", "]"))));
-      leases.forEach(lease -> answer.line(hex(lease.getID())).lease("ID", lease.getID()));
+      leases.forEach(lease -> answer.line(GoText.hex(lease.getID())).lease("ID", lease.getID()));
       return answer;
     }
   }
@@ -231,8 +226,8 @@ final class LeaseCommand {
         try (var _ = ClosedPipe.watch()) {
           renewal.run(response -> options.print(answer(response)));
         }
-        if (options.format() == ClientOptions.Format.simple) {
-          System.out.println("lease %s expired or revoked.".formatted(hex(id)));
+        if (options.format() == OutputFormat.simple) {
+          System.out.println("lease %s expired or revoked.".formatted(GoText.hex(id)));
         }
       }
       return 0;

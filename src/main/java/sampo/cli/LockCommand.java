@@ -69,7 +69,7 @@ final class LockCommand implements Callable<Integer> {
       if (held.getKvsCount() == 0) {
         throw new CommandFailed(CommandFailed.FAILED, "lock lost on init");
       }
-      options.output().get(held, Get.Show.PAIRS);
+      options.output().get(held, RangeView.PAIRS);
       System.out.flush();
       try {
         lease.awaitEnd();

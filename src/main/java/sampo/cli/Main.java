@@ -7,10 +7,8 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
-import picocli.CommandLine.IVersionProvider;
 import sampo.SampoNode;
 import sampo.config.LogSettings;
-import sampo.config.SampoVersion;
 import sampo.config.flags.Environment;
 import sampo.config.flags.UnsupportedFlags;
 
@@ -20,7 +18,7 @@ import sampo.config.flags.UnsupportedFlags;
     description = "A replicated key-value store that speaks etcd's v3 API.",
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class,
+    versionProvider = VersionText.class,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       Put.class,
@@ -186,11 +184,4 @@ public final class Main {
   /// The program with only one command.
   @Command(name = "sampo", exitCodeOnInvalidInput = 128)
   private static final class OnlyOne {}
-
-  static final class Version implements IVersionProvider {
-    @Override
-    public String[] getVersion() {
-      return new String[] {"sampo " + SampoVersion.CURRENT};
-    }
-  }
 }

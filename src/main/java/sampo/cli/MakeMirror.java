@@ -21,6 +21,7 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.net.RetryPolicy;
 import sampo.tls.ClientContext;
 
 /// `sampo make-mirror`.
@@ -250,7 +251,7 @@ final class MakeMirror implements Callable<Integer> {
         copied.addAndGet(request.getSuccessCount());
         return;
       } catch (NoMemberAnswers | io.grpc.StatusRuntimeException failed) {
-        if (copied.get() == 0 || !Connection.mayPass(failed)) {
+        if (copied.get() == 0 || !Connection.isRetryable(RetryPolicy.FAILOVER, failed)) {
           throw failed;
         }
         Connection.pause();

@@ -39,7 +39,7 @@ final class ManPages {
 
   private String of(CommandSpec command) {
     var help = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF));
-    var version = new Main.Version().getVersion()[0];
+    var version = new VersionText().getVersion()[0];
     macro(".TH %s 1 \"\" \"%s\" \"Sampo Manual\"", name(command).toUpperCase(Locale.ROOT), version);
     macro(".nh\n.ad l\n.SH NAME\n%s \\- %s", name(command), escaped(HelpText.summary(command)));
     macro(

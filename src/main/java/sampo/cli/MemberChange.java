@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
-import sampo.client.LostConnection;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
@@ -25,6 +24,7 @@ import sampo.etcd.etcdserverpb.MemberRemoveResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
+import sampo.net.RetryPolicy;
 
 /// A command that changes the membership or the leader.
 ///
@@ -53,7 +53,7 @@ abstract class MemberChange implements Callable<Integer> {
   }
 
   final void say(String line) {
-    if (options.format() == ClientOptions.Format.simple) {
+    if (options.format() == OutputFormat.simple) {
       options.print(Answer.ofText(line));
     } else {
       spec.commandLine().getErr().println(line);
@@ -222,7 +222,7 @@ abstract class MemberChange implements Callable<Integer> {
         if (isRetry && applied != null && lostResponse != null && text.equals(applied.text())) {
           return lostResponse.apply(list(cluster));
         }
-        if (!LostConnection.isUnavailable(e.getStatus()) || System.nanoTime() - deadline > 0) {
+        if (!RetryPolicy.FAILOVER.isRetryable(e.getStatus()) || System.nanoTime() - deadline > 0) {
           throw e;
         }
         say("not yet: " + text);

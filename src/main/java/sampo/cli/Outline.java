@@ -19,7 +19,7 @@ final class Outline {
 
   static CommandLine program() {
     var main = Main.class.getAnnotation(Command.class);
-    var program = of(main).mixinStandardHelpOptions(true).versionProvider(new Main.Version());
+    var program = of(main).mixinStandardHelpOptions(true).versionProvider(new VersionText());
     for (Class<?> type : main.subcommands()) {
       add(program, type);
     }

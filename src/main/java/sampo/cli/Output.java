@@ -23,9 +23,9 @@ sealed interface Output permits SimpleOutput, JsonOutput, FieldsOutput, Protobuf
   /// Prints each chunk before it reads the next one.
   ///
   /// @param chunks the parts of one response, as [RangeChunks] has them
-  void get(Iterator<RangeResponse> chunks, Get.Show show);
+  void get(Iterator<RangeResponse> chunks, RangeView show);
 
-  default void get(RangeResponse response, Get.Show show) {
+  default void get(RangeResponse response, RangeView show) {
     get(List.of(response).iterator(), show);
   }
 

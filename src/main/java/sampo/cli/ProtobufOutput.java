@@ -21,7 +21,7 @@ record ProtobufOutput(PrintStream out) implements Output {
   }
 
   @Override
-  public void get(Iterator<RangeResponse> chunks, Get.Show show) {
+  public void get(Iterator<RangeResponse> chunks, RangeView show) {
     // In protobuf, the concatenation of messages is the message that merges them.
     chunks.forEachRemaining(this::bytes);
   }
@@ -43,7 +43,7 @@ record ProtobufOutput(PrintStream out) implements Output {
 
   @Override
   public void print(Answer answer) {
-    Output.write(answer.in(ClientOptions.Format.protobuf), out);
+    Output.write(answer.in(OutputFormat.protobuf), out);
   }
 
   private void bytes(Message response) {

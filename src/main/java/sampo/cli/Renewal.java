@@ -1,12 +1,12 @@
 package sampo.cli;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveResponse;
+import sampo.net.RetryPolicy;
 
 /// Keeps a lease alive: renews it after each third of its time. If no member answers, it tries
 /// again until the lease must have ended.
@@ -33,7 +33,7 @@ record Renewal(Connection cluster, long lease) {
         end = sent + TimeUnit.SECONDS.toNanos(response.getTTL());
         TimeUnit.MILLISECONDS.sleep(response.getTTL() * 1000 / 3);
       } catch (NoMemberAnswers | StatusRuntimeException failed) {
-        if (end == Long.MAX_VALUE || !mayPass(failed)) {
+        if (end == Long.MAX_VALUE || !Connection.isRetryable(RetryPolicy.RENEWAL, failed)) {
           throw failed;
         }
         if (System.nanoTime() - end > 0) {
@@ -42,10 +42,5 @@ record Renewal(Connection cluster, long lease) {
         Connection.pause();
       }
     }
-  }
-
-  private static boolean mayPass(RuntimeException failed) {
-    return Connection.mayPass(failed)
-        || Status.fromThrowable(failed).getCode() == Status.Code.DEADLINE_EXCEEDED;
   }
 }

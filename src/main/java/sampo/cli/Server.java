@@ -32,7 +32,7 @@ import sampo.node.PrivateFiles;
     },
     customSynopsis = "sampo server [OPTIONS]",
     preprocessor = FlagNames.class,
-    versionProvider = Main.Version.class,
+    versionProvider = VersionText.class,
     sortOptions = false,
     exitCodeOnInvalidInput = 1,
     mixinStandardHelpOptions = true)
@@ -40,7 +40,7 @@ final class Server implements Callable<Integer> {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
-  static final String NAME = "server";
+  static final String NAME = FlagSyntax.SERVER;
   static final String AS_ETCD = "etcd";
 
   /// Starts a member and returns once it serves clients.

@@ -40,7 +40,7 @@ record SimpleOutput(PrintStream out, boolean hex) implements Output {
   }
 
   @Override
-  public void get(Iterator<RangeResponse> chunks, Get.Show show) {
+  public void get(Iterator<RangeResponse> chunks, RangeView show) {
     chunks.forEachRemaining(
         chunk -> {
           switch (show) {
@@ -70,7 +70,7 @@ record SimpleOutput(PrintStream out, boolean hex) implements Output {
     for (ResponseOp op : response.getResponsesList()) {
       out.println();
       switch (op.getResponseCase()) {
-        case RESPONSE_RANGE -> get(op.getResponseRange(), Get.Show.PAIRS);
+        case RESPONSE_RANGE -> get(op.getResponseRange(), RangeView.PAIRS);
         case RESPONSE_PUT -> put(op.getResponsePut());
         case RESPONSE_DELETE_RANGE -> del(op.getResponseDeleteRange());
         case RESPONSE_TXN -> txn(op.getResponseTxn());
@@ -81,7 +81,7 @@ record SimpleOutput(PrintStream out, boolean hex) implements Output {
 
   @Override
   public void print(Answer answer) {
-    Output.write(hex ? answer.inHex() : answer.in(ClientOptions.Format.simple), out);
+    Output.write(hex ? answer.inHex() : answer.in(OutputFormat.simple), out);
   }
 
   @Override

@@ -50,10 +50,10 @@ final class Top implements Callable<Integer> {
       throw options.misuse("--interval must be at least 1");
     }
     try (var reports = new MemberReports(options)) {
-      if (options.format() == ClientOptions.Format.json) {
+      if (options.format() == OutputFormat.json) {
         options.print(Answer.ofMembers(json(ask(reports))));
-      } else if (options.format() != ClientOptions.Format.simple) {
-        throw CommandFailed.unsupported(options.format());
+      } else if (options.format() != OutputFormat.simple) {
+        throw options.format().unsupported();
       } else if (once || !Keyboard.isThere()) {
         TopScreen.of(ask(reports))
             .lines(Integer.MAX_VALUE, Integer.MAX_VALUE)

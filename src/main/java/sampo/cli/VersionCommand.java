@@ -22,6 +22,6 @@ final class VersionCommand implements Runnable {
     var api = EtcdVersion.CLUSTER;
     System.out.println("etcdctl version: " + EtcdVersion.SERVER);
     System.out.println("API version: " + api.substring(0, api.lastIndexOf('.')));
-    System.out.println(new Main.Version().getVersion()[0].replaceFirst(" ", " version: "));
+    System.out.println(new VersionText().getVersion()[0].replaceFirst(" ", " version: "));
   }
 }

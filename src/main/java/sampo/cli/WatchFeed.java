@@ -8,12 +8,12 @@ import io.grpc.stub.MetadataUtils;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import sampo.client.LostConnection;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.etcdserverpb.WatchProgressRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.net.RetryPolicy;
 
 /// The events of a watch. If its member fails, the watch goes on at another one, without a missing
 /// or repeated event.
@@ -115,7 +115,7 @@ final class WatchFeed {
       }
       return false;
     } catch (StatusException e) {
-      if (LostConnection.isUnavailable(e.getStatus())) {
+      if (RetryPolicy.FAILOVER.isRetryable(e.getStatus())) {
         cluster.note(endpoint, e);
         return false;
       }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.Member;
+import sampo.net.RetryPolicy;
 import sampo.threads.Failures;
 
 /// One request in flight.
@@ -90,7 +91,7 @@ final class ClientCall<R> {
   }
 
   /// The times of `knock-timeout` in which members that have never been reachable can start.
-  private static final int PATIENCE = 3;
+  private static final int TIMEOUT = 3;
 
   private final ClientThreads threads;
   private final ClientSettings settings;
@@ -220,7 +221,7 @@ final class ClientCall<R> {
   }
 
   private void pause() {
-    boolean isOver = System.nanoTime() - begunNanos > PATIENCE * settings.knockTimeout().toNanos();
+    boolean isOver = System.nanoTime() - begunNanos > TIMEOUT * settings.knockTimeout().toNanos();
     if (route.isHopeless(isOver) && stage.get() instanceof Seeking) {
       end(was -> noMemberReachable());
     } else if (stage.get() != Over.OVER) {
@@ -247,7 +248,7 @@ final class ClientCall<R> {
       var numbered = write;
       var id = numbered == null ? null : numbered.id();
       observed.sent();
-      var sent = connection.ask(request.kind(), request.bytes(), id, patience());
+      var sent = connection.ask(request.kind(), request.bytes(), id, maxWait());
       proceed(
           sent.handle((answer, failure) -> () -> onEnd(connection, answer, failure)),
           Runnable::run);
@@ -281,7 +282,7 @@ final class ClientCall<R> {
     return now instanceof Sent sent ? sent.refused : Optional.empty();
   }
 
-  private Duration patience() {
+  private Duration maxWait() {
     var left = Duration.ofNanos(Math.max(deadlineNanos - System.nanoTime(), 1_000_000));
     return isRepeatable() ? Collections.min(List.of(left, settings.attemptTimeout())) : left;
   }
@@ -335,7 +336,8 @@ final class ClientCall<R> {
   private void refused(MemberConnection connection, EtcdError error) {
     boolean wasApplied = error == EtcdError.RESPONSE_LOST;
     mayBeApplied |= isWrite() && leavesOpen(error);
-    if ((isRepeatable() || hasNoEffect(error)) && mayPass(error)) {
+    if ((isRepeatable() || hasNoEffect(error))
+        && RetryPolicy.CLIENT_CALL.isRetryable(error.code(), error)) {
       if (enter(new Refused(error))) {
         tried.add(connection);
         pause();
@@ -361,13 +363,6 @@ final class ClientCall<R> {
               case READ -> new ClientException.MemberFailed(what, cause);
               case WRITE -> outcomeUnknown(what, cause);
             });
-  }
-
-  private static boolean mayPass(EtcdError error) {
-    return switch (error.code()) {
-      case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELED -> true;
-      default -> error == EtcdError.NOT_SUPPORTED_FOR_LEARNER;
-    };
   }
 
   /// Whether this member does not serve the write, but another one may.

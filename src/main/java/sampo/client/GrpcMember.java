@@ -32,6 +32,7 @@ import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
+import sampo.net.RetryPolicy;
 import sampo.raft.WriteId;
 import sampo.tls.ClientContext;
 
@@ -281,7 +282,7 @@ final class GrpcMember
             }
             boolean isSilent =
                 status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                    || LostConnection.isUnavailable(status);
+                    || RetryPolicy.FAILOVER.isRetryable(status);
             if (sent.isSent() || !isSilent) {
               complete(answer, status);
             } else {
@@ -317,7 +318,7 @@ final class GrpcMember
     boolean isSilent =
         switch (status.getCode()) {
           case OK, DEADLINE_EXCEEDED, CANCELLED -> true;
-          default -> LostConnection.isUnavailable(status);
+          default -> RetryPolicy.FAILOVER.isRetryable(status);
         };
     if (isSilent) {
       answer.completeExceptionally(status.asRuntimeException());

@@ -118,8 +118,8 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
     } else if (over != null) {
       GrpcMember.complete(answer, over);
     } else {
-      var patience = Collections.min(List.of(timeout.dividedBy(2), poll.patience()));
-      awaitProgress(answer, patience, timeout.minus(patience).dividedBy(3));
+      var maxWait = Collections.min(List.of(timeout.dividedBy(2), poll.maxWait()));
+      awaitProgress(answer, maxWait, timeout.minus(maxWait).dividedBy(3));
     }
     return answer;
   }
@@ -132,8 +132,8 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
   }
 
   private void awaitProgress(
-      CompletableFuture<AskProtocol.Answer> answer, Duration patience, Duration step) {
-    var timer = member.after(patience, () -> askProgress(answer, step));
+      CompletableFuture<AskProtocol.Answer> answer, Duration maxWait, Duration step) {
+    var timer = member.after(maxWait, () -> askProgress(answer, step));
     answer.whenComplete((done, failure) -> timer.cancel());
   }
 

@@ -211,11 +211,11 @@ final class MemberConnection {
     }
   }
 
-  private Unreachable silent(Duration patience) {
+  private Unreachable silent(Duration maxWait) {
     var known = reason;
     return known != null
         ? known
-        : new Unreachable("did not answer within " + patience.toMillis() + " ms");
+        : new Unreachable("did not answer within " + maxWait.toMillis() + " ms");
   }
 
   /// Sends a request to the member, which must be reachable. It counts as unreachable if it does

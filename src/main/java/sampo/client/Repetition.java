@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
+import sampo.net.RetryPolicy;
 import sampo.threads.Failures;
 
 /// Repeats requests whose failure may pass.
@@ -29,7 +29,7 @@ final class Repetition {
               if (failure == null) {
                 return CompletableFuture.completedStage(answer);
               }
-              return mayPass(Failures.cause(failure)) && goesOn.getAsBoolean()
+              return isRetryable(Failures.cause(failure)) && goesOn.getAsBoolean()
                   ? pause.get().thenCompose(passed -> of(request, pause, goesOn))
                   : CompletableFuture.<R>failedStage(Failures.cause(failure));
             })
@@ -37,12 +37,9 @@ final class Repetition {
   }
 
   /// Whether the same request may succeed at another time.
-  static boolean mayPass(Throwable failure) {
+  static boolean isRetryable(Throwable failure) {
     if (failure instanceof EtcdException refused) {
-      return switch (refused.code()) {
-        case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELED -> true;
-        default -> refused.error() == EtcdError.TOO_MANY_REQUESTS;
-      };
+      return RetryPolicy.CLIENT_RECIPE.isRetryable(refused.code(), refused.error());
     }
     return failure instanceof ClientException.NoMemberReachable
         || failure instanceof ClientException.TimedOut

@@ -7,6 +7,7 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import sampo.text.HostNames;
 import sampo.tls.CertificateSource;
@@ -17,6 +18,9 @@ import scala.Option;
 
 /// TLS for the remoting of an application, with the secret that members share. Remoting creates it
 /// by the class name that [SampoClient#config] sets.
+///
+/// Not for applications: this class is public only because Pekko creates it by its name.
+@InternalApi
 public final class SecretEngines implements SSLEngineProvider {
 
   static final String FILE = "sampo.client.peer-secret-file";

@@ -28,7 +28,7 @@ final class WatchRequests implements WatchSteps.Requests {
   private final int maxBytes;
 
   /// The time that a member waits for events. It answers well within the timeout of an attempt.
-  private final Duration patience;
+  private final Duration maxWait;
 
   WatchRequests(
       ClientThreads threads, ClientSettings settings, ClientCall.Route route, ClientCalls calls) {
@@ -48,7 +48,7 @@ final class WatchRequests implements WatchSteps.Requests {
     this.route = route;
     this.calls = calls;
     this.maxBytes = calls.maxBytes();
-    this.patience =
+    this.maxWait =
         Collections.min(List.of(settings.attemptTimeout().dividedBy(2), WatchPoll.MAX_WAIT));
   }
 
@@ -60,7 +60,7 @@ final class WatchRequests implements WatchSteps.Requests {
   @Override
   public CompletionStage<WatchResponse> events(WatchCreateRequest request, int received) {
     var numbered = request.toBuilder().setWatchId(watch).build();
-    var poll = new WatchPoll(numbered, received, patience, maxBytes);
+    var poll = new WatchPoll(numbered, received, maxWait, maxBytes);
     return calls
         .start(patient, route, ClientRequest.of(poll))
         .whenComplete(
@@ -84,6 +84,6 @@ final class WatchRequests implements WatchSteps.Requests {
 
   @Override
   public CompletionStage<?> pause() {
-    return threads.pause(patience);
+    return threads.pause(maxWait);
   }
 }

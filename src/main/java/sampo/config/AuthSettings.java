@@ -13,8 +13,8 @@ import java.util.Map;
 /// @param tokenTtl time after which an unused simple token expires (`--auth-token-ttl`)
 public record AuthSettings(Token token, int bcryptCost, Duration tokenTtl) {
 
-  private static final int LEAST_COST = 4;
-  private static final int MOST_COST = 31;
+  private static final int MIN_COST = 4;
+  private static final int MAX_COST = 31;
 
   /// A type of token.
   public sealed interface Token {
@@ -30,10 +30,9 @@ public record AuthSettings(Token token, int bcryptCost, Duration tokenTtl) {
 
   /// @throws InvalidSettings if a value is out of bounds
   public AuthSettings {
-    if (bcryptCost < LEAST_COST || bcryptCost > MOST_COST) {
+    if (bcryptCost < MIN_COST || bcryptCost > MAX_COST) {
       throw new InvalidSettings(
-          "--bcrypt-cost must be from %d to %d, not %d"
-              .formatted(LEAST_COST, MOST_COST, bcryptCost));
+          "--bcrypt-cost must be from %d to %d, not %d".formatted(MIN_COST, MAX_COST, bcryptCost));
     }
     if (!tokenTtl.isPositive()) {
       throw new InvalidSettings("--auth-token-ttl must be >0");

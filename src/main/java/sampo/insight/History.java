@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 /// The last hour of a member: one measurement of each series every ten seconds. A series needs 3
 /// KB.
 ///
-/// Thread-safe. [#tend] must be called regularly by one thread.
+/// Thread-safe. [#tick] must be called regularly by one thread.
 public final class History {
 
   private static final int POINTS = (int) (TimeUnit.HOURS.toSeconds(1) / Insight.STEP.toSeconds());
@@ -21,7 +21,7 @@ public final class History {
   /// A growth is measured over ten minutes, and not before the first of them is over.
   private static final int GROWTH_POINTS = 60;
 
-  private static final int LEAST_POINTS = 7;
+  private static final int MIN_POINTS = 7;
 
   /// The time until the first point, in which a member has more important things to do.
   private static final Duration FIRST = Duration.ofSeconds(1);
@@ -57,7 +57,7 @@ public final class History {
   }
 
   /// Takes the next point if it is due.
-  public void tend() {
+  public void tick() {
     long now = nanoTime.getAsLong();
     if (now - nextStep < 0) {
       return;
@@ -89,7 +89,7 @@ public final class History {
   /// By how much a series has grown on average, per second; 0 if it is too young.
   public double growthPerSecond(String name) {
     var values = latest(name, GROWTH_POINTS);
-    return values.length < LEAST_POINTS
+    return values.length < MIN_POINTS
         ? 0
         : (values[values.length - 1] - values[0])
             / ((values.length - 1) * Insight.STEP.toSeconds());

@@ -51,7 +51,7 @@ public final class ClientMemory {
   private static final double FOR_LARGE_READS = 0.85;
 
   /// A connection is not ended for less than this part of the memory of calls.
-  private static final double LEAST_TO_END = 0.02;
+  private static final double MIN_TO_CLOSE = 0.02;
 
   private static final long RELIEF_INTERVAL = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -171,7 +171,7 @@ public final class ClientMemory {
     }
     connections.stream()
         .max(Comparator.comparingLong(Connection::waitingBytes))
-        .filter(most -> most.waitingBytes() > calls.limit() * LEAST_TO_END)
+        .filter(most -> most.waitingBytes() > calls.limit() * MIN_TO_CLOSE)
         .ifPresent(Connection::end);
   }
 }

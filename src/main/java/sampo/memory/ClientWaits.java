@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class ClientWaits implements ClientMemory.Connection {
 
   /// How long a client may take for a small message.
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /// The least rate at which a large message must be read, in bytes per second.
   static final int MIN_RATE = 256 << 10;
@@ -104,7 +104,7 @@ public final class ClientWaits implements ClientMemory.Connection {
   /// @param bytes the size of the answer; 0 for a request
   /// @param lasting whether the client may be slow unless memory is scarce
   public Wait begin(long bytes, boolean lasting) {
-    long seconds = PATIENCE.toSeconds() + bytes / MIN_RATE;
+    long seconds = TIMEOUT.toSeconds() + bytes / MIN_RATE;
     var wait = new Wait(tick, seconds / TICK.toSeconds(), bytes + ClientMemory.CALL_BYTES, lasting);
     waitingBytes.addAndGet(wait.bytes);
     if (first != null) {

@@ -53,10 +53,10 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
   private static final double COLLECTOR = 0.1;
 
   /// The least memory for index and clients with which a member starts.
-  private static final long LEAST_SHARED_BYTES = 8L << 20;
+  private static final long MIN_SHARED_BYTES = 8L << 20;
 
   /// The part of the shared memory that is left for clients when the index is full.
-  private static final double LEAST_FOR_CLIENTS = 0.25;
+  private static final double MIN_FOR_CLIENTS = 0.25;
 
   // -- shares of the direct memory
 
@@ -89,7 +89,7 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
       sizes = sizes.withValue(setting, ConfigValueFactory.fromAnyRef(bytes(config, setting, heap)));
     }
     var plan = new MemoryPlan(sizes, heap, direct, members);
-    if (plan.shared() < LEAST_SHARED_BYTES) {
+    if (plan.shared() < MIN_SHARED_BYTES) {
       throw new InvalidSettings(plan.tooSmall());
     }
     return plan;
@@ -128,7 +128,7 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
                 .map(part -> part.setting() + " = " + (limit(part) >> 20) + " MiB")
                 .collect(Collectors.joining(", ")),
             PROGRAM_BYTES >> 20,
-            LEAST_SHARED_BYTES >> 20);
+            MIN_SHARED_BYTES >> 20);
   }
 
   /// The most bytes of a part of the heap.
@@ -144,7 +144,7 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
 
   /// The most bytes of the index of keys and revisions.
   public long indexLimit() {
-    return Math.min(config.getLong(INDEX), (long) (shared() * (1 - LEAST_FOR_CLIENTS)));
+    return Math.min(config.getLong(INDEX), (long) (shared() * (1 - MIN_FOR_CLIENTS)));
   }
 
   /// The most bytes of large requests at a time. The leader holds those of all members, and the
@@ -163,7 +163,7 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
   /// @param index the current bytes of the index
   /// @param largest the size limit of a request
   /// @param patience how long a large request may take to arrive
-  public ClientMemory clients(LongSupplier index, int largest, Duration patience) {
+  public ClientMemory clients(LongSupplier index, int largest, Duration timeout) {
     long limit = requestLimit(largest);
     int unfinished = (int) (direct * DIRECT_FOR_UNFINISHED_REQUESTS / UNFINISHED_REQUEST_BYTES);
     long heapShare = shared();
@@ -171,6 +171,6 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
     long responses = config.getLong(LARGE_READS);
     LongSupplier all = () -> Math.min(Math.max(0, heapShare - index.getAsLong()), directShare);
     return new ClientMemory(
-        all, responses, new RequestMemory(new MemoryBudget(() -> limit), unfinished, patience));
+        all, responses, new RequestMemory(new MemoryBudget(() -> limit), unfinished, timeout));
   }
 }

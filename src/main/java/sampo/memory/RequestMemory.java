@@ -12,17 +12,17 @@ public final class RequestMemory {
 
   private final MemoryBudget budget;
   private final int maxUnfinished;
-  private final Duration patience;
+  private final Duration timeout;
   private final AtomicInteger unfinished = new AtomicInteger();
 
   /// @param budget the memory for large requests
   /// @param maxUnfinished the most requests whose end has not arrived
   /// @param patience how long a request may take to arrive, without the time that it waits for
   ///   memory
-  public RequestMemory(MemoryBudget budget, int maxUnfinished, Duration patience) {
+  public RequestMemory(MemoryBudget budget, int maxUnfinished, Duration timeout) {
     this.budget = budget;
     this.maxUnfinished = maxUnfinished;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /// Memory for tests: enough for some large requests.
@@ -34,8 +34,8 @@ public final class RequestMemory {
     return budget;
   }
 
-  public Duration patience() {
-    return patience;
+  public Duration timeout() {
+    return timeout;
   }
 
   /// Counts a request whose end has not arrived.

@@ -268,7 +268,7 @@ public final class Core {
   /// Stops the actors, then closes the store, which nothing writes to any more.
   ///
   /// @param patience how long to wait for the actors; the store stays open if they take longer
-  public void close(Duration patience) {
+  public void close(Duration timeout) {
     background.close();
     actors.system().tell(Guardian.Message.STOP);
     try {
@@ -276,7 +276,7 @@ public final class Core {
           .system()
           .getWhenTerminated()
           .toCompletableFuture()
-          .get(patience.toMillis(), TimeUnit.MILLISECONDS);
+          .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       var store = parts.state().store();
       store.sync();
       store.close();
@@ -290,7 +290,7 @@ public final class Core {
       LOGGER.warn(
           "{} did not stop in {} s and is left as it is; its next start repairs the store: {}",
           parts.settings().name(),
-          patience.toSeconds(),
+          timeout.toSeconds(),
           stuck.toString());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

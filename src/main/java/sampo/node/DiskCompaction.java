@@ -75,7 +75,7 @@ final class DiskCompaction implements Runnable {
 
   /// Compacts the files up to the last compaction of revisions, if that frees at least as much as
   /// it copies. Must be called regularly.
-  void tend() {
+  void tick() {
     long deleted = deleted();
     long last = store.view().compactRevision();
     if (deleted - left > minDeletedBytes && deleted - left >= store.fileBytes(0, last) - deleted) {

@@ -33,7 +33,7 @@ final class DiskProbe {
   record Stalled() implements Result {}
 
   /// Less than the time that a member waits for the report of another one.
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int SYNCS = 3;
@@ -56,7 +56,7 @@ final class DiskProbe {
           CompletableFuture.supplyAsync(
               this::sync, task -> Threads.named("disk-probe").newThread(task).start());
     }
-    long left = began + PATIENCE_NANOS - now;
+    long left = began + TIMEOUT_NANOS - now;
     return left <= 0
         ? last.getNow(new Stalled())
         : last.copy().completeOnTimeout(new Stalled(), left, TimeUnit.NANOSECONDS).join();
@@ -64,7 +64,7 @@ final class DiskProbe {
 
   private Result sync() {
     long shortest = Long.MAX_VALUE;
-    long until = System.nanoTime() + PATIENCE_NANOS / 4;
+    long until = System.nanoTime() + TIMEOUT_NANOS / 4;
     try (var channel = FileChannel.open(file, CREATE, WRITE, DELETE_ON_CLOSE)) {
       int done = 0;
       do {

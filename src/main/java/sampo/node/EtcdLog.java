@@ -73,7 +73,7 @@ final class EtcdLog {
   }
 
   /// Writes what has changed. Must be called a few times a second, by one thread.
-  void tend() {
+  void tick() {
     var raft = state.raft().get();
     elections(raft);
     changesOfMembers();

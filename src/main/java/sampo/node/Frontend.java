@@ -106,7 +106,7 @@ public final class Frontend {
                 passwords));
     open.add(services.watches());
     var timeouts = open.add(startTimeouts(core, member, requests, services, quota, transfers));
-    observe(parts, hub, timeouts.with("the return of disk space", compaction::tend));
+    observe(parts, hub, timeouts.with("the return of disk space", compaction::tick));
     open.add(requests::stop);
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, open);
@@ -136,10 +136,10 @@ public final class Frontend {
         new Readiness(
             () -> publication.isComplete() && isServing.getAsBoolean(), requests::confirm);
     timeouts
-        .with("the publication of client URLs", publication::tend)
-        .with("the first linearizable read", readiness::tend);
+        .with("the publication of client URLs", publication::tick)
+        .with("the first linearizable read", readiness::tick);
     if (parts.config().file().getBoolean("sampo.log.etcd-lines")) {
-      timeouts.with("the lines of etcd's log", etcdLog(core, publication)::tend);
+      timeouts.with("the lines of etcd's log", etcdLog(core, publication)::tick);
     }
     return readiness;
   }
@@ -173,7 +173,7 @@ public final class Frontend {
     if (backups != null) {
       backups.register(parts.instruments().registry());
       var thread = open.add(Worker.start("scheduled-backups"));
-      var _ = thread.every("a scheduled backup", ScheduledBackups.PAUSE, backups::tend);
+      var _ = thread.every("a scheduled backup", ScheduledBackups.PAUSE, backups::tick);
     }
   }
 
@@ -182,7 +182,7 @@ public final class Frontend {
     InsightMetrics.register(parts);
     var insight = new MemberInsight(parts, hub, () -> members(parts));
     insight.addTo(parts.instruments().reports());
-    timeouts.with("the history of the load", insight::tend);
+    timeouts.with("the history of the load", insight::tick);
   }
 
   private static Passwords startPasswords(MemberParts parts) {
@@ -286,9 +286,9 @@ public final class Frontend {
             member, parts.config().retention(), services.kv()::compact, System::nanoTime);
     return RequestTimeouts.start(requests, parts.leaderHistory(), TIMEOUT_CHECKS)
         .with("the transfer of leadership", transfers::observe)
-        .with("automatic compaction", compaction::tend)
-        .with("the alarm of the quota", () -> quota.tend(requests))
-        .with("the end of stalled snapshots", () -> services.maintenance().tend(System.nanoTime()))
+        .with("automatic compaction", compaction::tick)
+        .with("the alarm of the quota", () -> quota.tick(requests))
+        .with("the end of stalled snapshots", () -> services.maintenance().tick(System.nanoTime()))
         .with("the removal of this member", () -> endIfRemoved(core, self));
   }
 

@@ -46,7 +46,7 @@ record MemberActors(
   static MemberActors start(MemberParts parts, DataFolder folder, CompletionStage<?> assembled) {
     var config = parts.config();
     var heartbeats = unanswered(parts);
-    var entrance = entrance(parts);
+    var inboundFilter = inboundFilter(parts);
     var started = new CompletableFuture<Guardian.Started>();
     var transfer = new CompletableFuture<ActorRef<SnapshotTransfer.Message>>();
     Consumer<MemberId> fetchSnapshot =
@@ -57,13 +57,13 @@ record MemberActors(
                 identity(parts, folder),
                 context(parts, heartbeats, fetchSnapshot, started, assembled)),
             NodeConfig.SYSTEM,
-            parts.certificates().setup(config, parts.peers()).withSetup(entrance));
+            parts.certificates().setup(config, parts.peers()).withSetup(inboundFilter));
     StalledConnections.abortAtEndOf(system);
     var actors = await(started, system, parts.status());
     var target = folder.received().target(config.file());
     transfer.complete(startTransfer(system, parts, actors.raft(), target));
     var contacts = PeerContacts.of(system);
-    entrance.refusals().register(parts.instruments().registry());
+    inboundFilter.refusals().register(parts.instruments().registry());
     PeerTraffic.of(system)
         .register(
             parts.instruments().registry(),
@@ -121,7 +121,7 @@ record MemberActors(
   }
 
   /// The messages that the actors of this member take from other processes.
-  private static Entrance entrance(MemberParts parts) {
+  private static Entrance inboundFilter(MemberParts parts) {
     return new Entrance(
         parts.peers(),
         parts.settings().memberId(),

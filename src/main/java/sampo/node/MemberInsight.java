@@ -81,8 +81,8 @@ final class MemberInsight {
   }
 
   /// Takes the next point of the history if it is due.
-  void tend() {
-    history.tend();
+  void tick() {
+    history.tick();
   }
 
   /// Adds the reports about the load, the last hour, the health and the watchers. They name keys

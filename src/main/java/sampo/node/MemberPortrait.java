@@ -33,9 +33,9 @@ final class MemberPortrait implements AutoCloseable {
 
   /// Adds the report `member`, and exchanges all reports with the other members.
   static MemberPortrait exchange(MemberParts parts, MemberActors actors) {
-    var portrait = new MemberPortrait(parts, actors);
+    var memberReport = new MemberPortrait(parts, actors);
     var reports = parts.instruments().reports();
-    reports.with("member", Reports.Readers.USERS, portrait::json);
+    reports.with("member", Reports.Readers.USERS, memberReport::json);
     var self = parts.settings().memberId();
     var exchange =
         ReportExchange.start(
@@ -45,7 +45,7 @@ final class MemberPortrait implements AutoCloseable {
                 member -> parts.peers().isPeer(member, self),
                 RemotePeers.of(actors.system(), parts.peers(), ReportExchange.PATH),
                 reports::json,
-                portrait.reader,
+                memberReport.reader,
                 parts.replies()::newPositiveId));
     reports.askOthers(
         (member, report) -> {
@@ -53,7 +53,7 @@ final class MemberPortrait implements AutoCloseable {
           exchange.tell(new ReportExchange.Ask(new MemberId(member), report, answer));
           return answer;
         });
-    return portrait;
+    return memberReport;
   }
 
   @Override

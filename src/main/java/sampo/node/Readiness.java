@@ -23,7 +23,7 @@ final class Readiness {
   }
 
   /// Reads again if the last read has failed. Must be called a few times a second.
-  void tend() {
+  void tick() {
     if (!ready.isDone() && published.getAsBoolean() && reading.compareAndSet(false, true)) {
       var _ =
           read.get()

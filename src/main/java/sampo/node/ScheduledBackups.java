@@ -33,7 +33,7 @@ final class ScheduledBackups {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
-  /// The time between two calls of [#tend].
+  /// The time between two calls of [#tick].
   static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final BackupSettings settings;
@@ -144,7 +144,7 @@ final class ScheduledBackups {
 
   /// Saves a backup if it is time for one. Must be called regularly, by one thread that may wait
   /// for the disk.
-  void tend() throws InterruptedException {
+  void tick() throws InterruptedException {
     if (!hasLooked) {
       hasLooked = true;
       findLast();

@@ -50,7 +50,7 @@ final class SelfPublication {
   }
 
   /// Proposes the entry if it is missing. Must be called a few times a second.
-  synchronized void tend() {
+  synchronized void tick() {
     if (waiting
         || isComplete()
         || (refused && nanoTime.getAsLong() - refusedAt < PAUSE.toNanos())) {

@@ -23,7 +23,7 @@ import sampo.storage.FileTrouble;
 final class StoreFailures {
 
   /// How long the alarm may delay the end of the member.
-  private static final long PATIENCE_SECONDS = 3;
+  private static final long TIMEOUT_SECONDS = 3;
 
   private final MemberParts parts;
   private final DataFolder folder;
@@ -56,7 +56,7 @@ final class StoreFailures {
     parts.status().explainBy(reason);
     var _ =
         raise(failure)
-            .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+            .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .whenComplete(
                 (_, _) -> {
                   parts.status().fail(reason);

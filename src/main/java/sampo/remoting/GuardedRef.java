@@ -18,15 +18,15 @@ final class GuardedRef extends InternalActorRef implements LocalRef {
 
   private static final long serialVersionUID = 1;
 
-  private final transient Entrance entrance;
+  private final transient Entrance inboundFilter;
   private final InternalActorRef actor;
   private final String path;
   private final boolean named;
 
   /// @param path the path of the actor, without an address
   /// @param named whether the path that led here has the number of this incarnation
-  GuardedRef(Entrance entrance, InternalActorRef actor, String path, boolean named) {
-    this.entrance = entrance;
+  GuardedRef(Entrance inboundFilter, InternalActorRef actor, String path, boolean named) {
+    this.inboundFilter = inboundFilter;
     this.actor = actor;
     this.path = path;
     this.named = named;
@@ -38,12 +38,12 @@ final class GuardedRef extends InternalActorRef implements LocalRef {
   public void $bang(Object message, @Nullable ActorRef sender) {
     if (message instanceof ActorSelectionMessage selection) {
       String selected = selection.elements().mkString("/", "/", "");
-      if (entrance.admit(selected, false, selection.msg(), sender) != null) {
+      if (inboundFilter.admit(selected, false, selection.msg(), sender) != null) {
         actor.tell(selection, sender);
       }
       return;
     }
-    Object admitted = entrance.admit(path, named, message, sender);
+    Object admitted = inboundFilter.admit(path, named, message, sender);
     if (admitted != null) {
       actor.tell(admitted, sender);
     }
@@ -51,7 +51,7 @@ final class GuardedRef extends InternalActorRef implements LocalRef {
 
   @Override
   public void sendSystemMessage(SystemMessage message) {
-    entrance.refusals().message(path, message, null);
+    inboundFilter.refusals().message(path, message, null);
   }
 
   @Override

@@ -19,7 +19,7 @@ import scala.Option;
 /// sender. Remote watches and remote deployment do not exist with this provider.
 public final class MemberRefProvider extends ClusterActorRefProvider {
 
-  private final Entrance entrance;
+  private final Entrance inboundFilter;
 
   /// Called by Pekko through reflection.
   ///
@@ -30,7 +30,7 @@ public final class MemberRefProvider extends ClusterActorRefProvider {
       EventStream eventStream,
       DynamicAccess dynamicAccess) {
     super(systemName, settings, eventStream, dynamicAccess);
-    this.entrance =
+    this.inboundFilter =
         settings
             .setup()
             .get(Entrance.class)
@@ -48,7 +48,7 @@ public final class MemberRefProvider extends ClusterActorRefProvider {
       Option<Deploy> deploy,
       boolean lookupDeploy,
       boolean async) {
-    Props own = PeerPort.inPlaceOf(props, path, entrance.refusals());
+    Props own = PeerPort.inPlaceOf(props, path, inboundFilter.refusals());
     return super.actorOf(system, own, supervisor, path, systemService, deploy, lookupDeploy, async);
   }
 
@@ -61,12 +61,12 @@ public final class MemberRefProvider extends ClusterActorRefProvider {
       return actor;
     }
     String own = actor.path().toStringWithoutAddress();
-    if (!actor.equals(rootGuardian()) && !entrance.leadsTo(own)) {
-      return new GuardedRef(entrance, deadLetters(), own, false);
+    if (!actor.equals(rootGuardian()) && !inboundFilter.leadsTo(own)) {
+      return new GuardedRef(inboundFilter, deadLetters(), own, false);
     }
     return actor instanceof EmptyLocalActorRef
         ? actor
-        : new GuardedRef(entrance, actor, own, path.indexOf('#') >= 0);
+        : new GuardedRef(inboundFilter, actor, own, path.indexOf('#') >= 0);
   }
 
   /// Sampo does not watch remote actors, so there is nothing to warn of.

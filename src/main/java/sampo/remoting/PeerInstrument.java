@@ -17,12 +17,12 @@ public final class PeerInstrument extends RemoteInstrument {
   /// Marks the metadata of this instrument in a message.
   private static final byte IDENTIFIER = 11;
 
-  private final @Nullable Entrance entrance;
+  private final @Nullable Entrance inboundFilter;
   private final PeerTraffic traffic;
   private final PeerContacts contacts;
 
   public PeerInstrument(ExtendedActorSystem system) {
-    this.entrance = Entrance.of(system);
+    this.inboundFilter = Entrance.of(system);
     this.traffic = PeerTraffic.of(system);
     this.contacts = PeerContacts.of(system);
   }
@@ -74,6 +74,6 @@ public final class PeerInstrument extends RemoteInstrument {
   }
 
   private boolean isOfPeer(PeerMessage message) {
-    return entrance != null && entrance.isOfPeer(message);
+    return inboundFilter != null && inboundFilter.isOfPeer(message);
   }
 }

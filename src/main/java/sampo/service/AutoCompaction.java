@@ -82,7 +82,7 @@ public final class AutoCompaction {
   }
 
   /// Requests a compaction if one is due. Must be called several times per period.
-  public void tend() {
+  public void tick() {
     long now = nanoTime.getAsLong();
     switch (retention) {
       case Everything() -> {}

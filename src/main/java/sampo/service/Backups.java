@@ -49,7 +49,7 @@ final class Backups {
   private final MemberContext member;
   private final RaftRequests raftRequests;
   private final Source source;
-  private final Duration patience;
+  private final Duration timeout;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
   private final Set<Stream> inFlight = ConcurrentHashMap.newKeySet();
 
@@ -60,19 +60,19 @@ final class Backups {
   record Source(Supplier<EtcdBackup> backups, LongConsumer ended) {}
 
   /// @param patience how long a client may accept no message although there is one to send
-  Backups(MemberContext member, RaftRequests raftRequests, Source source, Duration patience) {
+  Backups(MemberContext member, RaftRequests raftRequests, Source source, Duration timeout) {
     this.member = member;
     this.raftRequests = raftRequests;
     this.source = source;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /// Fails the backups whose clients have accepted no message for too long. Must be called
   /// regularly, by one thread.
   ///
   /// @param nowNanos in [System#nanoTime] units
-  void tend(long nowNanos) {
-    inFlight.forEach(stream -> stream.tend(nowNanos));
+  void tick(long nowNanos) {
+    inFlight.forEach(stream -> stream.tick(nowNanos));
   }
 
   RequestListener<SnapshotRequest> open(ResponseStream<SnapshotResponse> client, Caller caller) {
@@ -84,7 +84,7 @@ final class Backups {
     private final Pump<SnapshotResponse> pump;
     private boolean asked;
 
-    /// The stall that [#tend] saw last, and when it saw that stall first.
+    /// The stall that [#tick] saw last, and when it saw that stall first.
     private long stall;
 
     private long sinceNanos;
@@ -131,12 +131,12 @@ final class Backups {
       pump.start(messages);
     }
 
-    void tend(long nowNanos) {
+    void tick(long nowNanos) {
       long now = pump.stall();
       if (now == 0 || now != stall) {
         stall = now;
         sinceNanos = nowNanos;
-      } else if (nowNanos - sinceNanos >= patience.toNanos()) {
+      } else if (nowNanos - sinceNanos >= timeout.toNanos()) {
         caller.thread().execute(() -> failIfStalled(now));
       }
     }
@@ -146,7 +146,7 @@ final class Backups {
         pump.fail(
             new LimitExceeded(
                 "nothing of the snapshot was taken for %d s (sampo.limits.snapshot-patience)"
-                    .formatted(patience.toSeconds())));
+                    .formatted(timeout.toSeconds())));
       }
     }
 

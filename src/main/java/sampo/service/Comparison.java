@@ -65,28 +65,28 @@ public final class Comparison {
   ///
   /// @param patience how long to wait for responses
   /// @param enough whether a verdict from only some of the responses is sufficient
-  Agreement.@Nullable Verdict ofStores(Duration patience, Predicate<Agreement.Verdict> enough)
+  Agreement.@Nullable Verdict ofStores(Duration timeout, Predicate<Agreement.Verdict> enough)
       throws InterruptedException {
     KeyHash own = context.hashes().current();
-    return own == null ? null : of(own, patience, enough);
+    return own == null ? null : of(own, timeout, enough);
   }
 
   /// Compares the hashes of the peers with a hash that this member has computed.
-  Agreement.Verdict of(KeyHash own, Duration patience, Predicate<Agreement.Verdict> enough)
+  Agreement.Verdict of(KeyHash own, Duration timeout, Predicate<Agreement.Verdict> enough)
       throws InterruptedException {
     StoreReport before = context.hashes().now(own);
     BlockingQueue<Response> responses = new LinkedBlockingQueue<>();
     Set<CompletableFuture<StoreReport>> asked = new HashSet<>();
     context.others().forEach(other -> asked.add(ask(other, before, own, responses)));
     try {
-      return await(responses, new Settings(own, before, patience, enough));
+      return await(responses, new Settings(own, before, timeout, enough));
     } finally {
       asked.forEach(answer -> answer.cancel(false));
     }
   }
 
   private record Settings(
-      KeyHash own, StoreReport before, Duration patience, Predicate<Agreement.Verdict> enough) {}
+      KeyHash own, StoreReport before, Duration timeout, Predicate<Agreement.Verdict> enough) {}
 
   private CompletableFuture<StoreReport> ask(
       MemberId other, StoreReport before, KeyHash own, BlockingQueue<Response> responses) {
@@ -102,7 +102,7 @@ public final class Comparison {
 
   private Agreement.Verdict await(BlockingQueue<Response> responses, Settings settings)
       throws InterruptedException {
-    long deadline = System.nanoTime() + settings.patience.toNanos();
+    long deadline = System.nanoTime() + settings.timeout.toNanos();
     Map<MemberId, StoreReport> reports = new HashMap<>();
     Agreement.Verdict verdict = judge(settings, reports);
     while (reports.size() < context.others().size() && !settings.enough.test(verdict)) {

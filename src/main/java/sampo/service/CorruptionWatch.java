@@ -58,7 +58,7 @@ public final class CorruptionWatch {
 
   private final Comparison comparison;
   private final Alarms alarms;
-  private final Duration patience;
+  private final Duration timeout;
 
   /// The revision of the latest compaction for which all members agreed.
   private long agreedUpTo;
@@ -71,10 +71,10 @@ public final class CorruptionWatch {
   private long comparedRefusal;
 
   /// @param patience how long to wait for responses, and for the alarm to be applied
-  public CorruptionWatch(Comparison comparison, Alarms alarms, Duration patience) {
+  public CorruptionWatch(Comparison comparison, Alarms alarms, Duration timeout) {
     this.comparison = comparison;
     this.alarms = alarms;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /// Compares the current stores, if this member is the leader (`--corrupt-check-time`).
@@ -133,7 +133,7 @@ public final class CorruptionWatch {
       if (kept.revision() <= agreedUpTo) {
         return;
       }
-      switch (comparison.of(kept, patience, _ -> false)) {
+      switch (comparison.of(kept, timeout, _ -> false)) {
         case Agreement.Alike alike when alike.ofAll() -> {
           agreedUpTo = kept.revision();
           return;
@@ -185,7 +185,7 @@ public final class CorruptionWatch {
   }
 
   private Agreement.Verdict compareCurrent() throws InterruptedException {
-    var verdict = comparison.ofStores(patience, _ -> false);
+    var verdict = comparison.ofStores(timeout, _ -> false);
     return verdict == null ? new Agreement.Alike(0, 0, Integer.MAX_VALUE) : verdict;
   }
 
@@ -215,7 +215,7 @@ public final class CorruptionWatch {
             .setAlarm(alarm.getAlarm())
             .build();
     try {
-      alarms.propose().apply(request).get(patience.toNanos(), TimeUnit.NANOSECONDS);
+      alarms.propose().apply(request).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException failed) {
       LOGGER.warn(
           "the alarm could not be changed; the next check tries it again: {}", failed.toString());

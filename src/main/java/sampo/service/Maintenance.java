@@ -77,7 +77,7 @@ public final class Maintenance {
       Supplier<List<String>> problems,
       LeaderTransfers transfers,
       Supplier<EtcdBackup> backups,
-      Duration snapshotPatience,
+      Duration snapshotTimeout,
       WorkTimes times,
       Runnable giveBackSpace) {}
 
@@ -112,7 +112,7 @@ public final class Maintenance {
             new Backups.Source(
                 maintenanceContext.backups,
                 nanos -> maintenanceContext.times.worked(Work.BACKUP, nanos)),
-            maintenanceContext.snapshotPatience);
+            maintenanceContext.snapshotTimeout);
   }
 
   /// Returns the status of this member. Any user may read it. No leader is needed, unless this
@@ -265,8 +265,8 @@ public final class Maintenance {
   /// Fails the backups whose clients have stopped reading. Must be called regularly, by one thread.
   ///
   /// @param nowNanos in [System#nanoTime] units
-  public void tend(long nowNanos) {
-    backups.tend(nowNanos);
+  public void tick(long nowNanos) {
+    backups.tick(nowNanos);
   }
 
   /// Transfers leadership from this member to another.

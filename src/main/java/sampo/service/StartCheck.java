@@ -15,12 +15,12 @@ public final class StartCheck {
   private static final Logger LOGGER = LoggerFactory.getLogger(StartCheck.class);
 
   private final Comparison comparison;
-  private final Duration patience;
+  private final Duration timeout;
 
   /// @param patience how long to wait for responses
-  public StartCheck(Comparison comparison, Duration patience) {
+  public StartCheck(Comparison comparison, Duration timeout) {
     this.comparison = comparison;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /// Compares the current stores. If the result is inconclusive, because the peers have compacted
@@ -28,12 +28,12 @@ public final class StartCheck {
   ///
   /// @return a description of the differences if a majority contradicts this member, otherwise null
   public @Nullable String run() throws InterruptedException {
-    var verdict = comparison.ofStores(patience, StartCheck::isConclusive);
+    var verdict = comparison.ofStores(timeout, StartCheck::isConclusive);
     if (verdict == null || !isConclusive(verdict)) {
       comparison.hashes().keep();
       List<KeyHash> kept = comparison.hashes().kept();
       if (!kept.isEmpty()) {
-        verdict = comparison.of(kept.getFirst(), patience, StartCheck::isConclusive);
+        verdict = comparison.of(kept.getFirst(), timeout, StartCheck::isConclusive);
       }
     }
     if (verdict instanceof Agreement.Differ differ) {

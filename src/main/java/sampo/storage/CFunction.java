@@ -19,7 +19,7 @@ import java.util.Optional;
 /// many arguments and bits as it has.
 public final class CFunction {
 
-  private static final int MOST_ARGUMENTS = 6;
+  private static final int MAX_ARGUMENTS = 6;
 
   private static final Linker LINKER = Linker.nativeLinker();
 
@@ -54,7 +54,7 @@ public final class CFunction {
   ///
   /// @return its result; the negative `errno` if the result is -1
   public int call(long... arguments) {
-    long[] all = Arrays.copyOf(arguments, MOST_ARGUMENTS);
+    long[] all = Arrays.copyOf(arguments, MAX_ARGUMENTS);
     try (Arena memory = Arena.ofConfined()) {
       MemorySegment errno = memory.allocate(Linker.Option.captureStateLayout());
       int result =

@@ -34,7 +34,7 @@ final class AuthCalls {
   /// The most permissions of a role. Go's sort is stable up to this length. With more permissions
   /// the order in which etcd stores several permissions of the same key is unspecified, and it
   /// finds only the first of them.
-  private static final int MOST_PERMISSIONS = 11;
+  private static final int MAX_PERMISSIONS = 11;
 
   private final Dice dice;
 
@@ -83,7 +83,7 @@ final class AuthCalls {
 
   /// Grants a permission to a role, or deletes the role if it has many.
   Message grant(String role) {
-    return grants.getOrDefault(role, 0) < MOST_PERMISSIONS
+    return grants.getOrDefault(role, 0) < MAX_PERMISSIONS
         ? AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission()).build()
         : AuthRoleDeleteRequest.newBuilder().setRole(role).build();
   }

@@ -33,7 +33,7 @@ import sampo.etcd.etcdserverpb.WatchResponse;
 public final class WatchScript implements Script {
 
   private static final int STREAMS = 4;
-  private static final int MOST_WATCHERS = 12;
+  private static final int MAX_WATCHERS = 12;
   private static final int STEPS_BETWEEN_COLLECTIONS = 25;
   private static final int LARGE_VALUE_BYTES = 900_000;
   private static final int KEYS = 20;
@@ -82,11 +82,11 @@ public final class WatchScript implements Script {
     if (halfClosed.contains(stream)) {
       return kind < 700 ? close(stream) : collectEvents();
     }
-    if (kind < 840 && watchers(stream).size() < MOST_WATCHERS) {
+    if (kind < 840 && watchers(stream).size() < MAX_WATCHERS) {
       return new WatchStep.Create(stream, watcher());
     }
     if (kind < 920) {
-      return cancel(stream, dice.between(0, MOST_WATCHERS + 3));
+      return cancel(stream, dice.between(0, MAX_WATCHERS + 3));
     }
     if (kind < 955) {
       return progress(stream);
@@ -204,7 +204,7 @@ public final class WatchScript implements Script {
       watcher.addFilters(FilterType.NOPUT).addFilters(FilterType.NODELETE);
     }
     if (dice.oneIn(3)) {
-      watcher.setWatchId(dice.between(1, MOST_WATCHERS + 3));
+      watcher.setWatchId(dice.between(1, MAX_WATCHERS + 3));
     }
     return watcher.build();
   }

@@ -41,7 +41,7 @@ final class HeapReturnTest {
   private void beQuiet() {
     for (int i = 0; i < 100; i++) {
       heap.used += 1024;
-      tended.tend();
+      tended.tick();
     }
   }
 
@@ -56,7 +56,7 @@ final class HeapReturnTest {
     heap.committed = 256 * MIB;
     for (long used : new long[] {100, 200, 50, 150, 40, 45}) {
       heap.used = used * MIB;
-      tended.tend();
+      tended.tick();
     }
     assertThat(heap.collections).isZero();
   }

@@ -75,7 +75,7 @@ final class LargeOutputTest {
             SimpleOutput::new,
             JsonOutput::new,
             ProtobufOutput::new,
-            out -> new FieldsOutput(out, ClientOptions.Format.fields, false));
+            out -> new FieldsOutput(out, OutputFormat.fields, false));
     try (var cluster = connect()) {
       for (int run = 0; run < 60; run++) {
         var request = prefix("r");
@@ -92,9 +92,9 @@ final class LargeOutputTest {
         var whole = node.kv().range(request.build()).join();
         var format = formats.get(run % formats.size());
         var chunks = new RangeChunks(cluster, request.build());
-        assertThat(printed(format, out -> out.get(chunks, Get.Show.PAIRS)))
+        assertThat(printed(format, out -> out.get(chunks, RangeView.PAIRS)))
             .as("%s", request)
-            .isEqualTo(printed(format, out -> out.get(whole, Get.Show.PAIRS)));
+            .isEqualTo(printed(format, out -> out.get(whole, RangeView.PAIRS)));
       }
     }
   }

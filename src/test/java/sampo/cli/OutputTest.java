@@ -43,10 +43,10 @@ final class OutputTest {
 
   @Test
   void simplePrintsKeysAndValuesAsLines() {
-    assertThat(simple(out -> out.get(RANGE, Get.Show.PAIRS))).isEqualTo("a\n1\n");
-    assertThat(simple(out -> out.get(RANGE, Get.Show.KEYS))).isEqualTo("a\n");
-    assertThat(simple(out -> out.get(RANGE, Get.Show.VALUES))).isEqualTo("1\n");
-    assertThat(simple(out -> out.get(RANGE, Get.Show.COUNT))).isEqualTo("1\n");
+    assertThat(simple(out -> out.get(RANGE, RangeView.PAIRS))).isEqualTo("a\n1\n");
+    assertThat(simple(out -> out.get(RANGE, RangeView.KEYS))).isEqualTo("a\n");
+    assertThat(simple(out -> out.get(RANGE, RangeView.VALUES))).isEqualTo("1\n");
+    assertThat(simple(out -> out.get(RANGE, RangeView.COUNT))).isEqualTo("1\n");
   }
 
   @Test
@@ -115,7 +115,7 @@ final class OutputTest {
 
   @Test
   void jsonHasPlainNumbersAndBase64() {
-    assertThat(json(out -> out.get(RANGE, Get.Show.PAIRS)))
+    assertThat(json(out -> out.get(RANGE, RangeView.PAIRS)))
         .isEqualTo(
             """
             {"header":{"cluster_id":11634699950435903345,"member_id":15429915573580438332,\

@@ -23,7 +23,7 @@ import process.fixture.Cluster;
 @Timeout(180)
 final class LockOwnersTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   @RegisterExtension static final Cluster cluster = Cluster.of(3);
 
@@ -65,7 +65,7 @@ final class LockOwnersTest {
       long token = read(output, "token");
       signal(owner, "STOP");
       var session = get(client.openSession(Duration.ofSeconds(5)));
-      var lock = get(session.lock("suspended", PATIENCE));
+      var lock = get(session.lock("suspended", TIMEOUT));
       long taken = System.nanoTime();
       signal(owner, "CONT");
       assertThat(read(output, "end")).isLessThan(taken);
@@ -85,9 +85,9 @@ final class LockOwnersTest {
   void aSessionAndItsLockSurviveANewLeader() throws Exception {
     try (var client = SampoClient.create(application, contact())) {
       var session = get(client.openSession(Duration.ofSeconds(15)));
-      var lock = get(session.lock("survivor", PATIENCE));
+      var lock = get(session.lock("survivor", TIMEOUT));
       var next = get(client.openSession(Duration.ofSeconds(15)));
-      var waiting = next.lock("survivor", PATIENCE).toCompletableFuture();
+      var waiting = next.lock("survivor", TIMEOUT).toCompletableFuture();
       cluster.awaitLeader().kill();
       cluster.awaitLeader();
       get(client.get("anything"));

@@ -20,8 +20,8 @@ final class HistoryTest {
 
   private void pass(int upTo) {
     for (; seconds < upTo; seconds++) {
-      history.tend();
-      history.tend();
+      history.tick();
+      history.tick();
     }
   }
 
@@ -54,8 +54,8 @@ final class HistoryTest {
   void aMemberThatWasPausedTakesOnePointOnly() {
     pass(12);
     seconds = 1000;
-    history.tend();
-    history.tend();
+    history.tick();
+    history.tick();
     assertThat(history.hour().series().get("keys")).hasSize(3);
   }
 }

@@ -29,7 +29,7 @@ final class ClientWaitsTest {
   @Test
   void aConnectionEndsWhoseClientDoesNotTakeAnAnswer() {
     waits.begin(1, false);
-    assertThat(isOpenAfter(ClientWaits.PATIENCE)).isTrue();
+    assertThat(isOpenAfter(ClientWaits.TIMEOUT)).isTrue();
     assertThat(isOpenAfter(CHECKS)).isFalse();
   }
 
@@ -41,7 +41,7 @@ final class ClientWaitsTest {
     var after = waits.begin(1, false);
     before.end();
     after.end();
-    assertThat(isOpenAfter(ClientWaits.PATIENCE.plus(CHECKS))).isFalse();
+    assertThat(isOpenAfter(ClientWaits.TIMEOUT.plus(CHECKS))).isFalse();
   }
 
   @Test
@@ -52,13 +52,13 @@ final class ClientWaitsTest {
     two.end();
     one.end();
     three.end();
-    assertThat(isOpenAfter(ClientWaits.PATIENCE.multipliedBy(3))).isTrue();
+    assertThat(isOpenAfter(ClientWaits.TIMEOUT.multipliedBy(3))).isTrue();
   }
 
   @Test
   void aLargeAnswerMayTakeLonger() {
     waits.begin(100L * ClientWaits.MIN_RATE, false);
-    assertThat(isOpenAfter(ClientWaits.PATIENCE.plusSeconds(100))).isTrue();
+    assertThat(isOpenAfter(ClientWaits.TIMEOUT.plusSeconds(100))).isTrue();
     assertThat(isOpenAfter(CHECKS)).isFalse();
   }
 
@@ -66,7 +66,7 @@ final class ClientWaitsTest {
   void aClientHasLessTimeWhenMemoryIsScarce() {
     limit = 0;
     waits.begin(1, false);
-    assertThat(isOpenAfter(ClientWaits.PATIENCE.dividedBy(ClientWaits.HURRY))).isTrue();
+    assertThat(isOpenAfter(ClientWaits.TIMEOUT.dividedBy(ClientWaits.HURRY))).isTrue();
     assertThat(isOpenAfter(CHECKS)).isFalse();
   }
 
@@ -74,7 +74,7 @@ final class ClientWaitsTest {
   @Test
   void aStreamMayBeSlowUnlessMemoryIsScarce() {
     waits.begin(1, true);
-    assertThat(isOpenAfter(ClientWaits.PATIENCE.multipliedBy(10))).isTrue();
+    assertThat(isOpenAfter(ClientWaits.TIMEOUT.multipliedBy(10))).isTrue();
     limit = 0;
     assertThat(isOpenAfter(CHECKS)).isFalse();
   }

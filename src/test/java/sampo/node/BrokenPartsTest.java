@@ -45,7 +45,7 @@ import sampo.state.lease.LeaseAnswer;
 @Timeout(120)
 final class BrokenPartsTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Caller CALLER = Caller.inside(Runnable::run);
 
   private Path folder = Path.of("");
@@ -67,7 +67,7 @@ final class BrokenPartsTest {
   @AfterEach
   void stop() {
     frontend.close(Duration.ofSeconds(1));
-    core.close(PATIENCE);
+    core.close(TIMEOUT);
     Folders.delete(folder);
   }
 
@@ -135,7 +135,7 @@ final class BrokenPartsTest {
     var ended = new CountDownLatch(1);
     core.whenTerminated(ended::countDown);
     fatal.plant.accept(core, frontend);
-    assertThat(ended.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as("the member ends").isTrue();
+    assertThat(ended.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("the member ends").isTrue();
     assertThat(core.status().explainFailure()).startsWith(fatal.cause);
     assertThatThrownBy(() -> put().get(1, TimeUnit.SECONDS))
         .hasMessageContaining("etcdserver: server stopped");
@@ -148,7 +148,7 @@ final class BrokenPartsTest {
     leases.grant(grant, CALLER).join();
     var waiting = new CompletableFuture<LeaseAnswer>();
     actor(Lessor.PATH).tell(new Lessor.Ask(null, waiting));
-    assertThatThrownBy(() -> waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+    assertThatThrownBy(() -> waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .hasMessageContaining("etcdserver: leader changed");
     var renew = LeaseKeepAliveRequest.newBuilder().setID(7).build();
     assertThat(leases.keepAliveOnce(renew, CALLER).get(10, TimeUnit.SECONDS).getTTL())
@@ -166,7 +166,7 @@ final class BrokenPartsTest {
     return AskPattern.<AskProtocol.Ask, AskProtocol.Answer>ask(
             server,
             replyTo -> new AskProtocol.Ask(kind, ByteString.EMPTY, replyTo),
-            PATIENCE,
+            TIMEOUT,
             core.actors().system().scheduler())
         .toCompletableFuture()
         .join();

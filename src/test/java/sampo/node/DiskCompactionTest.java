@@ -36,14 +36,14 @@ final class DiskCompactionTest {
       var files = new StoreFiles(folder);
       var compaction = new DiskCompaction(store, files::size, MEGABYTE, (_, _) -> {});
       fill(store);
-      compaction.tend();
+      compaction.tick();
       assertThat(files.size()).isGreaterThan(REVISIONS * VALUE_BYTES);
       compactRevisions(store);
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
           .until(
               () -> {
-                compaction.tend();
+                compaction.tick();
                 return files.size() < 20 * MEGABYTE;
               });
     }
@@ -79,7 +79,7 @@ final class DiskCompactionTest {
           };
       var compaction = new DiskCompaction(store, size, MEGABYTE, (_, _) -> ended.incrementAndGet());
       for (int i = 0; i < 2; i++) {
-        compaction.tend();
+        compaction.tick();
         Awaitility.await().until(() -> !compaction.isUnderWay());
       }
       return ended.get();

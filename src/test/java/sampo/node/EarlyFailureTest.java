@@ -26,7 +26,7 @@ import sampo.config.flags.Flags;
 @Timeout(120)
 final class EarlyFailureTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Test
   void theActorSystemOutlivesAFailureUntilTheStartHasCreatedAllActors(@TempDir Path data)
@@ -42,9 +42,9 @@ final class EarlyFailureTest {
       var assembled = new CompletableFuture<Void>();
       var actors = MemberActors.start(parts, folder, assembled);
       try {
-        parts.status().awaitRecovery(PATIENCE.toMillis());
+        parts.status().awaitRecovery(TIMEOUT.toMillis());
         actors.raft().tell(new Raft.Applied(Long.MAX_VALUE));
-        Awaitility.await().atMost(PATIENCE).until(parts.status()::hasFailed);
+        Awaitility.await().atMost(TIMEOUT).until(parts.status()::hasFailed);
 
         assertThat(isAlive(actors)).isTrue();
         open.add(CorruptionChecks.start(parts, actors));
@@ -58,7 +58,7 @@ final class EarlyFailureTest {
   /// Whether the guardian takes messages after it has handled the failure.
   private static boolean isAlive(MemberActors actors) {
     var guardian = Adapter.toClassic(actors.system()).actorSelection("/user");
-    var answer = Patterns.ask(guardian, new Identify(1), PATIENCE).toCompletableFuture().join();
+    var answer = Patterns.ask(guardian, new Identify(1), TIMEOUT).toCompletableFuture().join();
     return ((ActorIdentity) answer).getActorRef().isPresent();
   }
 }

@@ -74,8 +74,8 @@ final class EtcdLogTest {
 
   /// The lines since the last call.
   private List<String> written() {
-    log.tend();
-    log.tend();
+    log.tick();
+    log.tick();
     var written = lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     lines.list.clear();
     return written;

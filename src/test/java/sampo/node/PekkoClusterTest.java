@@ -37,7 +37,7 @@ import sampo.config.flags.Flags;
 @Timeout(600)
 final class PekkoClusterTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
   private static final Set<String> ALL = Set.of("sampo-m1", "sampo-m2", "sampo-m3");
 
   /// Shorter times than by default, because all waits of this test depend on them.
@@ -117,7 +117,7 @@ final class PekkoClusterTest {
 
   private static void awaitAllUp() {
     await("all are up")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               assertThat(up()).as("%s", cluster().state()).isEqualTo(ALL);
@@ -130,7 +130,7 @@ final class PekkoClusterTest {
     awaitAllUp();
     Member other = others.getFirst();
     other.pause();
-    await("one is unreachable").atMost(PATIENCE).until(() -> unreachable().size() == 1);
+    await("one is unreachable").atMost(TIMEOUT).until(() -> unreachable().size() == 1);
     assertThat(up()).as("nobody is downed").isEqualTo(ALL);
     other.resume();
     awaitAllUp();
@@ -147,19 +147,19 @@ final class PekkoClusterTest {
   void aSilentMemberDoesNotKeepARestartedOneOut() {
     awaitAllUp();
     others.get(1).pause();
-    await("it is unreachable").atMost(PATIENCE).until(() -> unreachable().size() == 1);
+    await("it is unreachable").atMost(TIMEOUT).until(() -> unreachable().size() == 1);
     others.get(0).kill();
     others.get(0).start();
     others.get(0).awaitServing();
     await("the restarted one leads")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               first.transferLeadership();
               return others.get(0).leads();
             });
     await("the restarted one is up")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> up().equals(Set.of("sampo-m1", "sampo-m2")) && unreachable().isEmpty());
     others.get(1).resume();
     others.get(1).awaitServing();

@@ -54,7 +54,7 @@ final class ScheduledBackupsTest {
   private void pass(Duration time, List<ScheduledBackups> members) throws InterruptedException {
     for (Instant end = now.plus(time); now.isBefore(end); now = now.plusSeconds(10)) {
       for (var member : members) {
-        member.tend();
+        member.tick();
       }
     }
   }

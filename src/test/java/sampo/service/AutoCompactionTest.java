@@ -40,7 +40,7 @@ final class AutoCompactionTest {
   private void pass(AutoCompaction compaction, Duration time, Duration step) {
     for (long left = time.toNanos(); left > 0; left -= step.toNanos()) {
       now += step.toNanos();
-      compaction.tend();
+      compaction.tick();
     }
   }
 
@@ -68,7 +68,7 @@ final class AutoCompactionTest {
   @Test
   void theRevisionsOfOnePeriodAreKept() {
     var compaction = keeping(new AutoCompaction.Since(Duration.ofMinutes(10)));
-    compaction.tend();
+    compaction.tick();
     for (int minute = 1; minute <= 30; minute++) {
       write();
       pass(compaction, Duration.ofMinutes(1), Duration.ofSeconds(30));
@@ -88,7 +88,7 @@ final class AutoCompactionTest {
   @Test
   void aLongPeriodIsCompactedHourly() {
     var compaction = keeping(new AutoCompaction.Since(Duration.ofHours(5)));
-    compaction.tend();
+    compaction.tick();
     for (int hour = 1; hour <= 8; hour++) {
       write();
       pass(compaction, Duration.ofHours(1), Duration.ofMinutes(2));
@@ -100,7 +100,7 @@ final class AutoCompactionTest {
   void aNewLeaderKnowsOldRevisions() {
     member.follow(new MemberId(1));
     var compaction = keeping(new AutoCompaction.Since(Duration.ofMinutes(10)));
-    compaction.tend();
+    compaction.tick();
     for (int minute = 1; minute <= 20; minute++) {
       write();
       pass(compaction, Duration.ofMinutes(1), Duration.ofSeconds(30));
@@ -115,7 +115,7 @@ final class AutoCompactionTest {
   void aFailedPeriodicCompactionIsRetriedAfterATenthOfThePeriod() {
     answer = CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
     var compaction = keeping(new AutoCompaction.Since(Duration.ofMinutes(10)));
-    compaction.tend();
+    compaction.tick();
     for (int minute = 1; minute <= 12; minute++) {
       write();
       pass(compaction, Duration.ofMinutes(1), Duration.ofSeconds(30));

@@ -25,7 +25,7 @@ import sampo.state.backup.EtcdBackup;
 /// Tests that a backup fails if its client stops reading.
 final class BackupsTest {
 
-  private static final long PATIENCE = LoneMember.SNAPSHOT_PATIENCE.toNanos();
+  private static final long TIMEOUT = LoneMember.SNAPSHOT_TIMEOUT.toNanos();
 
   private final LoneMember member = new LoneMember();
   private final Maintenance maintenance = member.maintenance();
@@ -51,10 +51,10 @@ final class BackupsTest {
     var one = new Client();
     var two = new Client();
     assertThat(new Client().failure()).hasMessage("etcdserver: too many requests");
-    maintenance.tend(0);
-    maintenance.tend(PATIENCE - 1);
+    maintenance.tick(0);
+    maintenance.tick(TIMEOUT - 1);
     two.read();
-    maintenance.tend(PATIENCE);
+    maintenance.tick(TIMEOUT);
     assertThat(one.failure())
         .isInstanceOf(LimitExceeded.class)
         .hasMessage(
@@ -67,8 +67,8 @@ final class BackupsTest {
   void aSlowClientIsNotFailed() {
     var slow = new Client();
     for (int i = 0; i < 5; i++) {
-      maintenance.tend(i * PATIENCE);
-      maintenance.tend((i + 1) * PATIENCE - 1);
+      maintenance.tick(i * TIMEOUT);
+      maintenance.tick((i + 1) * TIMEOUT - 1);
       slow.read();
     }
     assertThat(slow.failure()).isNull();
@@ -85,7 +85,7 @@ final class BackupsTest {
             member.context(),
             member.raftRequests(),
             new Backups.Source(broken, _ -> {}),
-            LoneMember.SNAPSHOT_PATIENCE);
+            LoneMember.SNAPSHOT_TIMEOUT);
     for (int i = 0; i < 3; i++) {
       assertThat(new Client(backups::open).failure()).hasMessage("the disk is gone");
     }

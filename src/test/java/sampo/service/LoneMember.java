@@ -72,7 +72,7 @@ public final class LoneMember implements AutoCloseable {
 
   private static final long MAX_INDEX_BYTES = 1 << 30;
 
-  static final Duration SNAPSHOT_PATIENCE = Duration.ofSeconds(60);
+  static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
 
   private final LeaseTable leases = new LeaseTable(LeaseListener.NONE);
   private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults(), leases);
@@ -158,7 +158,7 @@ public final class LoneMember implements AutoCloseable {
     timeouts =
         RequestTimeouts.start(raftRequests, leaderHistory, Duration.ofMillis(10))
             .with("transfers", transfers::observe)
-            .with("the quota", () -> quota.tend(raftRequests));
+            .with("the quota", () -> quota.tick(raftRequests));
     lessor = lessor(limits);
     leases.onChange(ids -> tell(new Lessor.Changed(ids)));
     var _ =
@@ -187,7 +187,7 @@ public final class LoneMember implements AutoCloseable {
                 List::of,
                 transfers,
                 () -> new EtcdBackup(store),
-                SNAPSHOT_PATIENCE,
+                SNAPSHOT_TIMEOUT,
                 (_, _) -> {},
                 tidied::incrementAndGet),
             passwords));
@@ -365,7 +365,7 @@ public final class LoneMember implements AutoCloseable {
 
   /// Checks the quota now.
   public void tendQuota() {
-    quota.tend(raftRequests);
+    quota.tick(raftRequests);
   }
 
   /// Checks the quota as if the member had started so much earlier.

@@ -40,7 +40,7 @@ import sampo.service.request.ResponseStream;
 /// request needed permission for, and fails if the request was refused.
 final class UserActs {
 
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
   private static final PutRequest ANY = PutRequest.getDefaultInstance();
 
   private final LoneMember member;
@@ -287,7 +287,7 @@ final class UserActs {
               requests.join().next(request);
             });
     try {
-      return listener.end.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+      return listener.end.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     } finally {
       user.thread().execute(() -> requests.join().gone());
     }

@@ -50,7 +50,7 @@ public final class AskClients implements AutoCloseable {
 
   private static final int OWNERS = 4;
   private static final Duration SLOW = Duration.ofSeconds(15);
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final ActorSystem<Void> system;
   private final Access access;
@@ -138,8 +138,8 @@ public final class AskClients implements AutoCloseable {
   public void stop() throws InterruptedException {
     isStopped = true;
     writers.shutdown();
-    if (!writers.awaitTermination(PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
-      report("do not end their last requests within " + PATIENCE);
+    if (!writers.awaitTermination(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+      report("do not end their last requests within " + TIMEOUT);
       writers.shutdownNow();
     }
     try (var client = access.client("")) {
@@ -151,9 +151,9 @@ public final class AskClients implements AutoCloseable {
       report("do not learn whether the lock is free: " + failure.getCause());
     }
     watchers.shutdown();
-    if (!watchers.awaitTermination(PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+    if (!watchers.awaitTermination(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
       watchers.shutdownNow();
-      var _ = watchers.awaitTermination(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = watchers.awaitTermination(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     }
     running.stream()
         .filter(client -> client.state() == Future.State.FAILED)

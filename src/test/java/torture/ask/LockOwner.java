@@ -21,7 +21,7 @@ final class LockOwner implements Runnable {
   private static final int LONGEST_TTL_MS = 6000;
   private static final int LONGEST_WORK_MS = 500;
   private static final int TURNS_PER_CRASH = 8;
-  private static final Duration MOST_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
   private static final long POLL = Duration.ofMillis(1).toNanos();
 
   private final String name;
@@ -65,7 +65,7 @@ final class LockOwner implements Runnable {
   private void takeTurn(SampoClient client) throws InterruptedException, ExecutionException {
     var ttl = Duration.ofMillis(random.nextInt(SHORTEST_TTL_MS, LONGEST_TTL_MS));
     Session session = get(client.openSession(ttl));
-    HeldLock held = get(session.lock(lock, MOST_PATIENCE));
+    HeldLock held = get(session.lock(lock, MAX_TIMEOUT));
     if (random.nextInt(TURNS_PER_CRASH) == 0) {
       client.close();
       work(held, Long.MAX_VALUE, LockTurn.End.CRASHED);

@@ -200,7 +200,7 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
         (create, _) ->
             services
                 .watches()
-                .next(create, poll.patience(), inTurn)
+                .next(create, poll.maxWait(), inTurn)
                 .thenApply(found -> poll.part(found, maxAnswerBytes));
     return services.interceptor().call("Watch", poll.create(), caller, false, next);
   }

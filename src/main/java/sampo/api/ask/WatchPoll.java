@@ -20,7 +20,7 @@ import sampo.memory.LimitExceeded;
 /// and says where the last one has ended:
 ///
 /// 1. The client sends a request when its consumer has taken all earlier events.
-/// 2. The member answers when there are events, or after `patience` without any.
+/// 2. The member answers when there are events, or after `maxWait` without any.
 /// 3. The revision of the header is the last one that is complete. The next request starts after
 ///    it, at any member. If an answer is lost, the same request is sent again.
 ///
@@ -34,7 +34,7 @@ import sampo.memory.LimitExceeded;
 /// @param received the number of events of the start revision that the client has already
 /// @param patience the time to wait for events, in whole milliseconds, up to [#MAX_WAIT]
 /// @param maxBytes the largest response that the client's remoting can receive
-public record WatchPoll(WatchCreateRequest create, int received, Duration patience, int maxBytes) {
+public record WatchPoll(WatchCreateRequest create, int received, Duration maxWait, int maxBytes) {
 
   /// The longest time that a member waits for events.
   public static final Duration MAX_WAIT = Duration.ofSeconds(30);
@@ -49,8 +49,8 @@ public record WatchPoll(WatchCreateRequest create, int received, Duration patien
   /// @throws IllegalArgumentException if a value is out of bounds
   public WatchPoll {
     if (received < 0
-        || patience.compareTo(Duration.ZERO) <= 0
-        || patience.compareTo(MAX_WAIT) > 0
+        || maxWait.compareTo(Duration.ZERO) <= 0
+        || maxWait.compareTo(MAX_WAIT) > 0
         || maxBytes < 1) {
       throw new IllegalArgumentException("a watch request out of bounds");
     }
@@ -62,7 +62,7 @@ public record WatchPoll(WatchCreateRequest create, int received, Duration patien
     var coded = CodedOutputStream.newInstance(out);
     try {
       coded.writeUInt32NoTag(received);
-      coded.writeUInt32NoTag(Math.toIntExact(patience.toMillis()));
+      coded.writeUInt32NoTag(Math.toIntExact(maxWait.toMillis()));
       coded.writeUInt32NoTag(maxBytes);
       create.writeTo(coded);
       coded.flush();
@@ -86,10 +86,10 @@ public record WatchPoll(WatchCreateRequest create, int received, Duration patien
 
   private static WatchPoll read(CodedInputStream in) throws IOException {
     int received = in.readUInt32();
-    var patience = Duration.ofMillis(in.readUInt32());
+    var maxWait = Duration.ofMillis(in.readUInt32());
     int maxBytes = in.readUInt32();
     var create = WatchCreateRequest.parseFrom(in, ExtensionRegistryLite.getEmptyRegistry());
-    return new WatchPoll(create, received, patience, maxBytes);
+    return new WatchPoll(create, received, maxWait, maxBytes);
   }
 
   /// The part of a response of the service that the client has not received and that fits into one

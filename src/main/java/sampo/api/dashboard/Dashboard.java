@@ -37,7 +37,7 @@ public final class Dashboard {
   private static final String API = "/dashboard/api/";
 
   /// How long another member may take for its report.
-  private static final long PATIENCE_SECONDS = 3;
+  private static final long TIMEOUT_SECONDS = 3;
 
   private final MemberContext member;
   private final MemberServices services;
@@ -192,7 +192,7 @@ public final class Dashboard {
         .others()
         .ask(id, name)
         .toCompletableFuture()
-        .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .handle(
             (json, failure) -> {
               if (failure != null) {

@@ -32,7 +32,7 @@ import sampo.memory.RequestMemory;
 /// 4. The memory is returned when the call ends, or when its next message begins.
 ///
 /// A client that does not send what it has announced loses the memory again: its call fails after
-/// [RequestMemory#patience], and after some seconds without a byte if others need the memory.
+/// [RequestMemory#timeout], and after some seconds without a byte if others need the memory.
 final class BodyFlowControl implements Http2LocalFlowController {
 
   /// The attribute of a connection's calls that holds its flow control.
@@ -318,7 +318,7 @@ final class BodyFlowControl implements Http2LocalFlowController {
       idleTicks = missing == missingAtTick ? idleTicks + 1 : 0;
       missingAtTick = missing;
       if ((idleTicks >= MAX_IDLE_TICKS && memory.isScarce())
-          || System.nanoTime() - sinceNanos >= memory.patience().toNanos()) {
+          || System.nanoTime() - sinceNanos >= memory.timeout().toNanos()) {
         stopTicks();
         refuse(
             Status.RESOURCE_EXHAUSTED.withDescription(

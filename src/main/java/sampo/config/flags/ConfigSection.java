@@ -17,7 +17,7 @@ enum ConfigSection {
   SOCKETS("socket-options", "socket-");
 
   /// More wrong letters than this, or than a third of all, make it another word.
-  private static final int MOST_TYPOS = 3;
+  private static final int MAX_TYPOS = 3;
 
   private final String key;
   private final String prefix;
@@ -75,7 +75,7 @@ enum ConfigSection {
         }
       }
     }
-    int typos = Math.min(MOST_TYPOS, wrong.length() / 3);
+    int typos = Math.min(MAX_TYPOS, wrong.length() / 3);
     return keys(command).stream()
         .min(Comparator.comparingInt(known -> distance(known, wrong)))
         .filter(known -> known.startsWith(wrong) || distance(known, wrong) <= typos)

@@ -140,7 +140,7 @@ public final class Quota implements RaftRequests.SpaceCheck {
 
   /// Raises the alarm if the store or its index has become too large, and removes it if there is
   /// room again. Does nothing while no leader is known. Must be called regularly.
-  public synchronized void tend(RaftRequests raftRequests) {
+  public synchronized void tick(RaftRequests raftRequests) {
     if (!member.hasLeader() || (inFlight != null && !inFlight.isDone())) {
       return;
     }

@@ -145,7 +145,7 @@ public final class RaftRequests {
     try {
       check = allowed(caller, rule);
     } catch (EtcdException refused) {
-      return mayPass(refused, isAhead)
+      return isRetryable(refused, isAhead)
           ? read(new DeferredRead<>(() -> allowed(caller, rule), caller.thread())).thenCompose(goOn)
           : CompletableFuture.failedFuture(refused);
     }
@@ -158,7 +158,7 @@ public final class RaftRequests {
     return check;
   }
 
-  private static boolean mayPass(EtcdException refused, boolean isAhead) {
+  private static boolean isRetryable(EtcdException refused, boolean isAhead) {
     return switch (refused.error()) {
       case PERMISSION_DENIED, USER_EMPTY -> true;
       case INVALID_AUTH_TOKEN -> isAhead;

@@ -28,6 +28,7 @@ import sampo.etcd.etcdserverpb.LeaseStatus;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveResponse;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.net.RetryPolicy;
 
 /// A client of the source or the target. A failed call is [retried][Retry] at the next member, so
 /// every request must be idempotent. All calls require a leader: a member that is cut off rejects
@@ -173,7 +174,7 @@ final class ClusterClient implements AutoCloseable {
           status);
     }
     return new CopyFailed(
-        Retry.isRetryable(status)
+        RetryPolicy.IMPORT.isRetryable(status)
             ? name + " does not answer" + line + "; start the import again to go on"
             : name + " refuses a request" + (line.isEmpty() ? ": " + status.getCode() : line),
         status);

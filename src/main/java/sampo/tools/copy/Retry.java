@@ -3,10 +3,9 @@ package sampo.tools.copy;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import sampo.client.LostConnection;
-import sampo.etcd.EtcdError;
+import sampo.net.RetryPolicy;
 
-/// The retry policy of the import, and the state of one operation that is retried.
+/// The backoff and the deadline of one operation that the import retries.
 final class Retry {
 
   private static final long TIMEOUT = Duration.ofMinutes(1).toNanos();
@@ -16,17 +15,9 @@ final class Retry {
   private final long start = System.nanoTime();
   private long backoff = MIN_BACKOFF;
 
-  /// Whether a later attempt can succeed. An expired token is replaced by the next call.
-  static boolean isRetryable(Status status) {
-    return LostConnection.isUnavailable(status)
-        || status.getCode() == Status.Code.DEADLINE_EXCEEDED
-        || status.getCode() == Status.Code.UNAUTHENTICATED
-        || EtcdError.TOO_MANY_REQUESTS.text().equals(status.getDescription());
-  }
-
   /// Waits for the next attempt after a failure, or returns false if there is none.
   boolean backOff(Status failure) {
-    if (!isRetryable(failure) || System.nanoTime() - start > TIMEOUT) {
+    if (!RetryPolicy.IMPORT.isRetryable(failure) || System.nanoTime() - start > TIMEOUT) {
       return false;
     }
     LockSupport.parkNanos(backoff);

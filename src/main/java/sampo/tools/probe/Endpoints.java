@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import sampo.client.LostConnection;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.net.RetryPolicy;
 
 /// The members of a cluster, with one connection to each. Their number never changes.
 public final class Endpoints implements AutoCloseable {
@@ -88,7 +88,7 @@ public final class Endpoints implements AutoCloseable {
         default -> throw new IllegalArgumentException("no key-value request: " + request);
       };
     } catch (StatusRuntimeException failure) {
-      if (LostConnection.isUnavailable(failure.getStatus())) {
+      if (RetryPolicy.FAILOVER.isRetryable(failure.getStatus())) {
         channel.resetConnectBackoff();
       }
       throw failure;

@@ -19,10 +19,10 @@ final class KeepAliveStream
     implements ClientResponseObserver<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
 
   /// A correct member sends one response for each request. A larger queue is not needed.
-  private static final int MOST_RESPONSES = 4;
+  private static final int MAX_RESPONSES = 4;
 
   private final BlockingQueue<Optional<LeaseKeepAliveResponse>> responses =
-      new ArrayBlockingQueue<>(MOST_RESPONSES);
+      new ArrayBlockingQueue<>(MAX_RESPONSES);
   private @Nullable ClientCallStreamObserver<LeaseKeepAliveRequest> requests;
   private volatile @Nullable Status end;
 

@@ -37,7 +37,7 @@ final class LeaseClient implements Runnable {
   static final Duration LONGEST_TTL = Duration.ofSeconds(4);
 
   private static final int SHORTEST_LIFE_SECONDS = 1;
-  private static final int MOST_KEYS = 3;
+  private static final int MAX_KEYS = 3;
   private static final int KEYS = 4;
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
@@ -123,7 +123,7 @@ final class LeaseClient implements Runnable {
   }
 
   private void use(Lease lease) throws InterruptedException {
-    int count = 1 + random.nextInt(MOST_KEYS);
+    int count = 1 + random.nextInt(MAX_KEYS);
     for (int i = 0; i < count; i++) {
       attach(lease);
     }

@@ -31,7 +31,7 @@ import sampo.tools.verify.watches.StreamTranscript;
 public final class Probe implements AutoCloseable {
 
   private static final int ROUNDS = 5;
-  private static final int MOST_LOOKUPS = 20_000;
+  private static final int MAX_LOOKUPS = 20_000;
 
   /// The longest time for which a lease client uses one lease.
   static final Duration LONGEST_LEASE_USE = Duration.ofSeconds(9);
@@ -193,7 +193,7 @@ public final class Probe implements AutoCloseable {
         checker.ifPresent(
             found -> revisionLookup.explain(history, found.eventHistory(), firstUncompacted()));
       }
-      revisionLookup.explain(history, MOST_LOOKUPS);
+      revisionLookup.explain(history, MAX_LOOKUPS);
     }
   }
 

@@ -23,7 +23,7 @@ import sampo.tools.verify.leases.LeaseOperation;
 final class SideClients implements AutoCloseable {
 
   /// The number of events that all watchers together may receive, so that a small heap is enough.
-  private static final long MOST_EVENTS = 500_000;
+  private static final long MAX_EVENTS = 500_000;
 
   /// The time limit for events that must happen at the end, on a busy machine.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -32,7 +32,7 @@ final class SideClients implements AutoCloseable {
 
   private final Plan plan;
   private final Endpoints endpoints;
-  private final ReceivedEvents receivedEvents = new ReceivedEvents(MOST_EVENTS);
+  private final ReceivedEvents receivedEvents = new ReceivedEvents(MAX_EVENTS);
   private final Queue<LeaseHistory> leases = new ConcurrentLinkedQueue<>();
   private final AtomicLong lastRevision = new AtomicLong(Long.MAX_VALUE);
   private final ExecutorService watchers = Executors.newVirtualThreadPerTaskExecutor();

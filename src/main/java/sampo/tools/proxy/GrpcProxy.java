@@ -23,7 +23,7 @@ import sampo.tls.LiveTls;
 /// @param members the members, with or without TLS
 /// @param tls for the connections of clients; null for no TLS
 /// @param patience how long a client may send nothing before its first line is complete
-public record GrpcProxy(EndpointPool members, @Nullable LiveTls tls, Duration patience)
+public record GrpcProxy(EndpointPool members, @Nullable LiveTls tls, Duration timeout)
     implements ProxyPort.Service {
 
   private static final String HTTP_2 = "h2";
@@ -37,7 +37,7 @@ public record GrpcProxy(EndpointPool members, @Nullable LiveTls tls, Duration pa
 
   @Override
   public void serve(Socket accepted) throws IOException {
-    accepted.setSoTimeout((int) patience.toMillis());
+    accepted.setSoTimeout((int) timeout.toMillis());
     try (Socket client = tls == null ? accepted : tls.serverSocket(accepted, HTTP_2, HTTP_1)) {
       byte[] line = readLine(client.getInputStream());
       String text = new String(line, ISO_8859_1);

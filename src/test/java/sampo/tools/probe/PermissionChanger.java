@@ -24,7 +24,7 @@ import sampo.tools.verify.permissions.PermissionChange;
 final class PermissionChanger implements Runnable {
 
   private static final long PAUSE_NANOS = Duration.ofMillis(150).toNanos();
-  private static final int MOST_PERMISSIONS = 3;
+  private static final int MAX_PERMISSIONS = 3;
 
   private final Plan plan;
   private final Endpoints endpoints;
@@ -82,7 +82,7 @@ final class PermissionChanger implements Runnable {
 
   private void change(String endpoint, String user) {
     boolean isGranted =
-        granted.isEmpty() || (granted.size() < MOST_PERMISSIONS && random.nextBoolean());
+        granted.isEmpty() || (granted.size() < MAX_PERMISSIONS && random.nextBoolean());
     KeySpan keys =
         isGranted
             ? PermissionHistory.randomSpan(random)

@@ -27,7 +27,7 @@ final class PermissionClient implements Runnable {
 
   private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final int MOST_WATCHERS = 8;
+  private static final int MAX_WATCHERS = 8;
   private static final int WRITES = 5;
   private static final String DENIED = "permission denied";
 
@@ -85,7 +85,7 @@ final class PermissionClient implements Runnable {
     try (UserWatchStream stream = UserWatchStream.open(endpoints.channel(endpoint), user, others)) {
       boolean isOpen =
           stream.create(watch(PermissionHistory.randomSpan(random)), TIMEOUT).isPresent();
-      int count = 1 + random.nextInt(MOST_WATCHERS);
+      int count = 1 + random.nextInt(MAX_WATCHERS);
       for (int i = 0; i < count && isOpen && !isStopped.getAsBoolean(); i++) {
         long since = recorder.now();
         var _ = endpoints.call(endpoint, Keys.protectedByPermissions(plan).all(), plan.deadline());

@@ -52,7 +52,7 @@ final class WatchedWorkloadTest {
   private static final int ENOUGH_WRONG_RESPONSES = 5;
 
   /// All workloads run at the same time, which takes 40 s on 2 slow cores without other tests.
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   private static final Counts WATCHERS = new Counts(3, 0, 0, 0);
   private static final Counts WITH_LEASES = new Counts(3, 4, 0, 0);
@@ -162,7 +162,7 @@ final class WatchedWorkloadTest {
               counts.historyReaders(), counts.permissionClients(), LONGEST_COMPACTION_INTERVAL);
       try (Probe probe = extension.start(plan(port, counts, interceptors), LONGEST_LEASE_USE)) {
         Awaitility.await(responses.name())
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> isEnough(probe, extension, responses));
         // The event history that all members send at the end must be right: the judge needs it.
         responses.tampering.forEach(TamperingInterceptor::stop);

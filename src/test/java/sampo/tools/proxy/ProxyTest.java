@@ -40,7 +40,7 @@ import sampo.tls.TlsSettings;
 /// Clients that are connected to a proxy, over real sockets.
 final class ProxyTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
@@ -65,7 +65,7 @@ final class ProxyTest {
   }
 
   private EndpointPool pool(Endpoint... members) {
-    return new EndpointPool(List.of(members), new Dialer(null, PATIENCE), RETRY_DELAY, now::get);
+    return new EndpointPool(List.of(members), new Dialer(null, TIMEOUT), RETRY_DELAY, now::get);
   }
 
   private ProxyPort listen(int maxConnections, ProxyPort.Service service) throws IOException {
@@ -119,7 +119,7 @@ final class ProxyTest {
   @Test
   void connectionsAboveTheLimitWaitUntilOthersAreClosed() throws IOException {
     var member = open(new ClientPort());
-    var proxy = listen(1, new GrpcProxy(pool(endpoint(member.port())), null, PATIENCE));
+    var proxy = listen(1, new GrpcProxy(pool(endpoint(member.port())), null, TIMEOUT));
     var first = open(new Socket("127.0.0.1", proxy.port()));
     try (var second = new Socket("127.0.0.1", proxy.port())) {
       second.getOutputStream().write("GET /proxy/health HTTP/1.1\r\n\r\n".getBytes(ISO_8859_1));
@@ -127,7 +127,7 @@ final class ProxyTest {
       assertThatThrownBy(() -> second.getInputStream().read())
           .isInstanceOf(SocketTimeoutException.class);
       first.close();
-      second.setSoTimeout((int) PATIENCE.toMillis());
+      second.setSoTimeout((int) TIMEOUT.toMillis());
       assertThat(second.getInputStream().readAllBytes()).isNotEmpty();
     }
   }
@@ -136,7 +136,7 @@ final class ProxyTest {
   void theEndpointsCanBeReplaced() throws IOException {
     var member = open(new ClientPort());
     var pool = pool(endpoint(freePort()));
-    var client = clientOf(listen(10, new GrpcProxy(pool, null, PATIENCE)));
+    var client = clientOf(listen(10, new GrpcProxy(pool, null, TIMEOUT)));
     pool.replace(List.of());
     assertThat(pool.endpoints()).hasSize(1);
     pool.replace(List.of(endpoint(member.port())));
@@ -146,7 +146,7 @@ final class ProxyTest {
   @Test
   void httpAndGrpcAreForwardedAndOnlyTheHealthOfTheProxyIsItsOwn() throws IOException {
     var member = new ClientPort();
-    var proxy = listen(10, new GrpcProxy(pool(endpoint(member.port())), null, PATIENCE));
+    var proxy = listen(10, new GrpcProxy(pool(endpoint(member.port())), null, TIMEOUT));
     putAndGet(clientOf(proxy), "through the proxy");
     assertThat(get(proxy, "/version")).contains("200 OK").contains("etcdserver");
     assertThat(get(proxy, "/proxy/health"))
@@ -171,16 +171,16 @@ final class ProxyTest {
     var ca = new TestCa("ca");
     TestCa.write(folder.resolve("ca.pem"), ca.pem());
     ca.issue("any").write(folder, "any");
-    var member = open(new ClientPort(PATIENCE, tls("any")));
+    var member = open(new ClientPort(TIMEOUT, tls("any")));
     var context = ClientContext.of(file("ca"), file("any"), file("any-key"), false);
     var secure = new Endpoint("localhost", member.port(), true);
     var pool =
         new EndpointPool(
-            List.of(secure), new Dialer(context.context(), PATIENCE), RETRY_DELAY, now::get);
+            List.of(secure), new Dialer(context.context(), TIMEOUT), RETRY_DELAY, now::get);
 
-    putAndGet(clientOf(listen(10, new GrpcProxy(pool, null, PATIENCE))), "TLS to the member");
+    putAndGet(clientOf(listen(10, new GrpcProxy(pool, null, TIMEOUT))), "TLS to the member");
 
-    var proxy = listen(10, new GrpcProxy(pool, tls("any"), PATIENCE));
+    var proxy = listen(10, new GrpcProxy(pool, tls("any"), TIMEOUT));
     putAndGet(stub(secureChannel(proxy, context)), "TLS on both sides");
     var stranger = ClientContext.of(file("ca"), null, null, false);
     assertThatThrownBy(() -> putAndGet(stub(secureChannel(proxy, stranger)), "no certificate"))
@@ -200,7 +200,7 @@ final class ProxyTest {
             new TlsSettings(files, false, List.of(), List.of(), TlsProtocols.defaults()),
             folder,
             List.of(),
-            new LiveTls.Options(PATIENCE, 1)));
+            new LiveTls.Options(TIMEOUT, 1)));
   }
 
   private static ManagedChannel secureChannel(ProxyPort proxy, ClientContext context)
