@@ -62,9 +62,13 @@
     <seeds.skip>true</seeds.skip>
     <processes.skip>true</processes.skip>
 
-    <!-- The classes of sampo-client and sampo-pekko, which run on the Java of the application. -->
+    <!--
+      The packages of sampo-client and sampo-pekko, which run on the Java of the application. The one
+      single class, InvalidSettings, shares its package with the settings of a member, and the names
+      of both are promised (docs/compatibility.md).
+    -->
     <application.release>17</application.release>
-    <client.classes>sampo/client/**,sampo/etcd/**,sampo/text/**,sampo/threads/**,sampo/tls/**,sampo/api/ask/AskEncoding*,sampo/api/ask/AskProtocol*,sampo/api/ask/AskSerializer*,sampo/api/ask/FrameLimit*,sampo/api/ask/WatchPoll*,sampo/api/grpc/HostNameResolver*,sampo/config/InvalidSettings*,sampo/raft/Coded*,sampo/raft/WriteId*,sampo/remoting/HostNameDns*,sampo/remoting/QuietRemoting*,sampo/remoting/StalledConnections*,sampo/wire/MessageSerializer*,sampo/memory/LimitExceeded*</client.classes>
+    <client.classes>sampo/api/ask/**,sampo/client/**,sampo/etcd/**,sampo/net/**,sampo/protocol/**,sampo/remoting/*,sampo/text/**,sampo/threads/**,sampo/tls/**,sampo/config/InvalidSettings.*</client.classes>
     <pekko.classes>sampo/pekko/**</pekko.classes>
 
     <scala.binary>2.13</scala.binary>
@@ -614,10 +618,30 @@
               </resources>
             </configuration>
           </execution>
+          <execution>
+            <id>client-sources</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/client-sources</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${project.build.sourceDirectory}</directory>
+                  <includes>${client.classes}</includes>
+                </resource>
+                <resource>
+                  <directory>${generated.sources}</directory>
+                  <includes>${client.classes}</includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
 
-      <!-- The documentation of what applications use. All artifacts for them have the same. -->
+      <!-- The documentation of what applications use. sampo-client has that of its own classes. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
@@ -642,6 +666,23 @@
                 <sourceFileInclude>sampo/junit/*.java</sourceFileInclude>
                 <sourceFileInclude>sampo/pekko/*.java</sourceFileInclude>
               </sourceFileIncludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>client-documentation</id>
+            <phase>install</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <attach>false</attach>
+              <classifier>client-javadoc</classifier>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <use>false</use>
+              <additionalJOptions>-J-XX:TieredStopAtLevel=1</additionalJOptions>
+              <outputDirectory>${project.build.directory}/client-javadoc</outputDirectory>
+              <sourcepath>${project.build.directory}/client-sources</sourcepath>
             </configuration>
           </execution>
         </executions>
@@ -694,7 +735,7 @@
             <configuration>
               <file>${project.build.directory}/${project.build.finalName}-client.jar</file>
               <sources>${project.build.directory}/${project.build.finalName}-client-sources.jar</sources>
-              <javadoc>${project.build.directory}/${project.build.finalName}-javadoc.jar</javadoc>
+              <javadoc>${project.build.directory}/${project.build.finalName}-client-javadoc.jar</javadoc>
               <pomFile>${project.build.directory}/artifacts/sampo-client.xml</pomFile>
             </configuration>
           </execution>
@@ -865,7 +906,7 @@
             </goals>
             <configuration>
               <classifier>client</classifier>
-              <includes>${client.classes},sampo/api/ask/wire/**,reference.conf,sampo-client.conf</includes>
+              <includes>${client.classes},reference.conf,sampo-client.conf</includes>
             </configuration>
           </execution>
           <execution>
@@ -876,11 +917,7 @@
             </goals>
             <configuration>
               <classifier>client-sources</classifier>
-              <classesDirectory>${project.build.sourceDirectory}</classesDirectory>
-              <includes>
-                <include>sampo/client/**</include>
-                <include>sampo/etcd/**</include>
-              </includes>
+              <classesDirectory>${project.build.directory}/client-sources</classesDirectory>
             </configuration>
           </execution>
           <execution>

@@ -181,7 +181,7 @@ train_if_needed() {
   ! is_trained || return 0
   (
     flock 9
-    is_trained || "$root/ops/aot" || say "no AOT cache: members start more slowly"
+    is_trained || "$root/ops/dev/aot" || say "no AOT cache: members start more slowly"
   ) 9>"$target/.aot-lock"
 }
 

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The log of tests and of the members in their JVM, as sampo.cli.Logging configures that of the program.
+  The log of tests and of the members in their JVM, as sampo.cli.process.Logging configures that of the program.
 -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>

@@ -168,7 +168,7 @@ public final class Applier extends ExtensibleBehavior<Message> {
 
   @Override
   public Behavior<Message> receiveSignal(TypedActorContext<Message> context, Signal signal) {
-    return OneForAll.onSignal(signal);
+    return FailTogether.onSignal(signal);
   }
 
   private void onApply(List<Entry> entries, boolean isAwaited) {

@@ -236,6 +236,6 @@ final class Bootstrapping extends ExtensibleBehavior<Message> {
   /// The actors of a member stop together.
   @Override
   public Behavior<Message> receiveSignal(TypedActorContext<Message> context, Signal signal) {
-    return OneForAll.onSignal(signal);
+    return FailTogether.onSignal(signal);
   }
 }

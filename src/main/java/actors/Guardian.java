@@ -1,6 +1,11 @@
 package actors;
 
 import actors.Guardian.Message;
+import actors.peers.ClusterJoiner;
+import actors.peers.Handshake;
+import actors.peers.PeerAddresses;
+import actors.peers.Peers;
+import actors.peers.RemotePeers;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -33,7 +38,7 @@ import sampo.state.mvcc.Store;
 public final class Guardian {
 
   /// The name of the Raft actor below the guardian.
-  static final String RAFT_NAME = "raft";
+  public static final String RAFT_NAME = "raft";
 
   /// The path of the Raft actor in the actor system of every member.
   public static final String RAFT_PATH = "/user/" + RAFT_NAME;
@@ -106,7 +111,7 @@ public final class Guardian {
         context -> {
           var raft =
               context.spawn(
-                  OneForAll.part(
+                  FailTogether.part(
                       "the Raft actor", Raft.Message.class, raft(identity, guardianContext)),
                   RAFT_NAME,
                   RAFT);
@@ -199,7 +204,7 @@ public final class Guardian {
     raft.watch(store);
     var journal =
         raft.spawn(
-            OneForAll.part(
+            FailTogether.part(
                 JournalFailure.JOURNAL,
                 Journal.Message.class,
                 Journal.create(identity.journal(), raft.getSelf(), peers, store)),
@@ -217,7 +222,7 @@ public final class Guardian {
             RaftOutbox.of(raft.getSelf()), state.replies(), guardianContext.listeners().applier());
     var applier =
         raft.spawn(
-            OneForAll.part(
+            FailTogether.part(
                 "the applier",
                 Applier.Message.class,
                 Applier.create(state.store(), state.machine(), listeners)),

@@ -1,5 +1,6 @@
 package actors;
 
+import actors.peers.Peers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package actors;
 
+import actors.peers.Handshake;
+import actors.peers.RemovedFromCluster;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -7,7 +9,7 @@ import org.apache.pekko.actor.typed.DeathPactException;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.journal.JournalDamaged;
 import sampo.raft.journal.LostData;
-import sampo.storage.FileTrouble;
+import sampo.storage.IoFailure;
 
 /// The message for the operator when the journal has stopped.
 public final class JournalFailure {
@@ -32,13 +34,13 @@ public final class JournalFailure {
     }
     Throwable root = causes.getLast();
     String part = part(causes);
-    FileTrouble trouble = part.equals(JOURNAL) ? FileTrouble.of(root) : FileTrouble.OTHER;
+    IoFailure trouble = part.equals(JOURNAL) ? IoFailure.of(root) : IoFailure.OTHER;
     return switch (trouble) {
-      case DAMAGED -> String.valueOf(new JournalDamaged(FileTrouble.text(root)).getMessage());
+      case DAMAGED -> String.valueOf(new JournalDamaged(IoFailure.text(root)).getMessage());
       case OTHER ->
-          part + " failed: " + root.getClass().getSimpleName() + ": " + FileTrouble.text(root);
+          part + " failed: " + root.getClass().getSimpleName() + ": " + IoFailure.text(root);
       case NO_SPACE, READ_ONLY, NOT_PERMITTED, TOO_MANY_FILES, DISK_FAILED, IN_USE, NOT_A_FOLDER ->
-          FileTrouble.explain(part, root);
+          IoFailure.explain(part, root);
     };
   }
 
@@ -48,14 +50,13 @@ public final class JournalFailure {
     List<Throwable> causes = causes(failure);
     return causes.stream()
             .anyMatch(cause -> cause instanceof JournalDamaged || cause instanceof LostData)
-        || (part(causes).equals(JOURNAL)
-            && FileTrouble.of(causes.getLast()) == FileTrouble.DAMAGED);
+        || (part(causes).equals(JOURNAL) && IoFailure.of(causes.getLast()) == IoFailure.DAMAGED);
   }
 
   private static String part(List<Throwable> causes) {
     return causes.stream()
-        .filter(OneForAll.PartFailure.class::isInstance)
-        .map(cause -> ((OneForAll.PartFailure) cause).part())
+        .filter(FailTogether.PartFailure.class::isInstance)
+        .map(cause -> ((FailTogether.PartFailure) cause).part())
         .findFirst()
         .orElse(JOURNAL);
   }

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.raft.journal.JournalDamaged;
 import sampo.raft.journal.JournalEvent;
-import sampo.storage.FileTrouble;
+import sampo.storage.IoFailure;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.NativeLevelDb;
 import sampo.storage.RecordLog;
@@ -76,9 +76,9 @@ public final class JournalPlugin extends AsyncWriteJournal {
     } catch (RuntimeException unusable) {
       FAILURES.put(
           self().path().uid(),
-          FileTrouble.of(unusable) == FileTrouble.DAMAGED
-              ? new JournalDamaged(FileTrouble.text(unusable), unusable)
-              : new IllegalStateException(FileTrouble.explain(folder, unusable), unusable));
+          IoFailure.of(unusable) == IoFailure.DAMAGED
+              ? new JournalDamaged(IoFailure.text(unusable), unusable)
+              : new IllegalStateException(IoFailure.explain(folder, unusable), unusable));
       // An exception would be logged with a stack trace.
       context().stop(self());
     }
@@ -161,7 +161,7 @@ public final class JournalPlugin extends AsyncWriteJournal {
           } catch (RuntimeException failed) {
             LOGGER.warn(
                 "old entries could not be deleted from the journal: {}",
-                FileTrouble.explain(folder, failed));
+                IoFailure.explain(folder, failed));
           }
         });
     return Futures.successful(null);

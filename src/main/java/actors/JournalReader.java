@@ -19,7 +19,7 @@ import sampo.raft.Entry;
 import sampo.raft.journal.JournalDamaged;
 import sampo.raft.journal.JournalEvent;
 import sampo.raft.journal.JournalIndex;
-import sampo.storage.FileTrouble;
+import sampo.storage.IoFailure;
 
 /// Reads entries from the journal that are no longer in memory: for a follower that is behind, for
 /// the applier, and for the end of the log when a member starts. It also has the events of
@@ -168,7 +168,7 @@ final class JournalReader {
         case Replayed(JournalProtocol.RecoverySuccess _) -> onAllReplayed();
         case Replayed(JournalProtocol.ReplayMessagesFailure failure) ->
             throw new JournalDamaged(
-                "event " + nextNumber + " cannot be read: " + FileTrouble.text(failure.cause()),
+                "event " + nextNumber + " cannot be read: " + IoFailure.text(failure.cause()),
                 failure.cause());
         case Replayed _, Deleted _ -> Behaviors.unhandled();
       };

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.pekko.actor.typed.Behavior;
 import sampo.raft.MemberId;
-import sampo.raft.Standstill;
+import sampo.raft.StallDetector;
 
 /// The member that leads the current term (paper §5.3).
 ///
@@ -19,7 +19,7 @@ import sampo.raft.Standstill;
 /// 5. It names a read index once a quorum has confirmed, by a round of heartbeats, that it still
 ///    leads ([LeaderReads]).
 /// 6. It steps down when no quorum has answered for an election timeout (thesis §6.2), or when a
-///    quorum answers but stores none of its entries for a long time ([Standstill]).
+///    quorum answers but stores none of its entries for a long time ([StallDetector]).
 /// 7. It transfers leadership when its own disk stalls and the others are a quorum without it.
 /// 8. It changes the members of the cluster ([MembershipChanges]), and steps down once it has
 ///    committed its own removal.
@@ -36,7 +36,7 @@ final class Leader extends Role {
   /// The peers that have answered since the last check of the quorum.
   private final Set<MemberId> heardSinceQuorumCheck = new HashSet<>();
 
-  private final Standstill stallDetector = new Standstill();
+  private final StallDetector stallDetector = new StallDetector();
 
   /// The peers that have answered since the last heartbeat.
   private final Set<MemberId> heardSinceTick = new HashSet<>();

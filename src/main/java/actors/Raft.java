@@ -1,5 +1,6 @@
 package actors;
 
+import actors.peers.PeerMessage;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Supplier;
@@ -106,7 +107,7 @@ public final class Raft {
       implements FromLeader {}
 
   /// Tells a peer that the entries which it lacks are no longer in the leader's log. The receiver
-  /// fetches a snapshot of the leader's store instead ([SnapshotTransfer]), while it goes on to
+  /// fetches a snapshot of the leader's store instead (`SnapshotTransfer`), while it goes on to
   /// serve its own. Unlike that of the paper (§7) this message carries no data, so that heartbeats
   /// do not wait behind them.
   ///

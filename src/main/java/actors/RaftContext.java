@@ -1,5 +1,6 @@
 package actors;
 
+import actors.peers.Peers;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;

@@ -1,5 +1,6 @@
 package actors;
 
+import actors.runtime.EventLoopDispatcher;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 

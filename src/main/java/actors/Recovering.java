@@ -47,7 +47,7 @@ public final class Recovering extends ExtensibleBehavior<Message> {
   /// The actors of a member stop together.
   @Override
   public Behavior<Message> receiveSignal(TypedActorContext<Message> context, Signal signal) {
-    return OneForAll.onSignal(signal);
+    return FailTogether.onSignal(signal);
   }
 
   private Behavior<Message> keep(Raft.Local message) {

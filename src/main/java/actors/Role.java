@@ -58,7 +58,7 @@ abstract sealed class Role extends ExtensibleBehavior<Message>
   /// The actors of a member stop together.
   @Override
   public final Behavior<Message> receiveSignal(TypedActorContext<Message> context, Signal signal) {
-    return OneForAll.onSignal(signal);
+    return FailTogether.onSignal(signal);
   }
 
   /// A message with a later term makes this member a follower of that term before it is handled. A

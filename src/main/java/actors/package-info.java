@@ -1,5 +1,6 @@
 /// The actors of a member. They implement Raft, keep its log, apply it to the store and keep the
-/// time of leases. Everything else in the process talks to them by messages.
+/// time of leases. Everything else in the process talks to them by messages. This package has the
+/// Raft roles, the journal and the applier; the other actors are in its subpackages.
 ///
 /// # Actors
 ///
@@ -31,18 +32,18 @@
 ///   sends the recovered state to the Raft actor.
 /// - [Applier] is the only writer of the key-value store. It sends the applied index to the Raft
 ///   actor, and completes the requests of clients.
-/// - [Lessor] owns the deadlines of leases while its member is the leader. It asks the leader's
+/// - `Lessor` owns the deadlines of leases while its member is the leader. It asks the leader's
 ///   lessor otherwise, and sends proposals to the Raft actor.
-/// - [HashExchange] compares the store with those of the other members.
-/// - [ReportExchange] shows the reports of the other members on the web page.
-/// - [SnapshotTransfer] sends the whole store to members whose log lacks deleted entries, and
+/// - `HashExchange` compares the store with those of the other members.
+/// - `ReportExchange` shows the reports of the other members on the web page.
+/// - `SnapshotTransfer` sends the whole store to members whose log lacks deleted entries, and
 ///   receives it from them.
-/// - [Handshake] introduces the member to its peers. It fails if they refuse a new member.
-/// - [JoinRequests] adds processes to the cluster that have asked for it.
-/// - [ClusterJoiner] joins the Pekko cluster.
+/// - `Handshake` introduces the member to its peers. It fails if they refuse a new member.
+/// - `JoinRequests` adds processes to the cluster that have asked for it.
+/// - `ClusterJoiner` joins the Pekko cluster.
 ///
 /// The Raft actor and its children stop together when one of them fails, and the member with them
-/// ([Guardian], [OneForAll]). [Lessor], [HashExchange] and [SnapshotTransfer] are restarted.
+/// ([Guardian], [FailTogether]). `Lessor`, `HashExchange` and `SnapshotTransfer` are restarted.
 ///
 /// # A write, from the request to the response
 ///
@@ -63,8 +64,8 @@
 /// - [ApplierFeed]: how committed entries reach the applier, also those that are only on disk.
 /// - [HeldRequests]: requests that wait until a leader is known. [UnappliedProposals]: proposals
 ///   that are sent to a leader, and are proposed again if that leader loses them.
-/// - [LessorState], [LeaseQuestions], [LeaseProposals]: how a lessor handles its messages.
-/// - [Peers], [RemotePeers], [PeerMessage]: messages to other members.
+/// - `LessorState`, `LeaseQuestions`, `LeaseProposals`: how a lessor handles its messages.
+/// - `Peers`, `RemotePeers`, `PeerMessage`: messages to other members.
 /// - [JournalFailure]: the message for the operator when the journal has stopped.
 ///
 /// The data structures and rules that the actors use are in `sampo.raft`, `sampo.raft.journal` and
@@ -91,9 +92,9 @@
 ///   the heartbeats with which a leader confirms its leadership for reads and leases.
 /// - *Revision*: a version of the whole store. *Compaction*: the removal of old revisions.
 /// - *Snapshot*: Raft's snapshot of the state machine, with which a member gets the whole store of
-///   another one. A *backup* is what `etcdctl snapshot save` writes; it has the same format. A
-///   *checkpoint* is a copy of an index that makes a start faster; the checkpoint of a lease
-///   records its remaining time.
+///   another one. A *backup* is what `etcdctl snapshot save` writes: a file of etcd. A *checkpoint*
+///   is a copy of an index that makes the startup faster; the checkpoint of a lease records its
+///   remaining time.
 /// - *Lease*: a time to live to which keys are attached. *Expired*: its time has passed; the leader
 ///   then proposes its deletion.
 /// - *Watcher*: one watch of a client. *Synced*: it has received all events up to now; *unsynced*:

@@ -1,5 +1,6 @@
 package actors;
 
+import actors.peers.Peers;
 import com.sun.management.OperatingSystemMXBean;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -18,7 +19,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import sampo.node.ApplicationConf;
+import sampo.config.ApplicationConf;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.MemberId;

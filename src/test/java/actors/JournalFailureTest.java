@@ -105,7 +105,7 @@ final class JournalFailureTest {
         new ChildFailed(
             TestInbox.create().getRef().unsafeUpcast(),
             new DBException("Corruption: block checksum mismatch"));
-    assertThatThrownBy(() -> OneForAll.onSignal(failed))
+    assertThatThrownBy(() -> FailTogether.onSignal(failed))
         .satisfies(
             failure ->
                 assertThat(JournalFailure.explain(failure)).startsWith("the journal is damaged"));

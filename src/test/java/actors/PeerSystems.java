@@ -1,5 +1,8 @@
 package actors;
 
+import actors.peers.Handshake;
+import actors.peers.PeerAddresses;
+import actors.snapshot.SnapshotTransfer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -15,10 +18,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import process.fixture.Ports;
 import sampo.api.ask.AskProtocol;
-import sampo.node.ApplicationConf;
+import sampo.config.ApplicationConf;
 import sampo.raft.MemberId;
-import sampo.remoting.Entrance;
-import sampo.remoting.MemberRefProvider;
+import sampo.remoting.peerport.InboundFilter;
+import sampo.remoting.peerport.MemberRefProvider;
 
 /// The actor systems of members, with the remoting of a release and no actors yet. Their ids are 1,
 /// 2 and so on.
@@ -46,7 +49,7 @@ public final class PeerSystems implements AutoCloseable {
   }
 
   /// Members that were started with the same addresses, but for another cluster.
-  PeerSystems inCluster(long clusterId) {
+  public PeerSystems inCluster(long clusterId) {
     return new PeerSystems(new PeerAddresses(clusterId, cluster.members()));
   }
 
@@ -61,7 +64,7 @@ public final class PeerSystems implements AutoCloseable {
   /// Starts the actor system of a member.
   public <T> ActorSystem<T> start(long id, Behavior<T> guardian) {
     var inboundFilter =
-        new Entrance(
+        new InboundFilter(
             cluster,
             new MemberId(id),
             _ -> false,

@@ -2,6 +2,7 @@ package actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import actors.runtime.EventLoopDispatcher;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.AutoClose;

@@ -59,8 +59,9 @@ final class ClientArtifactTest {
         Pattern.compile("<%s.classes>(.*?)</".formatted(artifact))
             .matcher(Files.readString(Path.of("pom.xml")));
     assertThat(list.find()).isTrue();
-    return Stream.concat(Stream.of("sampo/api/ask/wire/**"), Stream.of(list.group(1).split(",")))
-        .map(name -> Pattern.compile(name.replace("**", ".+").replaceAll("\\*$", ".*")))
+    return Stream.of(list.group(1).split(","))
+        .map(name -> name.replaceAll("\\.\\*$", "").replace("**", ".+").replace("*", "[^/]+"))
+        .map(Pattern::compile)
         .toList();
   }
 
@@ -80,6 +81,18 @@ final class ClientArtifactTest {
             one ->
                 one.getPackageName().equals("sampo.client")
                     || one.getSimpleName().equals("AskSerializer")));
+  }
+
+  /// The artifact has entire packages, and so classes that `SampoClient` itself does not need.
+  @Test
+  void noClassOfTheClientRefersToOneOutside() throws IOException {
+    var files = filesOf("client");
+    assertAreIn(
+        files,
+        needed(
+            one ->
+                files.stream()
+                    .anyMatch(file -> file.matcher(one.getName().replace('.', '/')).matches())));
   }
 
   /// Pekko creates these classes by their names.

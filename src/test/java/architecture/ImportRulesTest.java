@@ -17,6 +17,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.PackageMatchers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -33,24 +35,52 @@ import org.junit.jupiter.api.Test;
 /// step.
 final class ImportRulesTest {
 
-  /// The floors, from the top down. A package imports from floors below its own only.
-  private static final List<List<String>> FLOORS =
+  /// The layers, from the top down. A package imports from layers below its own only.
+  private static final List<List<String>> LAYERS =
       List.of(
-          List.of("sampo.cli", "sampo.junit"),
+          List.of("sampo.cli"),
+          List.of(
+              "sampo.cli.admin",
+              "sampo.cli.diagnose",
+              "sampo.cli.server",
+              "sampo.cli.transfer",
+              "sampo.junit"),
+          List.of("sampo.cli.kv"),
+          List.of("sampo.cli.syntax"),
+          List.of("sampo.cli.connect"),
+          List.of("sampo.cli.output"),
+          List.of("sampo.cli.process"),
           List.of(
               "sampo",
+              "sampo.cli.text",
               "sampo.tools.bench",
               "sampo.tools.copy",
               "sampo.tools.probe",
               "sampo.tools.proxy"),
           List.of("sampo.node", "sampo.pekko"),
-          List.of("sampo.api.dashboard", "sampo.api.gateway", "sampo.config.flags", "sampo.client"),
-          List.of("sampo.api.ask", "sampo.api.grpc", "sampo.api.http", "sampo.remoting"),
+          List.of("sampo.node.observe", "sampo.node.tasks"),
+          List.of("sampo.node.components"),
+          List.of("sampo.node.datadir"),
+          List.of(
+              "sampo.api.dashboard",
+              "sampo.api.gateway",
+              "sampo.api.grpc",
+              "sampo.client",
+              "sampo.config.flags"),
+          List.of("sampo.api.grpc.port", "sampo.api.grpc.services"),
+          List.of(
+              "sampo.api.grpc.call",
+              "sampo.api.http",
+              "sampo.api.pekko",
+              "sampo.remoting.peerport"),
           List.of("sampo.api"),
           List.of("sampo.service.locks"),
           List.of("sampo.service"),
-          List.of("sampo.service.request", "sampo.wire", "sampo.metrics"),
+          List.of("sampo.metrics", "sampo.service.request", "sampo.wire"),
+          List.of("actors.lease"),
           List.of("actors"),
+          List.of("actors.exchange", "actors.snapshot"),
+          List.of("actors.peers", "actors.runtime"),
           List.of("sampo.state.backup"),
           List.of("sampo.state.apply"),
           List.of("sampo.state.integrity", "sampo.state.lease", "sampo.state.watch"),
@@ -61,7 +91,9 @@ final class ImportRulesTest {
           List.of("sampo.tools.verify.leases"),
           List.of("sampo.tools.verify.watches"),
           List.of("sampo.tools.verify"),
-          List.of("sampo.bolt", "sampo.etcd", "sampo.raft", "sampo.text", "sampo.threads"));
+          List.of("sampo.api.ask", "sampo.raft"),
+          List.of("sampo.net", "sampo.remoting"),
+          List.of("sampo.bolt", "sampo.etcd", "sampo.protocol", "sampo.text", "sampo.threads"));
 
   /// The messages of etcd's API and of the log. Every package may import them.
   private static final List<String> GENERATED =
@@ -78,32 +110,34 @@ final class ImportRulesTest {
   private static final Map<String, List<String>> PRIVATE =
       Map.of(
           "sampo.state.mvcc.index", List.of("sampo.state.mvcc"),
-          "sampo.node", List.of("sampo", "sampo.cli"),
+          "sampo.node..", List.of("sampo", "sampo.cli..", "sampo.node.."),
           "sampo.service.request",
-              List.of("sampo.service..", "sampo.api..", "sampo.node", "sampo.remoting"),
-          "sampo.tools.bench", List.of("sampo.cli"),
-          "sampo.tools.copy", List.of("sampo.cli"),
-          "sampo.tools.probe", List.of("sampo.cli"),
-          "sampo.tools.proxy", List.of("sampo.cli"));
+              List.of("sampo.service..", "sampo.api..", "sampo.node..", "sampo.remoting.peerport"),
+          "sampo.tools.bench", List.of("sampo.cli.."),
+          "sampo.tools.copy", List.of("sampo.cli.."),
+          "sampo.tools.probe", List.of("sampo.cli.."),
+          "sampo.tools.proxy", List.of("sampo.cli.."));
 
   private static final String[] WITH_PEKKO = {
-    "actors",
+    "actors..",
     "sampo",
     "sampo.api.ask",
+    "sampo.api.pekko",
     "sampo.client",
     "sampo.junit",
-    "sampo.node",
+    "sampo.node..",
     "sampo.pekko",
-    "sampo.remoting",
+    "sampo.remoting..",
     "sampo.wire"
   };
 
   private static final String[] WITH_GRPC = {
     "sampo.api.gateway",
-    "sampo.api.grpc",
-    "sampo.cli",
+    "sampo.api.grpc..",
+    "sampo.cli..",
     "sampo.client",
-    "sampo.node",
+    "sampo.net",
+    "sampo.node..",
     "sampo.tools.bench",
     "sampo.tools.copy",
     "sampo.tools.probe"
@@ -172,22 +206,35 @@ final class ImportRulesTest {
   }
 
   @Test
-  void everyPackageIsOnOneFloor() {
+  void everyPackageIsInOneLayer() {
     var packages = OURS.stream().map(JavaClass::getPackageName).collect(Collectors.toSet());
-    assertThat(FLOORS.stream().flatMap(List::stream)).containsExactlyInAnyOrderElementsOf(packages);
+    assertThat(LAYERS.stream().flatMap(List::stream)).containsExactlyInAnyOrderElementsOf(packages);
+  }
+
+  @Test
+  void noPackageHasMoreThan45Files() throws IOException {
+    try (var files = Files.walk(Path.of("src/main/java"))) {
+      var counts =
+          files
+              .filter(Files::isRegularFile)
+              .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
+      assertThat(counts)
+          .isNotEmpty()
+          .allSatisfy((name, count) -> assertThat(count).as("%s", name).isLessThanOrEqualTo(45));
+    }
   }
 
   /// This rule also excludes circles of imports.
   @Test
-  void packagesImportOnlyFromFloorsBelow() {
-    var floors = new HashMap<String, Integer>();
-    IntStream.range(0, FLOORS.size()).forEach(i -> FLOORS.get(i).forEach(p -> floors.put(p, i)));
+  void packagesImportOnlyFromLayersBelow() {
+    var layers = new HashMap<String, Integer>();
+    IntStream.range(0, LAYERS.size()).forEach(i -> LAYERS.get(i).forEach(p -> layers.put(p, i)));
     assertThat(
             importsThat(
                 i ->
-                    floors.containsKey(i.from())
-                        && floors.containsKey(i.to())
-                        && floors.get(i.to()) <= floors.get(i.from())))
+                    layers.containsKey(i.from())
+                        && layers.containsKey(i.to())
+                        && layers.get(i.to()) <= layers.get(i.from())))
         .isEmpty();
   }
 
@@ -197,7 +244,9 @@ final class ImportRulesTest {
         (name, owners) ->
             assertThat(
                     importsThat(
-                        i -> i.to().equals(name) && !PackageMatchers.of(owners).test(i.from())))
+                        i ->
+                            PackageMatchers.of(name).test(i.to())
+                                && !PackageMatchers.of(owners).test(i.from())))
                 .isEmpty());
   }
 

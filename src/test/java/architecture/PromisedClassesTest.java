@@ -3,6 +3,7 @@ package architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +22,6 @@ final class PromisedClassesTest {
   private static final Pattern PACKAGE = Pattern.compile("`(sampo(?:\\.\\w+)+)\\.\\*`");
   private static final Pattern LINK = Pattern.compile("\\[(\\w+)]");
 
-  /// Classes that were in a release before there was this rule.
-  private static final Set<String> RELEASED = Set.of("LostConnection", "SecretEngines");
-
   private static List<String> promisedPackages() throws IOException {
     return PACKAGE
         .matcher(Files.readString(Path.of("docs", "compatibility.md")))
@@ -39,8 +37,18 @@ final class PromisedClassesTest {
           .map(file -> file.getFileName().toString())
           .filter(file -> file.endsWith(".class") && !file.contains("$") && !file.contains("-"))
           .map(file -> file.substring(0, file.indexOf('.')))
-          .filter(type -> isPublic(name + "." + type))
+          .filter(type -> isPublic(name + "." + type) && !isInternal(name, type))
           .collect(Collectors.toCollection(TreeSet::new));
+    }
+  }
+
+  /// A class that was released as public, but is not for applications, is marked so.
+  private static boolean isInternal(String name, String type) {
+    try {
+      var source = Path.of("src/main/java", name.split("\\.")).resolve(type + ".java");
+      return Files.readAllLines(source).contains("@InternalApi");
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
     }
   }
 
@@ -64,7 +72,6 @@ final class PromisedClassesTest {
               .results()
               .map(link -> link.group(1))
               .collect(Collectors.toSet());
-      described.addAll(RELEASED);
       assertThat(described).as("the description of " + name).containsAll(publicClasses(name));
     }
   }

@@ -2,8 +2,8 @@ package attack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import actors.PeerMessage;
 import actors.Raft;
+import actors.peers.PeerMessage;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -3,9 +3,9 @@ package attack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import actors.JoinRequests;
-import actors.PeerMessage;
 import actors.Raft;
+import actors.peers.JoinRequests;
+import actors.peers.PeerMessage;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;

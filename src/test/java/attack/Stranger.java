@@ -40,9 +40,9 @@ final class Stranger implements AutoCloseable {
                 "sampo.wire.RaftSerializer",
                 "pekko.actor.serialization-bindings",
                 Map.of(
-                    "\"actors.PeerMessage\"",
+                    "\"actors.peers.PeerMessage\"",
                     "sampo-raft",
-                    "\"actors.JoinRequests$Join\"",
+                    "\"actors.peers.JoinRequests$Join\"",
                     "sampo-raft")));
     this.system =
         Adapter.toTyped(

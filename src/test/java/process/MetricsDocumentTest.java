@@ -33,7 +33,7 @@ final class MetricsDocumentTest {
 
   @RegisterExtension static final Cluster cluster = Cluster.of(3).with("--metrics=extensive");
 
-  /// Metrics that are exported only with TLS or `--backup-dir`. `TlsTest` and `BackupFolderTest`
+  /// Metrics that are exported only with TLS or `--backup-dir`. `TlsTest` and `BackupDirectoryTest`
   /// check them.
   private static final Set<String> ONLY_WITH_FLAGS =
       Set.of(

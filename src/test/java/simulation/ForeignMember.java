@@ -1,7 +1,7 @@
 package simulation;
 
-import actors.PeerMessage;
 import actors.Raft;
+import actors.peers.PeerMessage;
 import java.util.random.RandomGenerator;
 import sampo.raft.EntryId;
 import sampo.raft.MemberId;

@@ -1,6 +1,6 @@
 package simulation;
 
-import actors.LessorState;
+import actors.lease.LessorState;
 import checkers.LeaseAnswersFitTheLog;
 import checkers.LeaseHistory;
 import checkers.LeaseNotEndedEarly;

@@ -61,17 +61,17 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "messages of another cluster are handled",
-            "actors.PeerAddresses",
+            "actors.peers.PeerAddresses",
             "message.clusterId() == clusterId",
             "message.clusterId() != 0"),
         Mutation.of(
             "messages for another member are handled",
-            "actors.PeerAddresses",
+            "actors.peers.PeerAddresses",
             "message.to().equals(self)",
             "message.to() != null"),
         Mutation.of(
             "messages of unknown members are handled",
-            "actors.PeerAddresses",
+            "actors.peers.PeerAddresses",
             "members.containsKey(member)",
             "member != null"));
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import picocli.CommandLine;
 import process.fixture.Cluster;
 import process.fixture.EtcdCluster;
-import sampo.cli.Verify;
+import sampo.cli.diagnose.Verify;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;

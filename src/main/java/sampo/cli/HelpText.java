@@ -15,6 +15,7 @@ import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
+import sampo.cli.connect.ClientOptions;
 
 /// The help of a command: first an example, and at the end only its own options, so that it fits on
 /// a screen. `sampo options` has those of all client commands.

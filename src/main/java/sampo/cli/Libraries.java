@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.SubstituteLoggerFactory;
+import sampo.cli.process.Logging;
 import sampo.config.LogSettings;
 
 /// Starts the log and the network libraries of a client command on a second thread, while picocli

@@ -11,6 +11,8 @@ import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import sampo.cli.syntax.FlagSyntax;
+import sampo.cli.syntax.VersionText;
 
 /// Writes a man page for each command from picocli's model of it, for `ops/package`. picocli's own
 /// generator writes AsciiDoc, which would need Asciidoctor and Ruby in the build.

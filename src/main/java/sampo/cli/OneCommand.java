@@ -1,6 +1,29 @@
 package sampo.cli;
 
 import org.jspecify.annotations.Nullable;
+import sampo.cli.admin.AlarmCommand;
+import sampo.cli.admin.AuthCommand;
+import sampo.cli.admin.Defrag;
+import sampo.cli.admin.DowngradeCommand;
+import sampo.cli.admin.EndpointCommand;
+import sampo.cli.admin.MemberCommand;
+import sampo.cli.admin.Members;
+import sampo.cli.admin.RoleCommand;
+import sampo.cli.admin.Status;
+import sampo.cli.admin.UserCommand;
+import sampo.cli.diagnose.Doctor;
+import sampo.cli.diagnose.Top;
+import sampo.cli.kv.Compaction;
+import sampo.cli.kv.Del;
+import sampo.cli.kv.ElectCommand;
+import sampo.cli.kv.Get;
+import sampo.cli.kv.LeaseCommand;
+import sampo.cli.kv.LockCommand;
+import sampo.cli.kv.Put;
+import sampo.cli.kv.Txn;
+import sampo.cli.kv.Watch;
+import sampo.cli.transfer.MakeMirror;
+import sampo.cli.transfer.SnapshotCommand;
 
 /// Finds the client command that a command line begins with. A program with this command only
 /// starts sooner than one that knows all commands and the flags of a member.

@@ -4,6 +4,8 @@ import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import sampo.cli.server.Server;
+import sampo.cli.syntax.VersionText;
 
 /// The program with the names and descriptions of its commands, but without their options, which
 /// take longer to load than all the rest. That is enough for `--help` and `--version`.

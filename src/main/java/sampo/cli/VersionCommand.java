@@ -2,6 +2,8 @@ package sampo.cli;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import sampo.cli.connect.ClientOptions;
+import sampo.cli.syntax.VersionText;
 import sampo.etcd.EtcdVersion;
 
 /// `sampo version`. The first lines are those of the etcdctl whose commands these are.

@@ -23,7 +23,6 @@ import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.WatchPoll;
-import sampo.api.grpc.HostNameResolver;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
@@ -32,8 +31,9 @@ import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
+import sampo.net.HostNameResolver;
 import sampo.net.RetryPolicy;
-import sampo.raft.WriteId;
+import sampo.protocol.WriteId;
 import sampo.tls.ClientContext;
 
 /// A member of any etcd cluster, over gRPC. Its answers have the types of the ask protocol, so that

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 public final class HeldLock {
 
   private final SampoClient client;
-  private final QueuePlace place;
+  private final LockWaiter place;
 
-  HeldLock(SampoClient client, QueuePlace place) {
+  HeldLock(SampoClient client, LockWaiter place) {
     this.client = client;
     this.place = place;
   }

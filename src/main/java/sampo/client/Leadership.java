@@ -9,9 +9,9 @@ import sampo.etcd.LockRecipe;
 public final class Leadership {
 
   private final SampoClient client;
-  private final QueuePlace place;
+  private final LockWaiter place;
 
-  Leadership(SampoClient client, QueuePlace place) {
+  Leadership(SampoClient client, LockWaiter place) {
     this.client = client;
     this.place = place;
   }

@@ -97,7 +97,7 @@ public final class Session {
 
   private CompletionStage<HeldLock> lock(LockQueue queue, Duration atMost) {
     return owned(
-        QueuePlace.first(inner, this, queue, ByteString.EMPTY, atMost),
+        LockWaiter.first(inner, this, queue, ByteString.EMPTY, atMost),
         place -> new HeldLock(client, place));
   }
 
@@ -107,7 +107,7 @@ public final class Session {
   /// @param value tells others about the leader, such as its address
   public CompletionStage<Leadership> campaign(String name, ByteString value, Duration atMost) {
     return owned(
-        QueuePlace.first(inner, this, LockQueue.exclusive(name), value, atMost),
+        LockWaiter.first(inner, this, LockQueue.exclusive(name), value, atMost),
         place -> new Leadership(client, place));
   }
 
@@ -134,7 +134,7 @@ public final class Session {
   /// Gives the first place in a queue to the caller, or leaves the queue if the caller has
   /// cancelled.
   private <T> CompletableFuture<T> owned(
-      CompletableFuture<QueuePlace> wait, Function<QueuePlace, T> owner) {
+      CompletableFuture<LockWaiter> wait, Function<LockWaiter, T> owner) {
     var answer = new CompletableFuture<T>();
     var unused = answer.whenComplete((owned, failure) -> wait.cancel(false));
     wait.whenComplete(

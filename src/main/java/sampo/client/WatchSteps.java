@@ -217,7 +217,7 @@ final class WatchSteps {
             Pair.create(firstPage(), new WatchUpdate.Compacted(pages.revision + 1)));
       }
     }
-    return failure instanceof RuntimeException known && Repetition.isRetryable(known)
+    return failure instanceof RuntimeException known && Retries.isRetryable(known)
         ? CompletableFuture.completedStage(
             Pair.create(new Paused(state), new WatchUpdate.Interrupted(known)))
         : CompletableFuture.failedStage(failure);

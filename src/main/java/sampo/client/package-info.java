@@ -1,5 +1,5 @@
-/// A client for applications that run Pekko. It talks to [sampo.api.ask.AskServer] in each member,
-/// or to any etcd over gRPC.
+/// A client for applications that run Pekko. It talks to [sampo.api.pekko.AskServer] in each
+/// member, or to any etcd over gRPC.
 ///
 /// | type | what it does |
 /// |---|---|
@@ -12,7 +12,7 @@
 /// | [Session], [HeldLock], [Leadership] | a lease that is kept alive, and what a session can own |
 /// | `InnerClient` | the requests of sessions and of their locks |
 /// | `LeaseKeeper` | the renewals of a session, and its end by the local clock |
-/// | `QueuePlace`, `LockQueue`, `Candidates` | the keys of locks, semaphores and elections |
+/// | `LockWaiter`, `LockQueue`, `Candidates` | the keys of locks, semaphores and elections |
 /// | `ClientThreads`, `CallbackThreads` | the threads of the client, and of the callbacks |
 /// | `ClientCalls` | the requests in flight and their limits |
 /// | `ClientCall` | one request in flight, with its retries and its timeout |

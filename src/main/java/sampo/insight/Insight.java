@@ -31,8 +31,8 @@ public final class Insight {
   private final AuditLog audit;
   private final JournalTimes journal = new JournalTimes();
   private final Map<String, KindTimes> kinds = new HashMap<>();
-  private final Heaviest<ByteString, Work> prefixes = new Heaviest<>(Work::new);
-  private final Heaviest<Origin, Work> clients = new Heaviest<>(Work::new);
+  private final HeavyHitters<ByteString, Work> prefixes = new HeavyHitters<>(Work::new);
+  private final HeavyHitters<Origin, Work> clients = new HeavyHitters<>(Work::new);
   private final SlowRequests slow = new SlowRequests();
   private final Growth growth = new Growth();
   private Stages total = Stages.NONE;

@@ -6,7 +6,7 @@
 /// | [sampo.insight.Insight] | all of it, for one member |
 /// | [sampo.insight.Trace] | one request, from its arrival to its end |
 /// | [sampo.insight.Stages] | where the time of a request went |
-/// | [sampo.insight.Heaviest] | the busiest prefixes and clients, in bounded memory |
+/// | [sampo.insight.HeavyHitters] | the busiest prefixes and clients, in bounded memory |
 /// | [sampo.insight.History] | a measurement every ten seconds, for an hour |
 @NullMarked
 package sampo.insight;

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
+import sampo.protocol.LimitExceeded;
 import sampo.raft.proposal.DeferredRead;
 import sampo.raft.proposal.PostponedRead;
 

@@ -13,8 +13,9 @@
 /// The classes that take the memory:
 ///
 /// - `api.ConnectionLimit`: for each connection.
-/// - `api.grpc.UnaryCall` and `StreamCall`: for calls, small requests and responses over gRPC.
-/// - `api.grpc.BodyFlowControl`: for large requests over gRPC, before their client may send them.
+/// - `api.grpc.call.UnaryCall` and `StreamCall`: for calls, small requests and responses over gRPC.
+/// - `api.grpc.call.BodyFlowControl`: for large requests over gRPC, before their client may send
+///   them.
 /// - `api.http.HttpMemory`: for requests and responses over HTTP/1.1.
 /// - `service.Kv`: for the responses to large reads. A read that has to wait ends with
 ///   [sampo.raft.proposal.PostponedRead] and runs again later.

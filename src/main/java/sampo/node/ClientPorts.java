@@ -13,8 +13,8 @@ import sampo.api.ConnectionLimit;
 import sampo.api.EventLoops;
 import sampo.api.MemberServices;
 import sampo.api.grpc.GrpcServer;
-import sampo.api.grpc.InFlightCalls;
-import sampo.api.grpc.Port;
+import sampo.api.grpc.call.InFlightCalls;
+import sampo.api.grpc.port.Port;
 import sampo.api.http.HttpConnections;
 import sampo.api.http.HttpPorts;
 import sampo.config.HttpSettings;
@@ -22,6 +22,9 @@ import sampo.config.HttpUrl;
 import sampo.memory.ClientMemory;
 import sampo.metrics.GrpcMetrics;
 import sampo.metrics.SlowCalls;
+import sampo.node.components.Certificates;
+import sampo.node.components.CloseStack;
+import sampo.node.components.MemberComponents;
 import sampo.service.request.MemberContext;
 
 /// The ports at which a member serves its clients.
@@ -57,14 +60,14 @@ final class ClientPorts implements AutoCloseable {
   /// Listens at every URL.
   ///
   /// @throws IOException if an address cannot be bound
-  static ClientPorts open(MemberParts parts, MemberContext member, MemberServices services)
+  static ClientPorts open(MemberComponents parts, MemberContext member, MemberServices services)
       throws IOException {
     var settings = parts.settings().service().http();
     var inFlight = new InFlightCalls();
     var metrics = grpcMetrics(parts);
     var http = HttpServices.open(parts, member, services, metrics, inFlight);
     var limit = limit(parts.config().file(), member.memory());
-    var open = new OpenParts();
+    var open = new CloseStack();
     open.add(http);
     try {
       var besideGrpc = settings.besideGrpc() ? http.connections() : null;
@@ -83,7 +86,7 @@ final class ClientPorts implements AutoCloseable {
     }
   }
 
-  private static GrpcMetrics grpcMetrics(MemberParts parts) {
+  private static GrpcMetrics grpcMetrics(MemberComponents parts) {
     var service = parts.settings().service();
     boolean timed = service.http().metrics() == HttpSettings.Metrics.EXTENSIVE;
     var slow = new SlowCalls(service.watch().slowUnary(), System::nanoTime);
@@ -108,7 +111,7 @@ final class ClientPorts implements AutoCloseable {
     }
   }
 
-  private static Port port(MemberParts parts, ConnectionLimit limit) {
+  private static Port port(MemberComponents parts, ConnectionLimit limit) {
     var connections = parts.settings().service().connections();
     return new Port(
         sockets(parts),
@@ -124,7 +127,7 @@ final class ClientPorts implements AutoCloseable {
   }
 
   /// The sockets of the client URLs. An `http` URL and an `https` URL can share one.
-  private static List<Port.Socket> sockets(MemberParts parts) {
+  private static List<Port.Socket> sockets(MemberComponents parts) {
     return parts.settings().listenClientUrls().stream()
         .collect(Collectors.groupingBy(PortCheck::address, LinkedHashMap::new, toList()))
         .entrySet()

@@ -14,11 +14,24 @@ import org.slf4j.LoggerFactory;
 import sampo.config.IntegritySettings.FeatureGate;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
+import sampo.node.components.CloseStack;
+import sampo.node.components.DiskSpace;
+import sampo.node.components.MemberActors;
+import sampo.node.components.MemberAuth;
+import sampo.node.components.MemberComponents;
+import sampo.node.components.MemberStatus;
+import sampo.node.components.NodeConfig;
+import sampo.node.datadir.DataDirectory;
+import sampo.node.datadir.StoreFiles;
+import sampo.node.observe.MemberReport;
+import sampo.node.tasks.Checkpoints;
+import sampo.node.tasks.CorruptionChecks;
+import sampo.node.tasks.StoreFailures;
 import sampo.raft.Membership;
-import sampo.remoting.PeerContacts;
+import sampo.remoting.peerport.PeerContacts;
 import sampo.service.request.LeaderHistory;
 import sampo.storage.BackendException;
-import sampo.storage.FileTrouble;
+import sampo.storage.IoFailure;
 import sampo.threads.Threads;
 
 /// The store and the actors of one member: everything below its services.
@@ -30,20 +43,20 @@ public final class Core {
   /// The time after a failure in which the actors end, unless one of them waits for the disk.
   private static final long STUCK_SECONDS = 3;
 
-  private final DataFolder folder;
-  private final MemberParts parts;
+  private final DataDirectory folder;
+  private final MemberComponents parts;
   private final MemberActors actors;
   private final CorruptionChecks checks;
   private final StoreFailures failures;
-  private final OpenParts background;
+  private final CloseStack background;
 
   private Core(
-      DataFolder folder,
-      MemberParts parts,
+      DataDirectory folder,
+      MemberComponents parts,
       MemberActors actors,
       CorruptionChecks checks,
       StoreFailures failures,
-      OpenParts background) {
+      CloseStack background) {
     this.folder = folder;
     this.parts = parts;
     this.actors = actors;
@@ -61,13 +74,13 @@ public final class Core {
 
   /// @param mayRepair whether to start once more if the store is damaged and can be replaced
   private static Core start(Settings settings, boolean mayRepair) {
-    var folder = DataFolder.claim(settings, new Discovery());
+    var folder = DataDirectory.claim(settings, new Discovery());
     try {
       return start(folder, settings);
     } catch (BackendException unusable) {
       folder.close();
-      if (mayRepair && unusable.trouble() == FileTrouble.DAMAGED && folder.repairsStore()) {
-        new StoreFiles(DataFolder.store(DataFolder.of(settings.dataDir()))).note(unusable);
+      if (mayRepair && unusable.trouble() == IoFailure.DAMAGED && folder.repairsStore()) {
+        new StoreFiles(DataDirectory.store(DataDirectory.of(settings.dataDir()))).note(unusable);
         return start(settings, false);
       }
       throw new InvalidSettings(folder.explain(unusable));
@@ -77,16 +90,16 @@ public final class Core {
     }
   }
 
-  private static Core start(DataFolder folder, Settings given) {
-    var background = new OpenParts();
-    var store = new OpenParts();
+  private static Core start(DataDirectory folder, Settings given) {
+    var background = new CloseStack();
+    var store = new CloseStack();
     try {
       var config = configure(folder.settings());
       var disk = background.add(DiskSpace.open(config));
       var contacts = new CompletableFuture<PeerContacts>();
       LeaderHistory.Connections connections =
           (peer, since) -> contacts.join().holdSince(peer, since);
-      var parts = MemberParts.open(config, disk, connections, background, store);
+      var parts = MemberComponents.open(config, disk, connections, background, store);
       var named = parts.state().members().membership();
       folder.requireOwn(
           given,
@@ -114,16 +127,16 @@ public final class Core {
   /// Starts the actors, and what works beside them. The first actor may fail before any later step,
   /// for example because the journal is damaged; [#awaitRecovery] then says so.
   private static Core start(
-      DataFolder folder,
-      MemberParts parts,
+      DataDirectory folder,
+      MemberComponents parts,
       CompletableFuture<PeerContacts> contacts,
-      OpenParts background) {
+      CloseStack background) {
     var assembled = new CompletableFuture<Void>();
     try {
       var actors = MemberActors.start(parts, folder, assembled);
       contacts.complete(actors.contacts());
       background.add(Checkpoints.start(parts.state(), actors.applier()));
-      background.add(MemberPortrait.exchange(parts, actors));
+      background.add(MemberReport.exchange(parts, actors));
       var checks = background.add(CorruptionChecks.start(parts, actors));
       Runnable stop = () -> actors.system().tell(Guardian.Message.STOP);
       var failures = StoreFailures.watch(parts, folder, stop);
@@ -143,7 +156,7 @@ public final class Core {
     return isNative ? config : config.withLevelDbInJava();
   }
 
-  MemberParts parts() {
+  MemberComponents parts() {
     return parts;
   }
 
@@ -210,7 +223,7 @@ public final class Core {
       return folder.noteDamagedJournal(status().explainFailure());
     }
     BackendException failure = parts.state().files().failure().getNow(null);
-    return failure != null && failure.trouble() == FileTrouble.DAMAGED && folder.repairsStore();
+    return failure != null && failure.trouble() == IoFailure.DAMAGED && folder.repairsStore();
   }
 
   /// Compares the data of this member with those of its peers if the feature gate

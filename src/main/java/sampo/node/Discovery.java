@@ -1,7 +1,7 @@
 package sampo.node;
 
-import actors.JoinRequests;
-import actors.PeerAddresses;
+import actors.peers.JoinRequests;
+import actors.peers.PeerAddresses;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.typesafe.config.Config;
@@ -34,10 +34,13 @@ import sampo.config.Settings;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.metrics.Metrics;
+import sampo.node.components.Certificates;
+import sampo.node.components.NodeConfig;
+import sampo.node.datadir.DataDirectory;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
-import sampo.remoting.JoiningRefProvider;
 import sampo.remoting.StalledConnections;
+import sampo.remoting.peerport.JoiningRefProvider;
 
 /// Asks the members of an existing cluster who they are, for a member that joins it without data
 /// (`--initial-cluster-state=existing` or `auto`).
@@ -53,7 +56,7 @@ import sampo.remoting.StalledConnections;
 /// 4. If nobody answers a first member that joins by itself, no cluster runs, and it begins one.
 ///    This needs no proof: if the others only could not be reached, they refuse the member when it
 ///    has started, or know that it has lost its data ([actors.Bootstrapping]).
-final class Discovery implements DataFolder.Joining {
+final class Discovery implements DataDirectory.Joining {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);

@@ -1,10 +1,10 @@
 package sampo.node;
 
-import actors.JoinRequests;
-import actors.Lessor;
-import actors.LessorState;
-import actors.RemotePeers;
-import actors.RemovedFromCluster;
+import actors.lease.Lessor;
+import actors.lease.LessorState;
+import actors.peers.JoinRequests;
+import actors.peers.RemotePeers;
+import actors.peers.RemovedFromCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,12 +16,22 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import sampo.api.EventLoops;
 import sampo.api.MemberServices;
-import sampo.api.ask.AskServer;
+import sampo.api.pekko.AskServer;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.memory.ReadBudget;
 import sampo.metrics.ProcessMetrics;
 import sampo.metrics.PromotionMetrics;
+import sampo.node.components.CloseStack;
+import sampo.node.components.MemberAuth;
+import sampo.node.components.MemberComponents;
+import sampo.node.observe.EtcdLog;
+import sampo.node.observe.InsightMetrics;
+import sampo.node.observe.MemberInsight;
+import sampo.node.observe.MemberMetrics;
+import sampo.node.tasks.DiskCompaction;
+import sampo.node.tasks.ScheduledBackups;
+import sampo.node.tasks.SelfPublication;
 import sampo.raft.MemberId;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.service.AutoCompaction;
@@ -50,10 +60,10 @@ public final class Frontend {
   private final MemberServices services;
   private final ClientPorts ports;
   private final Readiness readiness;
-  private final OpenParts open;
+  private final CloseStack open;
 
   private Frontend(
-      MemberServices services, ClientPorts ports, Readiness readiness, OpenParts open) {
+      MemberServices services, ClientPorts ports, Readiness readiness, CloseStack open) {
     this.services = services;
     this.ports = ports;
     this.readiness = readiness;
@@ -64,7 +74,7 @@ public final class Frontend {
   ///
   /// @throws IOException if an address cannot be bound
   public static Frontend open(Core core) throws IOException {
-    var open = new OpenParts();
+    var open = new CloseStack();
     try {
       var frontend = open(core, open);
       frontend.threads().forEach(threads -> threads.broken().exceptionally(core::end));
@@ -75,7 +85,7 @@ public final class Frontend {
     }
   }
 
-  private static Frontend open(Core core, OpenParts open) throws IOException {
+  private static Frontend open(Core core, CloseStack open) throws IOException {
     var parts = core.parts();
     var file = parts.config().file();
     var passwords = open.add(startPasswords(parts));
@@ -168,7 +178,7 @@ public final class Frontend {
 
   /// Starts the thread that saves backups by schedule, if there is a folder for them.
   private static void startBackups(
-      MemberParts parts, MemberContext member, RaftRequests requests, OpenParts open) {
+      MemberComponents parts, MemberContext member, RaftRequests requests, CloseStack open) {
     var backups = ScheduledBackups.of(parts, member, requests::confirm, () -> members(parts));
     if (backups != null) {
       backups.register(parts.instruments().registry());
@@ -178,22 +188,22 @@ public final class Frontend {
   }
 
   /// Begins to measure the load of the member, for its reports and metrics.
-  private static void observe(MemberParts parts, Hub hub, RequestTimeouts timeouts) {
+  private static void observe(MemberComponents parts, Hub hub, RequestTimeouts timeouts) {
     InsightMetrics.register(parts);
     var insight = new MemberInsight(parts, hub, () -> members(parts));
     insight.addTo(parts.instruments().reports());
     timeouts.with("the history of the load", insight::tick);
   }
 
-  private static Passwords startPasswords(MemberParts parts) {
+  private static Passwords startPasswords(MemberComponents parts) {
     return MemberAuth.startPasswords(parts.settings().security().auth(), parts.config().file());
   }
 
-  private static List<Member> members(MemberParts parts) {
+  private static List<Member> members(MemberComponents parts) {
     return parts.state().members().list(parts.settings().initialCluster().membership());
   }
 
-  private static Members.Rules memberRules(MemberParts parts) {
+  private static Members.Rules memberRules(MemberComponents parts) {
     var settings = parts.settings().service().membership();
     return new Members.Rules(
         settings.strictReconfigCheck(),
@@ -205,7 +215,7 @@ public final class Frontend {
   }
 
   private static void register(
-      MemberParts parts,
+      MemberComponents parts,
       MemberContext member,
       RaftRequests requests,
       Maintenance.StoreSize size,
@@ -221,7 +231,7 @@ public final class Frontend {
   }
 
   private static Maintenance.Context maintenance(
-      MemberParts parts, LeaderTransfers transfers, DiskCompaction compaction) {
+      MemberComponents parts, LeaderTransfers transfers, DiskCompaction compaction) {
     var store = parts.state().store();
     long started = store.appliedIndex();
     var size =
@@ -240,7 +250,7 @@ public final class Frontend {
   }
 
   /// The problems besides the alarms: missing votes and refused entries.
-  private static List<String> problems(MemberParts parts, long started) {
+  private static List<String> problems(MemberComponents parts, long started) {
     var all = new ArrayList<>(parts.status().missingVotes());
     all.addAll(RefusedEntries.after(parts.state().store(), started));
     return all;
@@ -302,7 +312,7 @@ public final class Frontend {
   }
 
   private static CorruptionWatch.Alarms alarms(
-      MemberParts parts, MemberContext member, RaftRequests requests) {
+      MemberComponents parts, MemberContext member, RaftRequests requests) {
     return new CorruptionWatch.Alarms(
         member::isLeader,
         () -> parts.state().alarms().isDamaged(parts.settings().memberId().value()),

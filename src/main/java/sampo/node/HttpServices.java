@@ -16,8 +16,8 @@ import sampo.api.MemberServices;
 import sampo.api.dashboard.Dashboard;
 import sampo.api.dashboard.DashboardSettings;
 import sampo.api.gateway.Gateway;
-import sampo.api.grpc.InFlightCalls;
 import sampo.api.grpc.InProcessServer;
+import sampo.api.grpc.call.InFlightCalls;
 import sampo.api.http.AccessRules;
 import sampo.api.http.HttpConnections;
 import sampo.api.http.HttpLimits;
@@ -25,6 +25,7 @@ import sampo.api.http.MemberHealth;
 import sampo.api.http.Routes;
 import sampo.api.http.StreamEndpoint;
 import sampo.metrics.GrpcMetrics;
+import sampo.node.components.MemberComponents;
 import sampo.service.request.MemberContext;
 
 /// The services of a member over HTTP/1.1: health checks, metrics and the JSON gateway.
@@ -48,7 +49,7 @@ final class HttpServices implements AutoCloseable {
 
   /// Opens the gateway's way to the gRPC services, if the gateway is on.
   static HttpServices open(
-      MemberParts parts,
+      MemberComponents parts,
       MemberContext member,
       MemberServices services,
       GrpcMetrics grpcMetrics,
@@ -87,7 +88,8 @@ final class HttpServices implements AutoCloseable {
   }
 
   /// The paths for monitoring, and the web page if it is on.
-  private static Routes routes(MemberParts parts, MemberContext member, MemberServices services) {
+  private static Routes routes(
+      MemberComponents parts, MemberContext member, MemberServices services) {
     var health = new MemberHealth(member, services.kv(), services.maintenance());
     var routes = Routes.of(health, parts.instruments().registry(), member.bulkReads());
     var settings =
@@ -100,7 +102,7 @@ final class HttpServices implements AutoCloseable {
 
   /// With the gateway and auth both on, a connection whose certificate names a user is refused. The
   /// gateway cannot pass the certificate on, so its requests would run without that user.
-  private static AccessRules access(MemberParts parts, MemberContext member) {
+  private static AccessRules access(MemberComponents parts, MemberContext member) {
     var settings = parts.settings().service().http();
     Predicate<SSLSession> refused =
         session ->

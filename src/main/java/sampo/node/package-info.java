@@ -1,20 +1,12 @@
-/// The wiring of one member: its configuration, store, actors, services and ports.
-/// [sampo.SampoNode#start] lists the steps of a start; begin there.
+/// The wiring of one member. [sampo.SampoNode#start] lists the steps of the startup.
 ///
-/// | type | what it does |
-/// |---|---|
-/// | `Core` | starts and stops everything below the services |
-/// | `MemberParts` | what exists before the actors: store, certificates, metrics |
-/// | `MemberState` | the store and the other replicated state |
-/// | `MemberActors` | the actor system and its connections to peers |
-/// | `Frontend` | starts and stops the services and their threads |
-/// | `ClientPorts`, `HttpServices` | the ports for clients |
-/// | `Readiness` | waits until the member can serve any request |
-/// | `NodeConfig`, `ApplicationConf` | flags and `application.conf` |
-/// | `Certificates`, `MemberAuth` | TLS; users and tokens |
-/// | `DataFolder`, `StoreFiles`, `DiskCompaction`, `Checkpoints` | files and disk space |
-/// | `CorruptionChecks` | compares the stores of the members |
-/// | `Instruments`, `ApplyMetrics`, `MemberMetrics` | metrics |
+/// - [Core] starts and stops everything below the services; [Discovery] finds the cluster to join.
+/// - [Frontend] starts and stops the services and their threads.
+/// - [ClientPorts], [HttpServices], [PortCheck]: the ports for clients.
+/// - [Readiness] waits until the member can serve any request.
+///
+/// Both halves use the subpackages: `tasks` and `observe` work on `components`, whose files are in
+/// `datadir`.
 @NullMarked
 package sampo.node;
 

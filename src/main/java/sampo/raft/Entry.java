@@ -2,6 +2,7 @@ package sampo.raft;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import sampo.protocol.Coded;
 
 /// An entry of the Raft log.
 ///

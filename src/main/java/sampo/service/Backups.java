@@ -15,7 +15,7 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.SnapshotResponse;
-import sampo.memory.LimitExceeded;
+import sampo.protocol.LimitExceeded;
 import sampo.service.request.Caller;
 import sampo.service.request.Headers;
 import sampo.service.request.MemberContext;

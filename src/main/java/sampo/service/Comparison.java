@@ -1,6 +1,6 @@
 package sampo.service;
 
-import actors.HashExchange;
+import actors.exchange.HashExchange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

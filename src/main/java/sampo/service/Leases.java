@@ -1,6 +1,6 @@
 package sampo.service;
 
-import actors.Lessor;
+import actors.lease.Lessor;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -153,8 +153,8 @@ public final class Members {
                 .build());
   }
 
-  /// Adds a process that has asked for it itself ([actors.JoinRequests]). A refusal is only logged,
-  /// because the process repeats its request.
+  /// Adds a process that has asked for it itself ([actors.peers.JoinRequests]). A refusal is only
+  /// logged, because the process repeats its request.
   public void join(List<String> peerUrls) {
     var _ =
         add(

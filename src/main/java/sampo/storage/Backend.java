@@ -45,7 +45,7 @@ public interface Backend extends AutoCloseable {
   /// @param what a short description of the damage
   /// @return the exception to raise
   default BackendException damaged(String what) {
-    return new BackendException("the store is damaged: " + what, FileTrouble.DAMAGED);
+    return new BackendException("the store is damaged: " + what, IoFailure.DAMAGED);
   }
 
   /// Closes the files. No other call may be running or follow.

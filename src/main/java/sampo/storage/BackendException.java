@@ -7,15 +7,15 @@ import java.nio.file.Path;
 public final class BackendException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final FileTrouble trouble;
+  private final IoFailure trouble;
 
   /// @param message one line for the operator
   public BackendException(String message) {
-    this(message, FileTrouble.OTHER);
+    this(message, IoFailure.OTHER);
   }
 
   /// @param message one line for the operator
-  public BackendException(String message, FileTrouble trouble) {
+  public BackendException(String message, IoFailure trouble) {
     super(message);
     this.trouble = trouble;
   }
@@ -23,16 +23,16 @@ public final class BackendException extends RuntimeException {
   /// @param message one line for the operator
   public BackendException(String message, Throwable cause) {
     super(message, cause);
-    this.trouble = FileTrouble.of(cause);
+    this.trouble = IoFailure.of(cause);
   }
 
   /// The failure of LevelDB or of the operating system at some files.
   static BackendException of(Path files, Exception cause) {
-    return new BackendException(FileTrouble.explain(files, cause), cause);
+    return new BackendException(IoFailure.explain(files, cause), cause);
   }
 
   /// The kind of failure.
-  public FileTrouble trouble() {
+  public IoFailure trouble() {
     return trouble;
   }
 }

@@ -89,7 +89,7 @@ final class LevelDb implements Backend {
 
   @Override
   public BackendException damaged(String what) {
-    return reported(new BackendException(directory + " is damaged: " + what, FileTrouble.DAMAGED));
+    return reported(new BackendException(directory + " is damaged: " + what, IoFailure.DAMAGED));
   }
 
   private BackendException failed(Exception e) {

@@ -131,7 +131,7 @@ public final class RecordLog implements AutoCloseable {
         });
     if (found[0] > number) {
       throw new BackendException(
-          "record " + number + " is missing in " + written.folder, FileTrouble.DAMAGED);
+          "record " + number + " is missing in " + written.folder, IoFailure.DAMAGED);
     }
     return found[0] == number;
   }
@@ -331,7 +331,7 @@ public final class RecordLog implements AutoCloseable {
       try {
         this.first = Long.parseLong(folder.getFileName().toString());
       } catch (NumberFormatException e) {
-        throw new BackendException(folder + " is not a part of a log", FileTrouble.DAMAGED);
+        throw new BackendException(folder + " is not a part of a log", IoFailure.DAMAGED);
       }
     }
 
@@ -348,7 +348,7 @@ public final class RecordLog implements AutoCloseable {
       try {
         if (hasLostRoot(folder)) {
           throw new BackendException(
-              folder + " is damaged: its file " + ROOT + " is missing", FileTrouble.DAMAGED);
+              folder + " is damaged: its file " + ROOT + " is missing", IoFailure.DAMAGED);
         }
       } catch (IOException e) {
         throw BackendException.of(folder, e);

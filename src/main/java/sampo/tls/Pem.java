@@ -24,7 +24,7 @@ import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
-import sampo.text.SavedText;
+import sampo.text.TextDecoder;
 
 /// The contents of a PEM file, in their order. Text between the blocks is ignored. A file with a
 /// list of revoked certificates may also be in DER, which etcd requires.
@@ -38,7 +38,7 @@ record Pem(List<X509Certificate> certificates, List<PrivateKey> keys, List<X509C
   /// @throws InvalidTls if a block is malformed, or a key is encrypted or of an unsupported type
   static Pem parse(String name, byte[] bytes) {
     var pem = new Pem(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-    try (var parser = new PEMParser(new StringReader(SavedText.ofPem(bytes)))) {
+    try (var parser = new PEMParser(new StringReader(TextDecoder.ofPem(bytes)))) {
       var factory = CertificateFactory.getInstance("X.509");
       if (isDer(bytes)) {
         pem.crls.add(crl(factory, bytes));

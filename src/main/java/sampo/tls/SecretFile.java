@@ -8,7 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import sampo.text.SavedText;
+import sampo.text.TextDecoder;
 
 /// The lines of a `--peer-secret-file`, however an editor has saved it.
 ///
@@ -75,8 +75,8 @@ final class SecretFile {
   /// A secret may also consist of random bytes, which are no text.
   private static String text(byte[] content) {
     try {
-      return SavedText.decode(content);
-    } catch (SavedText.WrongEncoding bytes) {
+      return TextDecoder.decode(content);
+    } catch (TextDecoder.WrongEncoding bytes) {
       return new String(content, UTF_8);
     }
   }

@@ -3,11 +3,11 @@ package sampo.wire;
 import static sampo.wire.Encoding.readMemberId;
 import static sampo.wire.Encoding.writeMemberId;
 
-import actors.Handshake.Hello;
-import actors.Handshake.Reason;
-import actors.Handshake.Refusal;
-import actors.Handshake.Rpc;
-import actors.JoinRequests.Join;
+import actors.peers.Handshake.Hello;
+import actors.peers.Handshake.Reason;
+import actors.peers.Handshake.Refusal;
+import actors.peers.Handshake.Rpc;
+import actors.peers.JoinRequests.Join;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.TreeMap;
 import sampo.raft.MemberId;
 
-/// The codecs of the messages of `actors.Handshake` and `actors.JoinRequests`.
+/// The codecs of the messages of `actors.peers.Handshake` and `actors.peers.JoinRequests`.
 final class HandshakeCodecs {
 
   static final List<Codec<? extends Rpc>> ALL =
       List.of(
           new Codec<>("HL3", Hello.class, HandshakeCodecs::writeHello, HandshakeCodecs::readHello));
 
-  /// A refusal travels without a [actors.PeerMessage] around it.
+  /// A refusal travels without a [actors.peers.PeerMessage] around it.
   static final Codec<Refusal> REFUSAL =
       new Codec<>(
           "HR2",

@@ -3,9 +3,9 @@ package sampo.wire;
 import static sampo.wire.Encoding.readMemberId;
 import static sampo.wire.Encoding.writeMemberId;
 
-import actors.HashExchange.HashAnswer;
-import actors.HashExchange.HashQuestion;
-import actors.HashExchange.Rpc;
+import actors.exchange.HashExchange.HashAnswer;
+import actors.exchange.HashExchange.HashQuestion;
+import actors.exchange.HashExchange.Rpc;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import sampo.state.integrity.StoreReport;
 import sampo.state.mvcc.KeyHash;
 
-/// The codecs of the messages of `actors.HashExchange`: sender, id, then the other fields. Compact
-/// revisions are zigzag varints, because -1 is common and would need ten bytes otherwise.
+/// The codecs of the messages of `actors.exchange.HashExchange`: sender, id, then the other fields.
+/// Compact revisions are zigzag varints, because -1 is common and would need ten bytes otherwise.
 final class HashExchangeCodecs {
 
   static final List<Codec<? extends Rpc>> ALL =

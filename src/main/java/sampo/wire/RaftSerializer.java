@@ -3,9 +3,9 @@ package sampo.wire;
 import static sampo.wire.Encoding.readMemberId;
 import static sampo.wire.Encoding.writeMemberId;
 
-import actors.Handshake;
-import actors.JoinRequests;
-import actors.PeerMessage;
+import actors.peers.Handshake;
+import actors.peers.JoinRequests;
+import actors.peers.PeerMessage;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sampo.raft.MemberId;
+import sampo.remoting.MessageSerializer;
 
 /// The serializer of all messages between members: a [PeerMessage] with any body, the
 /// [Handshake.Refusal], and [JoinRequests.Join]. Each type of body has a [Codec] in one of six

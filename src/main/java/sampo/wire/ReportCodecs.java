@@ -2,12 +2,13 @@ package sampo.wire;
 
 import static sampo.wire.Encoding.readMemberId;
 
-import actors.ReportExchange.ReportAnswer;
-import actors.ReportExchange.ReportQuestion;
-import actors.ReportExchange.Rpc;
+import actors.exchange.ReportExchange.ReportAnswer;
+import actors.exchange.ReportExchange.ReportQuestion;
+import actors.exchange.ReportExchange.Rpc;
 import java.util.List;
 
-/// The codecs of the messages of `actors.ReportExchange`: sender, id, then the name or the report.
+/// The codecs of the messages of `actors.exchange.ReportExchange`: sender, id, then the name or the
+/// report.
 final class ReportCodecs {
 
   static final List<Codec<? extends Rpc>> ALL =

@@ -3,18 +3,18 @@ package sampo.wire;
 import static sampo.wire.Encoding.readMemberId;
 import static sampo.wire.Encoding.writeMemberId;
 
-import actors.SnapshotTransfer.NoSnapshot;
-import actors.SnapshotTransfer.Piece;
-import actors.SnapshotTransfer.Reason;
-import actors.SnapshotTransfer.RequestPieces;
-import actors.SnapshotTransfer.Rpc;
+import actors.snapshot.SnapshotTransfer.NoSnapshot;
+import actors.snapshot.SnapshotTransfer.Piece;
+import actors.snapshot.SnapshotTransfer.Reason;
+import actors.snapshot.SnapshotTransfer.RequestPieces;
+import actors.snapshot.SnapshotTransfer.Rpc;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.util.List;
 
-/// The codecs of the messages of `actors.SnapshotTransfer`: sender, id of the transfer as 8 bytes
-/// because it is random, then the other fields.
+/// The codecs of the messages of `actors.snapshot.SnapshotTransfer`: sender, id of the transfer as
+/// 8 bytes because it is random, then the other fields.
 final class SnapshotCodecs {
 
   static final List<Codec<? extends Rpc>> ALL =

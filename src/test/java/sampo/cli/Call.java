@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import sampo.cli.text.RawText;
 
 /// All that a command is given, as [RawText]. `{port}` and `{token}` stand for those of a member.
 record Call(List<String> words, Map<String, String> variables, String input) {

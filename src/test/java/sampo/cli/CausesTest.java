@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import process.fixture.Ports;
 import sampo.SampoNode;
 import sampo.cli.RunInJvm.Ran;
+import sampo.cli.connect.ExitCodes;
 import sampo.config.flags.Flags;
 import sampo.tls.TestCa;
 

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
+import sampo.cli.server.Server;
 import sampo.config.InvalidSettings;
 import sampo.config.flags.Environment;
 

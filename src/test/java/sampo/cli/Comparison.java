@@ -22,6 +22,9 @@ import process.fixture.Folders;
 import process.fixture.Ports;
 import sampo.cli.Call.Result;
 import sampo.cli.CommandGrammar.Generated;
+import sampo.cli.process.Logging;
+import sampo.cli.syntax.LeadingOptions;
+import sampo.cli.text.RawText;
 import sampo.config.LogSettings;
 
 /// Runs generated commands with the real etcdctl and with `sampo`, each against one of two equal

@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import sampo.cli.text.RawText;
 
 /// The random choices for one generated command, and the differences from etcdctl that they meet.
 final class Draw {

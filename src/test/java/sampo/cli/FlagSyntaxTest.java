@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Model.CommandSpec;
+import sampo.cli.text.RawText;
 
 /// The forms of a command line for commands that `GeneratedCommandsTest` does not generate, and
 /// those that only `sampo` accepts.

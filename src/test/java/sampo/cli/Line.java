@@ -6,10 +6,10 @@ import java.util.Set;
 
 /// A generated command line or request of a transaction: a command, flags and arguments, which are
 /// then written in a random order and spelling.
-final class Line {
+public final class Line {
 
   /// Words that stay together. They differ where `sampo` accepts a form that etcdctl does not.
-  record Part(List<String> sampo, List<String> etcdctl) {
+  public record Part(List<String> sampo, List<String> etcdctl) {
     static Part of(String... words) {
       return new Part(List.of(words), List.of(words));
     }
@@ -80,7 +80,7 @@ final class Line {
   }
 
   /// Merges the flags with the other words. Both keep their order.
-  List<Part> parts(boolean isInTransaction) {
+  public List<Part> parts(boolean isInTransaction) {
     var others = new ArrayList<Part>();
     command.forEach(word -> others.add(Part.of(abbreviated(word))));
     int firstDash = 0;

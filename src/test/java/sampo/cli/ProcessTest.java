@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import sampo.cli.process.StopSignals;
+import sampo.cli.server.MemoryLimit;
 
 /// The name, the signals and the limits of a process. `src/test/sh/etcd` tries it with real
 /// processes.

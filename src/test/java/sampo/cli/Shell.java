@@ -12,6 +12,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import sampo.cli.text.RawText;
 
 /// One bash that runs programs for a test, because a JVM cannot pass arbitrary bytes as arguments.
 final class Shell implements AutoCloseable {

@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.SampoNode;
+import sampo.cli.connect.Keys;
+import sampo.cli.text.RawText;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.PutRequest;

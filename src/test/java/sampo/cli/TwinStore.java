@@ -10,6 +10,7 @@ import java.util.List;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import sampo.SampoNode;
+import sampo.cli.text.RawText;
 import sampo.config.flags.Flags;
 import sampo.etcd.KeyRange;
 import sampo.etcd.authpb.Permission;

@@ -3,6 +3,7 @@ package sampo.cli;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import sampo.cli.text.RawText;
 
 /// Draws the standard input of `txn`, for `sampo` and for etcdctl.
 final class TxnGrammar {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.config.flags.Flags;
-import sampo.node.NodeConfig;
+import sampo.node.components.NodeConfig;
 
 /// The flags, defaults and rules of etcd.
 final class SettingsTest {

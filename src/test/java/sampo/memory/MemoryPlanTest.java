@@ -11,8 +11,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
-import sampo.node.ApplicationConf;
 
 /// The parts of the memory fit into the heap, and are those that the documentation lists.
 final class MemoryPlanTest {

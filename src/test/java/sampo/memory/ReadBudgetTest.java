@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdError;
+import sampo.protocol.LimitExceeded;
 import sampo.raft.proposal.DeferredRead;
 
 /// Tests that the responses of large reads share a limited amount of memory until they have been

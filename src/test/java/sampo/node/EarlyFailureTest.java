@@ -19,6 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import sampo.config.flags.Flags;
+import sampo.node.components.CloseStack;
+import sampo.node.components.DiskSpace;
+import sampo.node.components.MemberActors;
+import sampo.node.components.MemberComponents;
+import sampo.node.components.NodeConfig;
+import sampo.node.datadir.DataDirectory;
+import sampo.node.tasks.CorruptionChecks;
 
 /// The Raft actor may fail, for example on a damaged journal, while the start of the member still
 /// creates other actors. Only a start that gets to its end can repair the damage.
@@ -34,11 +41,11 @@ final class EarlyFailureTest {
     var flags =
         new MemberFlags("m1", data.resolve("m1"), Ports.free(), Ports.free(), "", List.of());
     var words = flags.inCluster("m1=" + flags.peerUrl()).words().toArray(String[]::new);
-    try (var folder = DataFolder.claim(Flags.parse(words), new Discovery());
-        var open = new OpenParts()) {
+    try (var folder = DataDirectory.claim(Flags.parse(words), new Discovery());
+        var open = new CloseStack()) {
       var config = new NodeConfig(folder.settings());
       var disk = open.add(DiskSpace.open(config));
-      var parts = MemberParts.open(config, disk, (_, _) -> true, open, open);
+      var parts = MemberComponents.open(config, disk, (_, _) -> true, open, open);
       var assembled = new CompletableFuture<Void>();
       var actors = MemberActors.start(parts, folder, assembled);
       try {

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import sampo.node.ApplicationConf;
+import sampo.config.ApplicationConf;
+import sampo.remoting.peerport.JoiningRefProvider;
 
 @Timeout(60)
 final class StalledConnectionsTest {
@@ -70,7 +71,7 @@ final class StalledConnectionsTest {
   }
 
   /// The settings of an application, which has the sockets of Pekko, and those of a member, which
-  /// has a [PeerPort].
+  /// has a `PeerPort`.
   static Stream<Named<Config>> settings() {
     var peerPort =
         Map.of(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.SnapshotResponse;
-import sampo.memory.LimitExceeded;
+import sampo.protocol.LimitExceeded;
 import sampo.service.request.Caller;
 import sampo.service.request.RequestListener;
 import sampo.service.request.ResponseStream;

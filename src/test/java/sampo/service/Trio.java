@@ -1,6 +1,6 @@
 package sampo.service;
 
-import actors.HashExchange;
+import actors.exchange.HashExchange;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package sampo.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import actors.PeerAddresses;
+import actors.peers.PeerAddresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.raft.MemberId;
-import sampo.remoting.PeerTls;
+import sampo.remoting.peerport.PeerTls;
 
 /// A member sends what it replicates only to processes that have proved to be members.
 @Tag("slow")

@@ -2,7 +2,7 @@ package sampo.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import actors.HashExchange;
+import actors.exchange.HashExchange;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;

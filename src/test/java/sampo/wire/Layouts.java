@@ -3,7 +3,7 @@ package sampo.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import actors.PeerMessage;
+import actors.peers.PeerMessage;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;

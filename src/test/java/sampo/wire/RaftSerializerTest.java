@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import actors.Handshake;
-import actors.JoinRequests;
-import actors.PeerMessage;
 import actors.Raft;
+import actors.peers.Handshake;
+import actors.peers.JoinRequests;
+import actors.peers.PeerMessage;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.NotSerializableException;

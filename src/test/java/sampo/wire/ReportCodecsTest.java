@@ -1,6 +1,6 @@
 package sampo.wire;
 
-import actors.ReportExchange;
+import actors.exchange.ReportExchange;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package sampo.wire;
 
-import actors.SnapshotTransfer;
+import actors.snapshot.SnapshotTransfer;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.HexFormat;

@@ -9,7 +9,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
-import sampo.raft.WriteId;
+import sampo.protocol.WriteId;
 
 /// The binary format of each message of [AskProtocol].
 ///

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
-import sampo.raft.Coded;
-import sampo.raft.WriteId;
+import sampo.protocol.Coded;
+import sampo.protocol.WriteId;
 
 /// The messages between a member and clients in other actor systems.
 ///

@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import sampo.wire.MessageSerializer;
+import sampo.remoting.MessageSerializer;
 
 /// Pekko's serializer for the messages of [AskProtocol].
 ///

@@ -12,7 +12,7 @@ import java.util.List;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
-import sampo.memory.LimitExceeded;
+import sampo.protocol.LimitExceeded;
 
 /// A client's request for the next events of a watcher.
 ///
@@ -97,7 +97,7 @@ public record WatchPoll(WatchCreateRequest create, int received, Duration maxWai
   ///
   /// @param maxAnswerBytes the largest response that this member can send
   /// @throws LimitExceeded if not even one event fits
-  WatchResponse part(WatchResponse found, int maxAnswerBytes) {
+  public WatchResponse part(WatchResponse found, int maxAnswerBytes) {
     var events = found.getEventsList();
     int known = Math.min(received, countOf(create.getStartRevision(), events));
     var due = events.subList(known, events.size());

@@ -1,4 +1,5 @@
-/// Requests from other actor systems, as Pekko messages. [sampo.client] is their client.
+/// The messages between `SampoClient` and a member over Pekko remoting, and their bytes. Part of
+/// `sampo-client`; `sampo.api.pekko` serves them.
 @NullMarked
 package sampo.api.ask;
 

@@ -12,6 +12,11 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import sampo.api.EventLoops;
 import sampo.api.MemberServices;
+import sampo.api.grpc.call.CallChecks;
+import sampo.api.grpc.call.EventLoopExecutor;
+import sampo.api.grpc.call.InFlightCalls;
+import sampo.api.grpc.call.LeaderLoss;
+import sampo.api.grpc.call.ServiceBuilder;
 import sampo.metrics.GrpcMetrics;
 import sampo.service.request.MemberContext;
 

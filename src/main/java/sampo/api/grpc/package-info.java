@@ -20,17 +20,9 @@
 ///    it hands it to the `EventLoopExecutor` of the connection.
 /// 7. The event loop encodes and sends all responses that are ready.
 ///
-/// Where a thing is found:
-///
-/// - `GrpcServer`, `Port`: the server of the client port, and its settings
-/// - `InProcessServer`: the same services without a network, for the JSON gateway
-/// - `PortSharing`, `TlsSniffer`, `TlsHandshake`, `ProtocolSniffer`: the protocol of a connection
-/// - `KvService` and the other `*Service` types: which handler serves which method
-/// - `ServiceBuilder`, `UnaryCall`, `StreamCall`: how a handler is called
-/// - `CallChecks`, `Callers`, `GrpcStatus`: refusals, identity of the client, error codes
-/// - `LeaderLoss`: streams without a leader
-/// - `HostNameResolver`: host names that gRPC refuses, for the channels of clients
-/// - `InFlightCalls`, `CloseAfterClient`: graceful shutdown
+/// [GrpcServer] is the server of the client port, and [InProcessServer] serves the same services
+/// without a network, for the JSON gateway. Steps 2 and 3 are in the subpackage `port`, steps 4 to
+/// 7 in `call`, and the handlers of the methods in `services`.
 @NullMarked
 package sampo.api.grpc;
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import sampo.config.InvalidSettings;
 import sampo.config.flags.FlagNames.Flag;
 import sampo.text.Characters;
-import sampo.text.SavedText;
+import sampo.text.TextDecoder;
 
 /// A configuration file in etcd's format, which is YAML or JSON (etcd: `etcd.conf.yml.sample`).
 ///
@@ -106,7 +106,7 @@ record ConfigFile(Path file, CommandSpec command) {
       if (Files.size(file) > LARGEST_BYTES) {
         throw new InvalidSettings(file + " is too large for a file of settings");
       }
-      text = YamlText.withoutTabs(SavedText.decode(Files.readAllBytes(file)));
+      text = YamlText.withoutTabs(TextDecoder.decode(Files.readAllBytes(file)));
       // As in etcd, further documents are ignored.
       var documents = new Yaml().composeAll(new StringReader(text)).iterator();
       return documents.hasNext() ? documents.next() : null;

@@ -22,7 +22,7 @@ import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import sampo.text.SavedText;
+import sampo.text.TextDecoder;
 
 /// Reads keys from PEM files, in the formats that openssl and etcd's documentation use.
 final class PemKeys {
@@ -57,7 +57,8 @@ final class PemKeys {
   }
 
   private static Object read(Path file) throws IOException {
-    try (var reader = new PEMParser(new StringReader(SavedText.ofPem(Files.readAllBytes(file))))) {
+    try (var reader =
+        new PEMParser(new StringReader(TextDecoder.ofPem(Files.readAllBytes(file))))) {
       Object content = reader.readObject();
       // openssl writes the parameters of an elliptic curve before the key
       while (content instanceof ASN1ObjectIdentifier) {

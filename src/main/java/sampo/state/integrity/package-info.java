@@ -6,13 +6,13 @@
 /// - [sampo.state.integrity.StoreHashes] computes the hashes of a member's store.
 /// - [sampo.state.integrity.StoreReport] is what a member reports of its store.
 /// - [sampo.state.integrity.Agreement] finds contradictions between the reports.
-/// - `actors.HashExchange` is the actor that requests reports from the other members and responds
-///   to their requests.
+/// - `actors.exchange.HashExchange` is the actor that requests reports from the other members and
+///   responds to their requests.
 /// - `sampo.service.Comparison` runs one comparison.
 /// - `sampo.service.CorruptionWatch` is the periodic comparison of the leader, which raises the
 ///   CORRUPT alarm.
 /// - `sampo.service.StartCheck` is the comparison of a member before it serves clients.
-/// - `sampo.node.CorruptionChecks` connects these parts in a running member.
+/// - `sampo.node.tasks.CorruptionChecks` connects these parts in a running member.
 @NullMarked
 package sampo.state.integrity;
 

@@ -1,6 +1,6 @@
 package sampo.state.lease;
 
-import sampo.raft.Coded;
+import sampo.protocol.Coded;
 
 /// A request to the leader that concerns one lease.
 ///

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.state.mvcc.index.IndexNode;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
-import sampo.storage.FileTrouble;
+import sampo.storage.IoFailure;
 
 /// The state of a store when it is opened.
 ///
@@ -53,7 +53,7 @@ record Recovery(IndexNode index, StoreHead head, StoreHead durable) {
     try {
       return new Recovery(IndexLoader.load(backend, durable, durable), durable, durable);
     } catch (IndexLoader.Damaged e) {
-      throw new BackendException(String.valueOf(e.getMessage()), FileTrouble.DAMAGED);
+      throw new BackendException(String.valueOf(e.getMessage()), IoFailure.DAMAGED);
     }
   }
 

@@ -4,7 +4,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import sampo.api.grpc.HostNameResolver;
+import sampo.net.HostNameResolver;
 
 /// The parameters of a workload.
 ///

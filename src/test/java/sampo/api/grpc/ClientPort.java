@@ -16,6 +16,8 @@ import sampo.api.dashboard.Dashboard;
 import sampo.api.dashboard.DashboardSettings;
 import sampo.api.dashboard.Reports;
 import sampo.api.gateway.Gateway;
+import sampo.api.grpc.call.InFlightCalls;
+import sampo.api.grpc.port.Port;
 import sampo.api.http.AccessRules;
 import sampo.api.http.HttpConnections;
 import sampo.api.http.HttpLimits;
@@ -27,7 +29,7 @@ import sampo.memory.ClientMemory;
 import sampo.metrics.GrpcMetrics;
 import sampo.metrics.Metrics;
 import sampo.metrics.SlowCalls;
-import sampo.node.MemberMetrics;
+import sampo.node.observe.MemberMetrics;
 import sampo.service.LoneMember;
 import sampo.service.request.Quota;
 import sampo.service.request.RequestLimits;
@@ -51,7 +53,7 @@ public final class ClientPort implements AutoCloseable {
   }
 
   /// A member with its own limits for the memory of clients.
-  ClientPort(ClientMemory memory) {
+  public ClientPort(ClientMemory memory) {
     this(
         new LoneMember(RequestLimits.defaults(), Quota.Bounds.NONE, memory),
         Duration.ofSeconds(10),
@@ -89,7 +91,7 @@ public final class ClientPort implements AutoCloseable {
   /// A member that serves only gRPC.
   ///
   /// @param tls for the first of two ports; null for one port without TLS
-  static ClientPort withoutHttp(Duration timeout, @Nullable LiveTls tls) {
+  public static ClientPort withoutHttp(Duration timeout, @Nullable LiveTls tls) {
     return new ClientPort(timeout, AccessRules.OPEN, tls, SlowCalls.NONE, false);
   }
 

@@ -24,11 +24,11 @@ public final class RawHttp2 implements AutoCloseable {
 
   public static final int ENHANCE_YOUR_CALM = 11;
 
-  static final int DATA = 0;
-  static final int HEADERS = 1;
+  public static final int DATA = 0;
+  public static final int HEADERS = 1;
   static final int PRIORITY = 2;
   static final int RST_STREAM = 3;
-  static final int SETTINGS = 4;
+  public static final int SETTINGS = 4;
   static final int PING = 6;
   static final int GO_AWAY = 7;
   static final int WINDOW_UPDATE = 8;

@@ -1,0 +1,18 @@
+package actors.peers;
+
+import sampo.raft.MemberId;
+
+/// A message from one member to another, with the identity of both. The entrance of the receiving
+/// process checks the identity and hands only the body to an actor.
+///
+/// @param clusterId the cluster of the sender
+/// @param to the member that the message is for
+public record PeerMessage(long clusterId, MemberId to, Body body) {
+
+  /// A message between the actors of members.
+  public interface Body {
+
+    /// The member that sent the message.
+    MemberId from();
+  }
+}

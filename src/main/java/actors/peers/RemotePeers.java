@@ -1,0 +1,67 @@
+package actors.peers;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
+import sampo.raft.MemberId;
+
+/// The actors that have the same path in the actor systems of all members, over Pekko remoting.
+///
+/// Each reference is made from the path alone. A reference that comes with a message also has the
+/// uid of one incarnation of the actor, and would be dead after a restart of that member.
+///
+/// These actors are not watched. Pekko quarantines an actor system that a remote watch has found
+/// unreachable, and then the connection would not recover after a network partition.
+///
+/// @param <M> the messages that these actors receive from other members
+public final class RemotePeers<M extends PeerMessage.Body> implements Peers<M> {
+
+  private final PeerAddresses addresses;
+  private final Function<String, ActorRef<PeerMessage>> resolve;
+
+  /// The references that were made so far, by the addresses of their systems.
+  private final Map<String, ActorRef<PeerMessage>> refs = new ConcurrentHashMap<>();
+
+  private RemotePeers(PeerAddresses addresses, Function<String, ActorRef<PeerMessage>> resolve) {
+    this.addresses = addresses;
+    this.resolve = resolve;
+  }
+
+  /// @param path the path of the actor in the system of each member, such as `/system/lessor`
+  public static <M extends PeerMessage.Body> RemotePeers<M> of(
+      ActorSystem<?> system, PeerAddresses addresses, String path) {
+    var resolver = ActorRefResolver.get(system);
+    return new RemotePeers<>(addresses, address -> resolver.resolveActorRef(address + path));
+  }
+
+  /// The actor of a member; null if there is no such member.
+  private @Nullable ActorRef<PeerMessage> find(MemberId member) {
+    var address = addresses.members().get(member);
+    return address == null ? null : refs.computeIfAbsent(address, resolve);
+  }
+
+  /// Sends a message. Drops it if `to` is not a member of this cluster.
+  @Override
+  public void tell(MemberId to, M message) {
+    ActorRef<PeerMessage> ref = find(to);
+    if (ref != null) {
+      ref.tell(new PeerMessage(addresses.clusterId(), to, message));
+    }
+  }
+
+  /// Sends a message like [#tell(MemberId, PeerMessage.Body)].
+  ///
+  /// @param sender gets a [Handshake.Refusal] if the other process refuses the message
+  void tell(MemberId to, M message, ActorRef<?> sender) {
+    ActorRef<PeerMessage> ref = find(to);
+    if (ref != null) {
+      Adapter.toClassic(ref)
+          .tell(new PeerMessage(addresses.clusterId(), to, message), Adapter.toClassic(sender));
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package sampo.api.grpc.call;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.inprocess.InProcessSocketAddress;
+import java.net.SocketAddress;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import sampo.api.ClientAddress;
+import sampo.service.request.Caller;
+
+/// Creates the [Caller] of a gRPC call from its token and its client certificate.
+public final class Callers {
+
+  /// The user name in the client certificate of a connection.
+  public static final Attributes.Key<String> CERTIFICATE_USER =
+      Attributes.Key.create("user-of-certificate");
+
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> HTTP_CLIENT =
+      Metadata.Key.of(ClientAddress.HEADER, Metadata.ASCII_STRING_MARSHALLER);
+  private static final String BEARER = "Bearer ";
+
+  private Callers() {}
+
+  /// For a call whose response needs no memory after it was handed to gRPC.
+  public static Caller of(ServerCall<?, ?> call, Metadata headers, Executor thread) {
+    return of(call, headers, thread, Caller.Completion.IMMEDIATE);
+  }
+
+  /// For a call that reports when its response has left memory.
+  static Caller of(
+      ServerCall<?, ?> call, Metadata headers, Executor thread, Caller.Completion completion) {
+    var token = token(headers);
+    var user = call.getAttributes().get(CERTIFICATE_USER);
+    var client =
+        token == null && user == null
+            ? Caller.Credentials.NONE
+            : new Caller.Credentials(token, user);
+    return new Caller(thread, client, completion, null, address(call, headers));
+  }
+
+  /// The address of the client. Calls within this process have that of the HTTP client in a header.
+  private static @Nullable SocketAddress address(ServerCall<?, ?> call, Metadata headers) {
+    var address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+    return address instanceof InProcessSocketAddress
+        ? ClientAddress.parse(headers.get(HTTP_CLIENT))
+        : address;
+  }
+
+  private static @Nullable String token(Metadata headers) {
+    var token = headers.get(TOKEN);
+    if (token != null) {
+      return token;
+    }
+    var authorization = headers.get(AUTHORIZATION);
+    return authorization != null && authorization.startsWith(BEARER)
+        ? authorization.substring(BEARER.length())
+        : authorization;
+  }
+}

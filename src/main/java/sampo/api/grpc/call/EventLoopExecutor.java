@@ -1,0 +1,83 @@
+package sampo.api.grpc.call;
+
+import io.grpc.Attributes;
+import io.grpc.ServerCall;
+import io.netty.channel.EventLoop;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jctools.queues.MpscUnboundedArrayQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.raft.proposal.WakeOnce;
+
+/// Runs tasks on the thread of an event loop. Tasks from other threads are collected in a queue, so
+/// that many of them cost one wake-up of the event loop.
+public final class EventLoopExecutor implements Executor {
+
+  /// The attribute of a connection's calls that holds the executor of its event loop.
+  public static final Attributes.Key<EventLoopExecutor> OF_CONNECTION =
+      Attributes.Key.create("event-loop-executor");
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(EventLoopExecutor.class);
+  private static final int CHUNK = 1024;
+
+  private final EventLoop loop;
+  private final MpscUnboundedArrayQueue<Runnable> queue = new MpscUnboundedArrayQueue<>(CHUNK);
+  private final WakeOnce wake = new WakeOnce(this::wakeLoop);
+  private final Runnable runQueued = this::runQueued;
+
+  public EventLoopExecutor(EventLoop loop) {
+    this.loop = loop;
+  }
+
+  /// The executor for the event loop of a call's connection. Calls without a connection run their
+  /// tasks on the calling thread.
+  static Executor of(ServerCall<?, ?> call) {
+    var executor = call.getAttributes().get(OF_CONNECTION);
+    return executor == null ? Runnable::run : executor;
+  }
+
+  /// Runs a task on the event loop: immediately if called there, otherwise soon. If the event loop
+  /// has ended, its connections are closed and the task is dropped.
+  @Override
+  public void execute(Runnable task) {
+    if (loop.inEventLoop()) {
+      task.run();
+      return;
+    }
+    queue.add(task);
+    wake.added();
+  }
+
+  private void runQueued() {
+    wake.beforeTake();
+    // Tasks added from now on wait for the next run, so that the loop can serve its sockets.
+    for (int left = queue.size(); left > 0; left--) {
+      var task = queue.poll();
+      if (task == null) {
+        return;
+      }
+      runOne(task);
+    }
+    if (!queue.isEmpty()) {
+      wake.added();
+    }
+  }
+
+  private void wakeLoop() {
+    try {
+      loop.execute(runQueued);
+    } catch (RejectedExecutionException ended) {
+      queue.clear();
+    }
+  }
+
+  @SuppressWarnings("CatchingUnchecked") // a failure of one call must not affect the others
+  private static void runOne(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error failure) {
+      LOGGER.warn("answering a call failed", failure);
+    }
+  }
+}

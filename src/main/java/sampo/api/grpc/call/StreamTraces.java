@@ -1,0 +1,71 @@
+package sampo.api.grpc.call;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import sampo.etcd.etcdserverpb.WatchRequest;
+import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.insight.Trace;
+import sampo.service.request.Caller;
+import sampo.service.request.MemberContext;
+
+/// Observes a stream. A stream that ends after its last response is one request. Of a stream of
+/// watchers, the creation of each watcher is one. Renewals of leases are not observed.
+final class StreamTraces {
+
+  private final MemberContext member;
+  private final ServerCall<?, ?> call;
+  private final Caller caller;
+
+  /// The requests that wait for their response, or for the end of the stream.
+  private final Deque<Trace> open = new ArrayDeque<>();
+
+  private long sentBytes;
+
+  StreamTraces(MemberContext member, ServerCall<?, ?> call, Caller caller) {
+    this.member = member;
+    this.call = call;
+    this.caller = caller;
+  }
+
+  /// The client has sent a request.
+  void received(Message request, int bytes) {
+    boolean isWatch = request instanceof WatchRequest;
+    var observed =
+        switch (request) {
+          case WatchRequest watch when watch.hasCreateRequest() -> watch.getCreateRequest();
+          case WatchRequest _ -> null;
+          default -> call.getMethodDescriptor().getType().clientSendsOneMessage() ? request : null;
+        };
+    if (observed != null) {
+      var trace =
+          CallTraces.begin(member, call, observed, caller, bytes, System.nanoTime(), isWatch);
+      if (trace != null) {
+        open.add(trace);
+      }
+    }
+  }
+
+  /// A response was sent. Watchers are created in the order of their requests.
+  void sent(MessageLite response) {
+    sentBytes += response.getSerializedSize();
+    if (open.isEmpty()) {
+      return;
+    }
+    if (!(response instanceof WatchResponse watch)) {
+      open.element().sent(response);
+    } else if (watch.getCreated()) {
+      open.remove().ended(watch, watch.getCanceled() ? watch.getCancelReason() : Trace.OK, 0);
+    }
+  }
+
+  /// The stream has ended.
+  void ended(Status status) {
+    for (var trace = open.poll(); trace != null; trace = open.poll()) {
+      trace.ended(null, CallTraces.result(status), (int) Math.min(sentBytes, Integer.MAX_VALUE));
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package sampo.api.grpc.port;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import sampo.api.ConnectionLimit;
+import sampo.tls.LiveTls;
+
+/// The settings of the client port.
+///
+/// @param sockets the addresses to listen on
+/// @param workers the number of event loops, each with its thread, that serve all connections
+/// @param maxMessageBytes size limit of a request message
+/// @param maxCalls limit of concurrent calls on one connection
+/// @param minPingInterval a client that sends HTTP/2 pings more often is disconnected
+/// @param pingsWithoutCalls whether clients may send pings while they have no call
+/// @param pingAfter idle time of a connection after which the server sends a ping; zero for never
+/// @param pingTimeout how long the client may take to answer that ping
+/// @param firstBytesTimeout how long a new connection may take for its TLS handshake, and then for
+///   its first bytes
+/// @param connections bounds the number of connections
+public record Port(
+    List<Socket> sockets,
+    int workers,
+    int maxMessageBytes,
+    int maxCalls,
+    Duration minPingInterval,
+    boolean pingsWithoutCalls,
+    Duration pingAfter,
+    Duration pingTimeout,
+    Duration firstBytesTimeout,
+    ConnectionLimit connections) {
+
+  /// An address to listen on.
+  ///
+  /// @param address an [InetSocketAddress], with port 0 for any free port, or a
+  ///   [java.net.UnixDomainSocketAddress]
+  /// @param tls null for no TLS
+  /// @param plain whether connections without TLS are served
+  public record Socket(SocketAddress address, @Nullable LiveTls tls, boolean plain) {
+
+    /// An address that serves only connections with TLS, or only connections without it.
+    ///
+    /// @param tls null for no TLS
+    public Socket(SocketAddress address, @Nullable LiveTls tls) {
+      this(address, tls, tls == null);
+    }
+  }
+
+  /// A port with etcd's default values (https://etcd.io/docs/latest/op-guide/configuration/).
+  public static Port of(InetSocketAddress address, int workers, int maxMessageBytes) {
+    return new Port(
+        List.of(new Socket(address, null)),
+        workers,
+        maxMessageBytes,
+        Integer.MAX_VALUE,
+        Duration.ofSeconds(5),
+        false,
+        Duration.ofHours(2),
+        Duration.ofSeconds(20),
+        Duration.ofSeconds(10),
+        new ConnectionLimit(10_000));
+  }
+}

@@ -1,0 +1,132 @@
+package sampo.api.grpc.port;
+
+import io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import sampo.api.ConnectionLimit;
+import sampo.api.grpc.call.BodyFlowControl;
+import sampo.api.grpc.call.CallWaits;
+import sampo.api.grpc.call.EventLoopExecutor;
+import sampo.memory.ClientMemory;
+import sampo.memory.ClientWaits;
+
+/// Distinguishes HTTP/2 from HTTP/1 by the first bytes of a connection: the preface of HTTP/2
+/// begins with `PRI`, and every HTTP/1 method with a letter. Other protocols are refused.
+final class ProtocolSniffer extends FirstBytesDecoder {
+
+  private static final byte[] HTTP2 = "PRI".getBytes(StandardCharsets.US_ASCII);
+
+  private final ChannelHandler http2;
+  private final BodyFlowControl bodies;
+  private final ClientMemory memory;
+  private final Function<EventLoop, EventLoopExecutor> executors;
+  private final @Nullable Consumer<ChannelPipeline> http1;
+  private final ConnectionLimit connections;
+  private final String protocols;
+
+  /// @param http2 the handler for connections that speak HTTP/2
+  /// @param bodies the flow control of such a connection
+  /// @param memory the memory of clients
+  /// @param executors the executor of each event loop
+  /// @param http1 adds the handlers for HTTP/1 to a pipeline; null to refuse HTTP/1
+  /// @param timeout for the first bytes
+  /// @param connections decides whether a connection is served
+  /// @param protocols the protocols that this port serves, for the error text
+  ProtocolSniffer(
+      ChannelHandler http2,
+      BodyFlowControl bodies,
+      ClientMemory memory,
+      Function<EventLoop, EventLoopExecutor> executors,
+      @Nullable Consumer<ChannelPipeline> http1,
+      Duration timeout,
+      ConnectionLimit connections,
+      String protocols) {
+    super(timeout, connections);
+    this.connections = connections;
+    this.http2 = http2;
+    this.bodies = bodies;
+    this.memory = memory;
+    this.executors = executors;
+    this.http1 = http1;
+    this.protocols = protocols;
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    int length = Math.min(in.readableBytes(), HTTP2.length);
+    int matching = 0;
+    while (matching < length && in.getByte(in.readerIndex() + matching) == HTTP2[matching]) {
+      matching++;
+    }
+    if (isRefused(context) && (matching == HTTP2.length || matching < length)) {
+      in.skipBytes(in.readableBytes());
+      var refusal = matching == HTTP2.length ? http2Refusal() : connections.httpRefusal();
+      context.writeAndFlush(refusal).addListener(ChannelFutureListener.CLOSE);
+    } else if (matching == HTTP2.length) {
+      becomeHttp2(context);
+    } else if (matching < length) {
+      removeGrpcHandlers(context.pipeline());
+      if (http1 != null && isLetter(in.getByte(in.readerIndex()))) {
+        http1.accept(context.pipeline());
+        context.pipeline().remove(this);
+      } else {
+        refuse(context, in, protocols);
+      }
+    }
+  }
+
+  /// An empty SETTINGS frame, which every server sends first, and GOAWAY with the reason.
+  private ByteBuf http2Refusal() {
+    byte[] reason = connections.reason().getBytes(StandardCharsets.US_ASCII);
+    var frames = Unpooled.buffer();
+    Http2CodecUtil.writeFrameHeader(frames, 0, Http2FrameTypes.SETTINGS, new Http2Flags(), 0);
+    int length = Integer.BYTES + Integer.BYTES + reason.length;
+    Http2CodecUtil.writeFrameHeader(frames, length, Http2FrameTypes.GO_AWAY, new Http2Flags(), 0);
+    frames.writeInt(0);
+    frames.writeInt((int) Http2Error.ENHANCE_YOUR_CALM.code());
+    return frames.writeBytes(reason);
+  }
+
+  private void becomeHttp2(ChannelHandlerContext context) {
+    var negotiation = negotiation();
+    var attributes =
+        InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
+            .set(EventLoopExecutor.OF_CONNECTION, executors.apply(context.channel().eventLoop()))
+            .set(CallWaits.OF_CONNECTION, new ClientWaits(context.channel(), memory))
+            .set(BodyFlowControl.OF_CONNECTION, bodies)
+            .build();
+    context.pipeline().addAfter(context.name(), null, http2);
+    context.pipeline().addAfter(context.name(), null, new ControlFrameLimit(System::nanoTime));
+    context.pipeline().addAfter(context.name(), null, new PingAcks());
+    context.pipeline().addAfter(context.name(), null, new CloseAfterClient());
+    context.fireUserEventTriggered(
+        InternalProtocolNegotiationEvent.withAttributes(negotiation, attributes));
+    context.pipeline().remove(this);
+  }
+
+  /// gRPC has added its handlers behind this one. They understand nothing but HTTP/2.
+  private void removeGrpcHandlers(ChannelPipeline pipeline) {
+    while (pipeline.last() != this) {
+      pipeline.removeLast();
+    }
+  }
+
+  private static boolean isLetter(byte first) {
+    return (first >= 'A' && first <= 'Z') || (first >= 'a' && first <= 'z');
+  }
+}

@@ -1,0 +1,233 @@
+package sampo.api.pekko;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.api.Interceptor;
+import sampo.api.MemberServices;
+import sampo.api.ask.AskProtocol;
+import sampo.api.ask.FrameLimit;
+import sampo.api.ask.WatchPoll;
+import sampo.api.ask.wire.WriterResponse;
+import sampo.etcd.EtcdException;
+import sampo.etcd.etcdserverpb.AuthenticateRequest;
+import sampo.etcd.etcdserverpb.CompactionRequest;
+import sampo.etcd.etcdserverpb.DeleteRangeRequest;
+import sampo.etcd.etcdserverpb.LeaseGrantRequest;
+import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
+import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
+import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
+import sampo.etcd.etcdserverpb.MemberListRequest;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.etcd.etcdserverpb.StatusRequest;
+import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.protocol.LimitExceeded;
+import sampo.service.request.Caller;
+import sampo.threads.Failures;
+
+/// The actor that serves requests from other actor systems: the same services as over gRPC, for
+/// [sampo.client.SampoClient].
+///
+/// Requests run at the same time, and each is answered when its service has completed it. The actor
+/// keeps no state.
+public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.door");
+
+  private final MemberServices services;
+  private final int maxAnswerBytes;
+  private final Executor executor;
+
+  private AskServer(
+      ActorContext<AskProtocol.Ask> context, MemberServices services, int maxAnswerBytes) {
+    super(context);
+    this.services = services;
+    this.maxAnswerBytes = maxAnswerBytes;
+    this.executor = context.getExecutionContext();
+  }
+
+  /// Starts the actor of a member at [AskProtocol#PATH]. Call this once for each actor system.
+  public static void start(ActorSystem<?> system, MemberServices services) {
+    var _ =
+        system.systemActorOf(
+            Behaviors.supervise(create(services, FrameLimit.of(system).maxPayload()))
+                .onFailure(SupervisorStrategy.resume()),
+            AskProtocol.NAME,
+            Props.empty());
+  }
+
+  /// The behavior of the actor.
+  ///
+  /// @param maxAnswerBytes the largest response that fits a frame of remoting
+  public static Behavior<AskProtocol.Ask> create(MemberServices services, int maxAnswerBytes) {
+    return Behaviors.setup(context -> new AskServer(context, services, maxAnswerBytes));
+  }
+
+  /// Responses are sent from Pekko's own threads, on which the [Interceptor] completes them.
+  @Override
+  @SuppressWarnings("CatchingUnchecked") // the client must get any failure
+  public Behavior<AskProtocol.Ask> onMessage(AskProtocol.Ask ask) {
+    var caller =
+        new Caller(executor, new Caller.Credentials(ask.token(), null))
+            .withWrite(ask.write())
+            .from(address(ask));
+    try {
+      var _ =
+          serve(ask.kind(), ask.request(), caller)
+              .handle(
+                  (response, failure) ->
+                      failure == null ? done(response) : failed(ask, Failures.cause(failure)))
+              .thenAccept(ask.replyTo()::tell);
+    } catch (InvalidProtocolBufferException malformed) {
+      ask.replyTo()
+          .tell(
+              new AskProtocol.Failed(
+                  "not a request " + ask.kind() + ": " + malformed.getMessage()));
+    } catch (RuntimeException failure) {
+      ask.replyTo().tell(failed(ask, failure));
+    }
+    return this;
+  }
+
+  /// The address of the system that waits for the response.
+  private static @Nullable SocketAddress address(AskProtocol.Ask ask) {
+    var address = ask.replyTo().path().address();
+    return address.getHost().isPresent() && address.getPort().isPresent()
+        ? InetSocketAddress.createUnresolved(address.getHost().get(), address.getPort().get())
+        : null;
+  }
+
+  /// A request has the name of its gRPC method in the load and in the audit log.
+  private CompletableFuture<? extends MessageLite> serve(
+      AskProtocol.Kind kind, ByteString bytes, Caller caller)
+      throws InvalidProtocolBufferException {
+    var via = services.interceptor();
+    var kv = services.kv();
+    var leases = services.leases();
+    return switch (kind) {
+      case RANGE -> via.call("Range", RangeRequest.parseFrom(bytes), caller, true, kv::range);
+      case PUT -> via.call("Put", PutRequest.parseFrom(bytes), caller, true, kv::put);
+      case DELETE_RANGE ->
+          via.call(
+              "DeleteRange", DeleteRangeRequest.parseFrom(bytes), caller, true, kv::deleteRange);
+      case TXN -> via.call("Txn", TxnRequest.parseFrom(bytes), caller, true, kv::txn);
+      case COMPACTION ->
+          via.call("Compact", CompactionRequest.parseFrom(bytes), caller, true, kv::compact);
+      case STATUS -> status(StatusRequest.parseFrom(bytes), caller);
+      case MEMBER_LIST ->
+          via.call(
+              "MemberList",
+              MemberListRequest.parseFrom(bytes),
+              caller,
+              true,
+              services.members()::list);
+      case MEMBERSHIP -> CompletableFuture.completedFuture(services.members().membership());
+      case AUTHENTICATE -> authenticate(AuthenticateRequest.parseFrom(bytes), caller);
+      case WATCH -> next(WatchPoll.parseFrom(bytes), caller);
+      case LEASE_GRANT ->
+          via.call("LeaseGrant", LeaseGrantRequest.parseFrom(bytes), caller, true, leases::grant);
+      case LEASE_REVOKE ->
+          via.call(
+              "LeaseRevoke", LeaseRevokeRequest.parseFrom(bytes), caller, true, leases::revoke);
+      case LEASE_KEEP_ALIVE -> keepAlive(LeaseKeepAliveRequest.parseFrom(bytes), caller);
+      case LEASE_TIME_TO_LIVE -> timeToLive(LeaseTimeToLiveRequest.parseFrom(bytes), caller);
+      case REGISTER_WRITER -> registerWriter(caller);
+    };
+  }
+
+  private CompletableFuture<? extends MessageLite> authenticate(
+      AuthenticateRequest request, Caller caller) {
+    return services
+        .interceptor()
+        .call("Authenticate", request, caller, true, services.auth()::authenticate);
+  }
+
+  private CompletableFuture<? extends MessageLite> status(StatusRequest request, Caller caller) {
+    var maintenance = services.maintenance();
+    return services
+        .interceptor()
+        .call("Status", request, caller, false, (_, by) -> maintenance.status(by));
+  }
+
+  private CompletableFuture<? extends MessageLite> keepAlive(
+      LeaseKeepAliveRequest request, Caller caller) {
+    return services
+        .interceptor()
+        .call("LeaseKeepAlive", request, caller, false, services.leases()::keepAliveOnce);
+  }
+
+  private CompletableFuture<? extends MessageLite> timeToLive(
+      LeaseTimeToLiveRequest request, Caller caller) {
+    return services
+        .interceptor()
+        .call("LeaseTimeToLive", request, caller, true, services.leases()::timeToLive);
+  }
+
+  private CompletableFuture<WriterResponse> registerWriter(Caller caller) {
+    Interceptor.Method<Empty, WriterResponse> register =
+        (_, by) ->
+            services
+                .kv()
+                .registerWriter(by)
+                .thenApply(writer -> WriterResponse.newBuilder().setWriter(writer).build());
+    return services
+        .interceptor()
+        .call("RegisterWriter", Empty.getDefaultInstance(), caller, false, register);
+  }
+
+  /// A watcher needs a thread that runs one task after the other.
+  private CompletableFuture<WatchResponse> next(WatchPoll poll, Caller caller) {
+    var inTurn =
+        new Caller(MoreExecutors.newSequentialExecutor(executor), caller.identity())
+            .from(caller.address());
+    Interceptor.Method<WatchCreateRequest, WatchResponse> next =
+        (create, _) ->
+            services
+                .watches()
+                .next(create, poll.maxWait(), inTurn)
+                .thenApply(found -> poll.part(found, maxAnswerBytes));
+    return services.interceptor().call("Watch", poll.create(), caller, false, next);
+  }
+
+  /// Remoting would drop a response that is larger than a frame, and the client would wait for its
+  /// timeout.
+  private AskProtocol.Answer done(MessageLite response) {
+    int size = response.getSerializedSize();
+    return size > maxAnswerBytes
+        ? new AskProtocol.Failed(
+            "the request was carried out, but its answer of %d bytes is larger than the %d that a"
+                    .formatted(size, maxAnswerBytes)
+                + " remoting frame carries; ask for less, by limit or keys_only")
+        : new AskProtocol.Done(response.toByteString());
+  }
+
+  private static AskProtocol.Answer failed(AskProtocol.Ask ask, Throwable failure) {
+    if (failure instanceof EtcdException refused) {
+      return new AskProtocol.Refused(refused.error());
+    }
+    if (failure instanceof LimitExceeded exceeded) {
+      return new AskProtocol.Failed(String.valueOf(exceeded.getMessage()));
+    }
+    LOGGER.error("request {} failed", ask.kind(), failure);
+    return new AskProtocol.Failed(failure.toString());
+  }
+}

@@ -1,0 +1,78 @@
+package sampo.cli.connect;
+
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettySslContextChannelCredentials;
+import io.netty.handler.ssl.SslContext;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+import sampo.net.HostNameResolver;
+import sampo.tools.probe.Login;
+
+/// Creates a connection to an endpoint: `host:port` or `unix:///path`, or with TLS
+/// `https://host:port` or `unixs:///path`.
+///
+/// @param tls null if no endpoint uses TLS
+/// @param login adds the user's token to each call; null without a user
+/// @param flags the prefix of the flags that configure TLS for these endpoints, for error messages
+public record Dial(@Nullable SslContext tls, @Nullable Login login, String flags)
+    implements Function<String, NettyChannelBuilder> {
+
+  private static final String HTTPS = "https://";
+  private static final String UNIX = "unix://";
+  private static final String UNIXS = "unixs://";
+
+  /// gRPC would print a stack trace for an unknown host, which [Unreachable] reports in one line.
+  /// The field keeps the logger, and with it the level.
+  private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+
+  static {
+    CHANNELS.setLevel(Level.SEVERE);
+  }
+
+  /// For the endpoints of `--endpoints`.
+  public Dial(@Nullable SslContext tls, @Nullable Login login) {
+    this(tls, login, "--");
+  }
+
+  public static boolean isSecure(String endpoint) {
+    return endpoint.startsWith(HTTPS) || endpoint.startsWith(UNIXS);
+  }
+
+  /// Whether an endpoint is a Unix socket.
+  static boolean isSocket(String endpoint) {
+    return endpoint.startsWith(UNIX) || endpoint.startsWith(UNIXS);
+  }
+
+  @Override
+  public NettyChannelBuilder apply(String endpoint) {
+    var builder = isSocket(endpoint) ? throughSocket(endpoint) : throughPort(endpoint);
+    // The first interceptor is the innermost, so it also sees the calls of the login.
+    builder.intercept(new TransportErrors(endpoint, flags));
+    if (login != null) {
+      builder.intercept(login);
+    }
+    return builder;
+  }
+
+  private NettyChannelBuilder throughPort(String endpoint) {
+    boolean secure = isSecure(endpoint);
+    String bare = secure ? endpoint.substring(HTTPS.length()) : endpoint;
+    var builder = NettyChannelBuilder.forTarget(HostNameResolver.target(bare));
+    return secure ? builder.sslContext(tls) : builder.usePlaintext();
+  }
+
+  /// Only this way does gRPC choose the kind of channel that a Unix socket needs.
+  private NettyChannelBuilder throughSocket(String endpoint) {
+    var credentials =
+        isSecure(endpoint)
+            ? NettySslContextChannelCredentials.create(Objects.requireNonNull(tls))
+            : InsecureChannelCredentials.create();
+    String path = endpoint.substring(endpoint.indexOf(':'));
+    return (NettyChannelBuilder) Grpc.newChannelBuilder("unix" + path, credentials);
+  }
+}

@@ -1,0 +1,98 @@
+package sampo.cli.diagnose;
+
+import com.google.gson.GsonBuilder;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import sampo.cli.connect.ClientOptions;
+import sampo.cli.output.Answer;
+import sampo.cli.output.Table;
+import sampo.cli.output.Tabular;
+import sampo.cli.process.CommandFailed;
+import sampo.cli.text.GoText;
+import sampo.insight.ClusterDiagnosis;
+import sampo.insight.Finding;
+import sampo.insight.Health;
+import sampo.text.Characters;
+
+/// `sampo doctor`.
+@Command(
+    name = "doctor",
+    description = {
+      "Diagnoses the cluster.",
+      "Queries all members, and reports current and upcoming problems with what to do about each."
+          + " With authentication it needs the role root.",
+      "Exit code: 0 if no action is needed, 1 for a warning or a critical finding, 2 if no member"
+          + " responds."
+    },
+    exitCodeOnInvalidInput = 128,
+    mixinStandardHelpOptions = true)
+public final class Doctor implements Callable<Integer>, Tabular {
+
+  @Mixin private ClientOptions options = new ClientOptions();
+
+  @Override
+  public Integer call() {
+    try (var reports = new MemberReports(options)) {
+      var answers = reports.ask("health");
+      var refusal = MemberReports.refusal(answers);
+      if (refusal != null) {
+        throw new CommandFailed(CommandFailed.BAD_CONNECTION, refusal);
+      }
+      var members =
+          answers.members().stream()
+              .map(
+                  one ->
+                      new ClusterDiagnosis.Answer(
+                          one.as("health", Health.class), one.clockMillis()))
+              .toList();
+      var findings = ClusterDiagnosis.of(members, answers.silent());
+      options.print(answer(members.size(), findings));
+      return findings.stream().allMatch(one -> one.severity() == Finding.Severity.info) ? 0 : 1;
+    }
+  }
+
+  private static Answer answer(int members, List<Finding> findings) {
+    var json =
+        new GsonBuilder()
+            .disableHtmlEscaping()
+            .create()
+            .toJson(Map.of("members", members, "findings", findings));
+    var answer =
+        Answer.ofMembers(json)
+            .table(
+                new Table(
+                    List.of("severity", "member", "finding", "what to do"),
+                    findings.stream().map(Doctor::row).toList()));
+    for (var one : findings) {
+      var member = one.member().isEmpty() ? "the cluster" : one.member();
+      answer.line(
+          "%s  %s: %s (%s)"
+              .formatted(
+                  one.severity().name().toUpperCase(Locale.ROOT),
+                  member,
+                  Characters.visible(one.text()),
+                  one.id()));
+      if (!one.command().isEmpty()) {
+        answer.line("    " + one.command());
+      }
+      answer
+          .field("Finding", one.id())
+          .field("Severity", one.severity())
+          .field("Member", GoText.quoted(one.member()))
+          .field("Text", GoText.quoted(one.text()))
+          .field("Command", GoText.quoted(one.command()))
+          .endOfFields();
+    }
+    return answer.line(
+        "Members asked: %d. Findings: %s."
+            .formatted(members, findings.isEmpty() ? "none" : findings.size()));
+  }
+
+  private static List<String> row(Finding one) {
+    return List.of(one.severity().name(), one.member(), one.id(), Characters.visible(one.text()));
+  }
+}

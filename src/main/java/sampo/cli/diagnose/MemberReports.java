@@ -1,0 +1,220 @@
+package sampo.cli.diagnose;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import sampo.cli.connect.ClientOptions;
+import sampo.cli.connect.Connection;
+import sampo.cli.process.CommandFailed;
+import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.ClusterGrpc;
+import sampo.etcd.etcdserverpb.Member;
+import sampo.etcd.etcdserverpb.MemberListRequest;
+import sampo.insight.ClusterDiagnosis;
+import sampo.tools.probe.Login;
+
+/// Reads what all members of a cluster say about themselves, at `/dashboard/api` of their client
+/// URLs.
+final class MemberReports implements AutoCloseable {
+
+  private static final Gson JSON = new Gson();
+  private static final String HTTPS = "https://";
+  private static final String NEEDS_ROOT = "log in as a user with the role root (--user)";
+
+  private final ClientOptions options;
+  private final Connection cluster;
+  private final HttpClient http;
+  private final Duration timeout;
+  private final @Nullable Login login;
+  private @Nullable String token;
+
+  /// A member that has answered.
+  ///
+  /// @param answers by the names of the reports
+  /// @param clockMillis by how much its clock is ahead of that of this machine
+  record Answer(String endpoint, Map<String, JsonObject> answers, long clockMillis) {
+
+    JsonObject report(String name) {
+      return answers.getOrDefault(name, new JsonObject());
+    }
+
+    <T> T as(String report, Class<T> type) {
+      return JSON.fromJson(report(report), type);
+    }
+  }
+
+  /// The answers of a cluster.
+  ///
+  /// @param silent why the other members have not answered, by their names
+  record Answers(List<Answer> members, Map<String, String> silent) {}
+
+  /// A member has refused or not understood a request.
+  private static final class Refused extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Refused(String message) {
+      super(message);
+    }
+  }
+
+  MemberReports(ClientOptions options) {
+    this.options = options;
+    var dial = options.dial();
+    this.login = dial.login();
+    this.cluster = options.connect(options.endpoints(), dial);
+    this.timeout = options.commandTimeout();
+    var builder =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
+    var tls = options.tlsOfJdk();
+    if (tls != null) {
+      builder.sslContext(tls);
+    }
+    this.http = builder.build();
+  }
+
+  /// Asks all members at the same time: at the endpoints that the user has given, and where the
+  /// cluster says that the others are.
+  ///
+  /// @throws NoMemberResponds if no member can be reached
+  Answers ask(String... reports) {
+    var list = MemberListRequest.newBuilder().setLinearizable(false).build();
+    List<Member> members;
+    try {
+      members = cluster.read(ClusterGrpc.getMemberListMethod(), list).getMembersList();
+    } catch (StatusRuntimeException refused) {
+      throw EtcdError.USER_EMPTY.text().equals(refused.getStatus().getDescription())
+          ? new CommandFailed(CommandFailed.FAILED, "authentication is on: " + NEEDS_ROOT)
+          : refused;
+    }
+    token = login == null ? null : cluster.token(login);
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var asked = new LinkedHashMap<Member, CompletableFuture<Answer>>();
+      for (var member : members) {
+        asked.put(
+            member,
+            CompletableFuture.supplyAsync(() -> ask(member, members.size(), reports), threads));
+      }
+      var answered = new ArrayList<Answer>();
+      var silent = new LinkedHashMap<String, String>();
+      asked.forEach(
+          (member, answer) -> {
+            try {
+              answered.add(answer.join());
+            } catch (CompletionException failed) {
+              silent.put(name(member), reason(failed));
+            }
+          });
+      return new Answers(answered, silent);
+    }
+  }
+
+  private static String name(Member member) {
+    return member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
+  }
+
+  private static String reason(Throwable failed) {
+    var cause = failed.getCause() == null ? failed : failed.getCause();
+    return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+  }
+
+  /// Tries the URLs of a member. The only member of a cluster is also where the user has found it,
+  /// which may be the address of a tunnel.
+  private Answer ask(Member member, int members, String... reports) {
+    var urls = new ArrayList<>(member.getClientURLsList().stream().map(options::endpoint).toList());
+    if (members == 1) {
+      urls.addAll(options.endpoints());
+    }
+    RuntimeException last = new Refused("it has no client URL");
+    for (var url : urls) {
+      try {
+        return ask(url, reports);
+      } catch (RuntimeException failed) {
+        last = failed;
+      }
+    }
+    throw last;
+  }
+
+  private Answer ask(String endpoint, String... reports) {
+    var answers = new LinkedHashMap<String, JsonObject>();
+    long clock = 0;
+    for (var report : reports) {
+      long began = System.currentTimeMillis();
+      var answer = get(endpoint, report);
+      if (answer.has("time")) {
+        clock = answer.get("time").getAsLong() - (began + System.currentTimeMillis()) / 2;
+      }
+      answers.put(report, answer);
+    }
+    return new Answer(endpoint, answers, clock);
+  }
+
+  private JsonObject get(String endpoint, String report) {
+    if (endpoint.startsWith("unix")) {
+      throw new Refused("sampo reads reports over TCP only, and " + endpoint + " is a file");
+    }
+    var url = endpoint.startsWith(HTTPS) ? endpoint : "http://" + endpoint;
+    var request =
+        HttpRequest.newBuilder(URI.create(url + "/dashboard/api/" + report))
+            .timeout(timeout)
+            // No web page has caused this request.
+            .header("sec-fetch-site", "none");
+    if (token != null) {
+      request.header("authorization", token);
+    }
+    try {
+      return parse(endpoint, http.send(request.build(), BodyHandlers.ofString()));
+    } catch (IOException unreachable) {
+      throw new Refused("no answer at " + endpoint + " (" + Connection.cause(unreachable) + ")");
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new Refused("interrupted");
+    }
+  }
+
+  private static JsonObject parse(String endpoint, HttpResponse<String> response) {
+    if (response.statusCode() == 404) {
+      throw new Refused(endpoint + " " + ClusterDiagnosis.NO_REPORTS);
+    }
+    try {
+      JsonElement body = JsonParser.parseString(response.body());
+      if (response.statusCode() == 200) {
+        return body.getAsJsonObject();
+      }
+      var error = body.getAsJsonObject().get("error").getAsString();
+      throw new Refused(
+          endpoint + ": " + error + (response.statusCode() == 403 ? ": " + NEEDS_ROOT : ""));
+    } catch (JsonParseException | IllegalStateException | NullPointerException noJson) {
+      throw new Refused(endpoint + " answered HTTP " + response.statusCode());
+    }
+  }
+
+  /// The reason why all members have refused; null if one has answered.
+  static @Nullable String refusal(Answers answers) {
+    return answers.members().isEmpty() ? String.join("; ", answers.silent().values()) : null;
+  }
+
+  @Override
+  public void close() {
+    http.close();
+    cluster.close();
+  }
+}

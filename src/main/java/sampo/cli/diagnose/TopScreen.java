@@ -1,0 +1,284 @@
+package sampo.cli.diagnose;
+
+import static sampo.cli.diagnose.TopTable.Column.number;
+import static sampo.cli.diagnose.TopTable.Column.text;
+
+import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import sampo.insight.Health;
+import sampo.insight.History;
+import sampo.insight.Load;
+import sampo.text.Characters;
+
+/// The screen of `sampo top`: the members, and the load of all of them together.
+final class TopScreen {
+
+  private static final int MOST = 10;
+  private static final int KEY = 36;
+
+  private final List<Load> loads;
+  private final MemberReports.Answers answers;
+
+  private TopScreen(MemberReports.Answers answers) {
+    this.answers = answers;
+    this.loads = answers.members().stream().map(one -> one.as("load", Load.class)).toList();
+  }
+
+  static TopScreen of(MemberReports.Answers answers) {
+    return new TopScreen(answers);
+  }
+
+  /// The lines for a terminal of this size. All tables keep their titles, and share the other rows.
+  List<String> lines(int rows, int columns) {
+    var lines = new ArrayList<>(members().lines(Integer.MAX_VALUE, columns));
+    answers
+        .silent()
+        .forEach(
+            (name, reason) -> lines.add(Characters.visible("%-12s %s".formatted(name, reason))));
+    lines.add(legend());
+    var tables = List.of(requests(), prefixes(), clients(), slowest());
+    int free = rows - lines.size() - tables.size();
+    // An empty line before each table, unless that leaves less than two rows for it.
+    boolean isSpaced = free >= 3 * tables.size();
+    int[] shares = shares(tables, isSpaced ? free - tables.size() : free);
+    for (int i = 0; i < tables.size(); i++) {
+      if (isSpaced) {
+        lines.add("");
+      }
+      lines.addAll(tables.get(i).lines(shares[i], columns));
+    }
+    return lines.stream().limit(rows).map(line -> TerminalWidth.head(line, columns)).toList();
+  }
+
+  /// Gives one row after the other to each table that has more.
+  private static int[] shares(List<TopTable> tables, int rows) {
+    int[] shares = new int[tables.size()];
+    int left = rows;
+    for (int turn = 0; turn < MOST * shares.length && left > 0; turn++) {
+      int table = turn % shares.length;
+      if (shares[table] < tables.get(table).size()) {
+        shares[table]++;
+        left--;
+      }
+    }
+    return shares;
+  }
+
+  private TopTable members() {
+    var table =
+        new TopTable(
+            text("MEMBER", 12),
+            number("WRITES/S", 8),
+            number("READS/S", 8),
+            number("P99 MS", 9),
+            number("SYNC MS", 9),
+            number("KEYS", 10),
+            number("DATA MB", 8).optional(),
+            number("HEAP MB", 8).optional(),
+            number("WATCHERS", 8),
+            number("LEASES", 7));
+    for (var member : answers.members()) {
+      var health = member.as("health", Health.class);
+      var series = member.as("history", History.Hour.class).series();
+      table.add(
+          health.member() + (health.id().equals(health.leader()) ? " *" : ""),
+          (long) last(series, "putsPerSecond"),
+          (long) last(series, "readsPerSecond"),
+          millis(last(series, "p99Micros")),
+          millis(last(series, "diskSyncP99Micros")),
+          (long) last(series, "keys"),
+          (long) last(series, "bytesInUse") >> 20,
+          (long) last(series, "heapBytes") >> 20,
+          (long) last(series, "watchers"),
+          (long) last(series, "leases"));
+    }
+    return table;
+  }
+
+  private String legend() {
+    long findings =
+        answers.members().stream()
+            .mapToLong(member -> member.as("health", Health.class).findings().size())
+            .sum();
+    return "* leads" + (findings == 0 ? "" : "; sampo doctor explains " + findings + " findings");
+  }
+
+  private static double last(Map<String, double[]> series, String name) {
+    var values = series.getOrDefault(name, new double[0]);
+    return values.length == 0 ? 0 : values[values.length - 1];
+  }
+
+  private static String millis(long micros) {
+    return millis((double) micros);
+  }
+
+  private static String millis(double micros) {
+    return String.format(Locale.ROOT, "%.1f", micros / 1000);
+  }
+
+  private TopTable requests() {
+    var table =
+        new TopTable(
+            text("REQUESTS, LAST MINUTE", 22),
+            number("COUNT", 10),
+            number("ERRORS", 8),
+            number("P50 MS", 10),
+            number("P99 MS", 10));
+    merged(
+            Load::requests,
+            Load.Kind::kind,
+            (a, b) ->
+                new Load.Kind(
+                    a.kind(),
+                    a.count() + b.count(),
+                    a.errors() + b.errors(),
+                    a.perSecond() + b.perSecond(),
+                    Math.max(a.p50Micros(), b.p50Micros()),
+                    Math.max(a.p99Micros(), b.p99Micros())))
+        .filter(kind -> kind.count() > 0)
+        .sorted(Comparator.comparingLong(kind -> -kind.count()))
+        .limit(MOST)
+        .forEach(
+            kind ->
+                table.add(
+                    kind.kind(),
+                    kind.count(),
+                    kind.errors(),
+                    millis(kind.p50Micros()),
+                    millis(kind.p99Micros())));
+    return table;
+  }
+
+  private TopTable prefixes() {
+    var table =
+        new TopTable(
+            text("KEYS BELOW", KEY),
+            number("READS", 10),
+            number("WRITES", 10),
+            number("READ MB", 9),
+            number("WRITE MB", 9),
+            number("WATCHERS", 8));
+    merged(
+            Load::prefixes,
+            Load.Prefix::prefixBase64,
+            (a, b) ->
+                new Load.Prefix(
+                    a.prefixBase64(),
+                    a.reads() + b.reads(),
+                    a.writes() + b.writes(),
+                    a.readBytes() + b.readBytes(),
+                    a.writtenBytes() + b.writtenBytes(),
+                    a.micros() + b.micros(),
+                    a.watchers() + b.watchers()))
+        .sorted(
+            Comparator.comparingLong(
+                one ->
+                    -(one.reads() + one.writes() + (one.readBytes() + one.writtenBytes()) / 1024)))
+        .limit(MOST)
+        .forEach(
+            one ->
+                table.add(
+                    one.prefixBase64().isEmpty() ? "(all keys)" : key(one.prefixBase64()),
+                    one.reads(),
+                    one.writes(),
+                    one.readBytes() / 1_000_000,
+                    one.writtenBytes() / 1_000_000,
+                    one.watchers()));
+    return table;
+  }
+
+  private TopTable clients() {
+    var table =
+        new TopTable(
+            text("CLIENTS", KEY), number("REQUESTS", 10), number("ERRORS", 10), number("MB", 9));
+    merged(
+            Load::clients,
+            client -> client.address() + " " + client.user(),
+            (a, b) ->
+                new Load.Client(
+                    a.address(),
+                    a.user(),
+                    a.requests() + b.requests(),
+                    a.bytes() + b.bytes(),
+                    a.micros() + b.micros(),
+                    a.errors() + b.errors()))
+        .sorted(Comparator.comparingLong(one -> -(one.requests() + one.bytes() / 1024)))
+        .limit(MOST)
+        .forEach(
+            one ->
+                table.add(
+                    (one.address() + " " + one.user()).strip(),
+                    one.requests(),
+                    one.errors(),
+                    one.bytes() / 1_000_000));
+    return table;
+  }
+
+  private TopTable slowest() {
+    var table =
+        new TopTable(
+            text("SLOWEST", 8),
+            text("REQUEST", 12),
+            text("KEY", KEY),
+            number("MS", 8),
+            number("QUEUE", 7),
+            number("DISK", 7),
+            number("OTHERS", 7),
+            number("APPLY", 7),
+            number("SEND", 7).optional(),
+            text("CLIENT", 0).optional());
+    loads.stream()
+        .flatMap(load -> load.slowest().stream())
+        .sorted(Comparator.comparingLong(one -> -one.totalMicros()))
+        .limit(MOST)
+        .forEach(
+            one ->
+                table.add(
+                    time(one.time()),
+                    one.kind(),
+                    key(one.keyBase64()),
+                    millis(one.totalMicros()),
+                    millis(one.stages().queue()),
+                    millis(one.stages().disk()),
+                    millis(one.stages().replication()),
+                    millis(one.stages().apply()),
+                    millis(one.stages().send()),
+                    one.client()));
+    return table;
+  }
+
+  private static LocalTime time(long millis) {
+    return LocalTime.ofInstant(Instant.ofEpochMilli(millis), ZoneId.systemDefault())
+        .truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /// A key as text, cut at its beginning because the end tells keys apart.
+  private static String key(String base64) {
+    var bytes = ByteString.copyFrom(Base64.getDecoder().decode(base64));
+    var text = bytes.isValidUtf8() ? Characters.visible(bytes.toStringUtf8()) : base64;
+    return TerminalWidth.tail(text, KEY);
+  }
+
+  /// The values of all members, those with the same name as one.
+  private <T> Stream<T> merged(
+      Function<Load, List<T>> part, Function<T, String> name, BinaryOperator<T> sum) {
+    var all = new HashMap<String, T>();
+    loads.stream()
+        .flatMap(load -> part.apply(load).stream())
+        .forEach(one -> all.merge(name.apply(one), one, sum));
+    return all.values().stream();
+  }
+}

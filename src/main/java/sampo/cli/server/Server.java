@@ -1,0 +1,127 @@
+package sampo.cli.server;
+
+import java.util.concurrent.Callable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import sampo.SampoNode;
+import sampo.cli.process.Logging;
+import sampo.cli.process.StopSignals;
+import sampo.cli.process.SystemdNotice;
+import sampo.cli.syntax.FlagSyntax;
+import sampo.cli.syntax.VersionText;
+import sampo.config.InvalidSettings;
+import sampo.config.Settings;
+import sampo.config.flags.Configuration;
+import sampo.config.flags.Environment;
+import sampo.config.flags.FlagNames;
+import sampo.config.flags.Flags;
+import sampo.node.datadir.PrivateFiles;
+
+/// `sampo server`: runs one member until the process gets a signal to stop.
+///
+/// `sampo etcd` is the same for programs that start an etcd and read its log: each line is a JSON
+/// object unless a flag says otherwise.
+@Command(
+    name = Server.NAME,
+    aliases = Server.AS_ETCD,
+    description = {
+      "Runs a member of a cluster until SIGTERM or SIGINT.",
+      "Each flag has an environment variable, such as ETCD_DATA_DIR for --data-dir.",
+      "All of etcd's flags are recognized; those without effect are logged at startup. sampo etcd"
+          + " is the same command with etcd's log format."
+    },
+    customSynopsis = "sampo server [OPTIONS]",
+    preprocessor = FlagNames.class,
+    versionProvider = VersionText.class,
+    sortOptions = false,
+    exitCodeOnInvalidInput = 1,
+    mixinStandardHelpOptions = true)
+public final class Server implements Callable<Integer> {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
+  public static final String NAME = FlagSyntax.SERVER;
+  public static final String AS_ETCD = "etcd";
+
+  /// Starts a member and returns once it serves clients.
+  public interface Start {
+    SampoNode start(Settings settings) throws Exception;
+  }
+
+  private final Start start;
+  private final Environment environment;
+  @Mixin private Flags flags = new Flags();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  public Server(Start start, Environment environment) {
+    this.start = start;
+    this.environment = environment;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    PrivateFiles.restrictNewFiles();
+    StopSignals.begin();
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, bug) -> LOGGER.error("the thread {} has ended", thread.getName(), bug));
+    var configuration = configuration();
+    Logging.configure(configuration.settings().log());
+    var etcd = new EtcdLines(configuration);
+    configuration.notes().forEach(LOGGER::warn);
+    MemoryLimit.log(LOGGER);
+    SampoNode member = start.start(configuration.settings());
+    Logging.writeInBackground();
+    HeapReturn.start();
+    if (Logging.isUsuallyJson()) {
+      FirstCall.begin(configuration.settings());
+    }
+    SystemdNotice systemd = SystemdNotice.of(System.getenv());
+    var _ =
+        member
+            .whenReady()
+            .thenRun(
+                () -> {
+                  systemd.send(SystemdNotice.READY);
+                  etcd.ready();
+                });
+    Runtime.getRuntime()
+        .addShutdownHook(
+            Thread.ofPlatform()
+                .unstarted(() -> stop(member, configuration.settings(), systemd, etcd)));
+    int exitCode = member.awaitEnd();
+    etcd.closed();
+    Logging.flush();
+    return exitCode;
+  }
+
+  private Configuration configuration() {
+    try {
+      return Configuration.of(flags, spec.commandLine().getParseResult(), environment);
+    } catch (InvalidSettings wrong) {
+      throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+    }
+  }
+
+  /// Stops the member and ends the process with the member's exit code. Otherwise the JVM would
+  /// exit with 143 after SIGTERM, which service managers treat as a failure.
+  private static void stop(
+      SampoNode member, Settings settings, SystemdNotice systemd, EtcdLines etcd) {
+    StopSignals.log();
+    etcd.closing();
+    systemd.send(SystemdNotice.STOPPING);
+    if (settings.service().membership().leaveOnScaleIn()
+        && StatefulSet.ofThisPod().hasScaledIn(settings.name())) {
+      member.leave();
+    } else {
+      member.close();
+    }
+    etcd.closed();
+    Logging.flush();
+    Runtime.getRuntime().halt(member.exitCode());
+  }
+}

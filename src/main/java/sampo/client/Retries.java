@@ -1,0 +1,49 @@
+package sampo.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import sampo.etcd.EtcdException;
+import sampo.net.RetryPolicy;
+import sampo.threads.Failures;
+
+/// Repeats requests whose failure may pass.
+final class Retries {
+
+  private Retries() {}
+
+  /// Sends a request until it succeeds or fails for good.
+  ///
+  /// @param request has the same effect when it runs twice
+  /// @param pause completes after the time between two attempts
+  /// @param goesOn whether to try again after a failure that may pass
+  static <R> CompletionStage<R> of(
+      Supplier<CompletionStage<R>> request,
+      Supplier<? extends CompletionStage<?>> pause,
+      BooleanSupplier goesOn) {
+    return request
+        .get()
+        .handle(
+            (answer, failure) -> {
+              if (failure == null) {
+                return CompletableFuture.completedStage(answer);
+              }
+              return isRetryable(Failures.cause(failure)) && goesOn.getAsBoolean()
+                  ? pause.get().thenCompose(passed -> of(request, pause, goesOn))
+                  : CompletableFuture.<R>failedStage(Failures.cause(failure));
+            })
+        .thenCompose(next -> next);
+  }
+
+  /// Whether the same request may succeed at another time.
+  static boolean isRetryable(Throwable failure) {
+    if (failure instanceof EtcdException refused) {
+      return RetryPolicy.CLIENT_RECIPE.isRetryable(refused.code(), refused.error());
+    }
+    return failure instanceof ClientException.NoMemberReachable
+        || failure instanceof ClientException.TimedOut
+        || failure instanceof ClientException.OutcomeUnknown
+        || failure instanceof ClientException.TooManyInFlight;
+  }
+}

@@ -1,0 +1,6 @@
+/// The code of all gRPC clients: the errors that they retry, and the resolution of host
+/// names. Part of `sampo-client`.
+@NullMarked
+package sampo.net;
+
+import org.jspecify.annotations.NullMarked;

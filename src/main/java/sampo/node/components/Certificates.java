@@ -1,0 +1,86 @@
+package sampo.node.components;
+
+import actors.peers.PeerAddresses;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.jspecify.annotations.Nullable;
+import sampo.config.HttpUrl;
+import sampo.config.Settings;
+import sampo.metrics.Metrics;
+import sampo.remoting.peerport.PeerTls;
+import sampo.tls.LiveTls;
+import sampo.tls.TlsSettings;
+
+/// The TLS certificates of a member: one for the client URLs, one for the peer URLs.
+public final class Certificates implements AutoCloseable {
+
+  private final @Nullable LiveTls clients;
+  private final @Nullable LiveTls peers;
+
+  private Certificates(@Nullable LiveTls clients, @Nullable LiveTls peers) {
+    this.clients = clients;
+    this.peers = peers;
+  }
+
+  /// Loads the certificates that the URLs need, or generates them, and starts to watch their files
+  /// for changes.
+  ///
+  /// @throws sampo.tls.InvalidTls if a file cannot be used
+  public static Certificates open(Settings settings, NodeConfig config, Metrics metrics) {
+    var clients = live("client", settings.security().clients(), settings.clientSockets(), config);
+    var peers = live("peer", settings.security().peers(), settings.listenPeerUrls(), config);
+    register(metrics, "client", clients);
+    register(metrics, "peer", peers);
+    return new Certificates(clients, peers);
+  }
+
+  private static @Nullable LiveTls live(
+      String side, TlsSettings settings, List<HttpUrl> urls, NodeConfig config) {
+    boolean isUsed = settings.isForAllUrls() || urls.stream().anyMatch(HttpUrl::secure);
+    if (!settings.isOn() || !isUsed) {
+      return null;
+    }
+    Path folder = config.fixtures(side);
+    var hosts = urls.stream().map(HttpUrl::host).distinct().toList();
+    var tls = config.file().getConfig("sampo.tls");
+    var options =
+        new LiveTls.Options(tls.getDuration("look-interval"), tls.getInt("handshake-threads"));
+    return LiveTls.open(side, settings, folder, hosts, options);
+  }
+
+  private static void register(Metrics metrics, String side, @Nullable LiveTls tls) {
+    if (tls != null) {
+      metrics.gauge(
+          "sampo_%s_certificate_expiry_seconds".formatted(side),
+          "Seconds until the certificate shown to %ss is good no more.".formatted(side),
+          tls::secondsToExpiry);
+    }
+  }
+
+  /// The certificate for a client URL; null if the URL is without TLS.
+  public @Nullable LiveTls clients(HttpUrl url) {
+    return url.secure() ? clients : null;
+  }
+
+  /// Whether the certificate of a client's connection names a user.
+  public boolean nameUser(SSLSession session) {
+    return clients != null && clients.certificateUser(session) != null;
+  }
+
+  /// The setup of the actor system, with TLS for its remoting if the settings ask for that.
+  public ActorSystemSetup setup(NodeConfig config, PeerAddresses cluster) {
+    var setup = ActorSystemSetup.create(PekkoManifests.setup(config.file()));
+    return config.usesPeerTls()
+        ? setup.withSetup(new PeerTls(Objects.requireNonNull(peers, "peer certificate"), cluster))
+        : setup;
+  }
+
+  @Override
+  public void close() {
+    Stream.of(clients, peers).filter(Objects::nonNull).forEach(LiveTls::close);
+  }
+}

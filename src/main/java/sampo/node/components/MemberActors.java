@@ -1,0 +1,204 @@
+package sampo.node.components;
+
+import actors.Applier;
+import actors.Guardian;
+import actors.Raft;
+import actors.RaftContext;
+import actors.exchange.HashExchange;
+import actors.exchange.ReportExchange;
+import actors.lease.Lessor;
+import actors.peers.Handshake;
+import actors.peers.JoinRequests;
+import actors.peers.RemotePeers;
+import actors.snapshot.SnapshotPace;
+import actors.snapshot.SnapshotTransfer;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import sampo.api.ask.AskProtocol;
+import sampo.config.InvalidSettings;
+import sampo.node.datadir.DataDirectory;
+import sampo.raft.MemberId;
+import sampo.remoting.StalledConnections;
+import sampo.remoting.peerport.InboundFilter;
+import sampo.remoting.peerport.PeerContacts;
+import sampo.remoting.peerport.PeerTraffic;
+import sampo.remoting.peerport.UnansweredHeartbeats;
+
+/// The running actor system of a member.
+public record MemberActors(
+    ActorSystem<Guardian.Message> system,
+    ActorRef<Raft.Message> raft,
+    ActorRef<Applier.Message> applier,
+    PeerContacts contacts) {
+
+  /// Starts the actors and the connections to peers. Recovery of the journal begins; it has ended
+  /// once the status of the member says so.
+  ///
+  /// @param folder takes a snapshot of another member's store, if this member needs one
+  /// @param assembled see [Guardian.Context]
+  public static MemberActors start(
+      MemberComponents parts, DataDirectory folder, CompletionStage<?> assembled) {
+    var config = parts.config();
+    var heartbeats = unanswered(parts);
+    var inboundFilter = inboundFilter(parts);
+    var started = new CompletableFuture<Guardian.Started>();
+    var transfer = new CompletableFuture<ActorRef<SnapshotTransfer.Message>>();
+    Consumer<MemberId> fetchSnapshot =
+        from -> transfer.thenAccept(actor -> actor.tell(new SnapshotTransfer.Fetch(from)));
+    ActorSystem<Guardian.Message> system =
+        ActorSystem.create(
+            Guardian.create(
+                identity(parts, folder),
+                context(parts, heartbeats, fetchSnapshot, started, assembled)),
+            NodeConfig.SYSTEM,
+            parts.certificates().setup(config, parts.peers()).withSetup(inboundFilter));
+    StalledConnections.abortAtEndOf(system);
+    var actors = await(started, system, parts.status());
+    var target = folder.received().target(config.file());
+    transfer.complete(startTransfer(system, parts, actors.raft(), target));
+    var contacts = PeerContacts.of(system);
+    inboundFilter.refusals().register(parts.instruments().registry());
+    PeerTraffic.of(system)
+        .register(
+            parts.instruments().registry(),
+            () ->
+                parts.peers().members().entrySet().stream()
+                    .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey)),
+            heartbeats);
+    return new MemberActors(system, actors.raft(), actors.applier(), contacts);
+  }
+
+  private static Guardian.Started await(
+      CompletableFuture<Guardian.Started> started, ActorSystem<?> system, MemberStatus status) {
+    status.whenFailed(() -> started.cancel(false));
+    var _ = system.getWhenTerminated().whenComplete((_, _) -> started.cancel(false));
+    try {
+      return started.join();
+    } catch (CancellationException ended) {
+      throw new InvalidSettings(status.explainFailure());
+    }
+  }
+
+  private static ActorRef<SnapshotTransfer.Message> startTransfer(
+      ActorSystem<?> system,
+      MemberComponents parts,
+      ActorRef<Raft.Message> raft,
+      SnapshotTransfer.Target target) {
+    MemberId self = parts.settings().memberId();
+    var listener =
+        new SnapshotTransfer.Listener() {
+
+          @Override
+          public void begins(MemberId to, long appliedIndex) {
+            raft.tell(new Raft.SnapshotBegun(to, appliedIndex));
+          }
+
+          @Override
+          public void ends(MemberId to) {
+            raft.tell(new Raft.SnapshotSent(to));
+          }
+        };
+    var store = parts.state().store();
+    long speed =
+        parts.config().file().getBytes("sampo.raft.busy-snapshot-speed")
+            * Runtime.getRuntime().availableProcessors();
+    var pace = new SnapshotPace(speed, store::appliedIndex, System::nanoTime);
+    return SnapshotTransfer.start(
+        system,
+        new SnapshotTransfer.Context(
+            self,
+            member -> parts.peers().isPeer(member, self),
+            RemotePeers.of(system, parts.peers(), SnapshotTransfer.PATH),
+            new SecureRandom()::nextLong,
+            new SnapshotTransfer.Source(store::snapshot, listener, pace),
+            target));
+  }
+
+  /// The messages that the actors of this member take from other processes.
+  private static InboundFilter inboundFilter(MemberComponents parts) {
+    return new InboundFilter(
+        parts.peers(),
+        parts.settings().memberId(),
+        parts.state().members()::isRemoved,
+        parts.state().members()::areFirst,
+        Map.of(
+            Guardian.RAFT_PATH, Raft.Rpc.class,
+            Handshake.PATH, Handshake.Rpc.class,
+            Lessor.PATH, Lessor.Rpc.class,
+            HashExchange.PATH, HashExchange.Rpc.class,
+            ReportExchange.PATH, ReportExchange.Rpc.class,
+            SnapshotTransfer.PATH, SnapshotTransfer.Rpc.class),
+        Map.of(
+            AskProtocol.PATH,
+            AskProtocol::isRequest,
+            JoinRequests.PATH,
+            JoinRequests.Join.class::isInstance));
+  }
+
+  private static UnansweredHeartbeats unanswered(MemberComponents parts) {
+    return new UnansweredHeartbeats(System::nanoTime, parts.settings().electionTimeout());
+  }
+
+  private static Guardian.Identity identity(MemberComponents parts, DataDirectory folder) {
+    var config = parts.config();
+    return new Guardian.Identity(
+        parts.settings().memberId(),
+        parts.state().membership(parts.settings().initialCluster()),
+        parts.peers(),
+        config.raft(),
+        config.journal(),
+        new RaftContext.Bootstrap(
+            true,
+            config.file().getBoolean("sampo.raft.rejoin-after-loss"),
+            folder.hasLostJournal(),
+            parts.settings().service().membership().forceNewCluster(),
+            parts.state().members()::hasJoined),
+        RandomGeneratorFactory.of("L64X128MixRandom").create(new SecureRandom().nextLong()));
+  }
+
+  private static Guardian.Context context(
+      MemberComponents parts,
+      UnansweredHeartbeats heartbeats,
+      Consumer<MemberId> fetchSnapshot,
+      CompletableFuture<Guardian.Started> started,
+      CompletionStage<?> assembled) {
+    var state = parts.state();
+    var status = parts.status();
+    var instruments = parts.instruments();
+    return new Guardian.Context(
+        new Guardian.State(
+            state.store(),
+            state.machine(parts.auth().store()),
+            parts.replies(),
+            state.members().membership()),
+        new Guardian.Listeners(
+            status,
+            heartbeats::sent,
+            instruments.applied(),
+            (lastIndex, bytes, nanos) -> {
+              instruments.disk().logged(bytes, nanos / 1e9);
+              parts.insight().journal().written(lastIndex, nanos);
+            }),
+        status::leader,
+        fetchSnapshot,
+        status::isNew,
+        started::complete,
+        assembled,
+        status::fail);
+  }
+
+  /// Completes once the rows that compactions have removed so far are deleted from the disk.
+  public CompletionStage<Void> swept() {
+    var done = new CompletableFuture<Void>();
+    applier.tell(new Applier.WhenSwept(() -> done.complete(null)));
+    return done;
+  }
+}

@@ -1,0 +1,170 @@
+package sampo.node.components;
+
+import actors.peers.PeerAddresses;
+import java.io.UncheckedIOException;
+import java.security.SecureRandom;
+import java.util.concurrent.Executor;
+import sampo.audit.AuditLog;
+import sampo.audit.AuditSettings;
+import sampo.config.InvalidSettings;
+import sampo.config.Settings;
+import sampo.insight.Insight;
+import sampo.metrics.Metrics;
+import sampo.raft.MemberId;
+import sampo.raft.proposal.PendingReplies;
+import sampo.raft.proposal.RequestIds;
+import sampo.service.request.BulkReads;
+import sampo.service.request.LeaderHistory;
+import sampo.service.request.MemberContext;
+import sampo.service.request.Quota;
+import sampo.storage.IoFailure;
+
+/// The parts of a member that exist before its actors start. Actors and services share them.
+///
+/// @param peers the members and their addresses, as the log names them now
+/// @param status what the Raft actor says of itself
+/// @param leaderHistory the leaders that this member has seen, by which a timeout is explained
+/// @param replies the requests that wait for their proposal to be applied
+/// @param insight the load by kind, prefix and client
+public record MemberComponents(
+    Settings settings,
+    NodeConfig config,
+    DiskSpace disk,
+    Instruments instruments,
+    Certificates certificates,
+    MemberAuth auth,
+    MemberState state,
+    PeerAddresses peers,
+    MemberStatus status,
+    LeaderHistory leaderHistory,
+    PendingReplies replies,
+    Insight insight) {
+
+  /// Opens the store and creates the other parts.
+  ///
+  /// @param connections says which peers have been connected; not called before the actors run
+  /// @param open gets each part that has a thread or a file at once, because the next one may fail
+  /// @param store gets the store, which stays open longer than the actors
+  public static MemberComponents open(
+      NodeConfig config,
+      DiskSpace disk,
+      LeaderHistory.Connections connections,
+      CloseStack open,
+      CloseStack store) {
+    var settings = config.settings();
+    var instruments = Instruments.create(settings.service().watch().slowApply());
+    var certificates = open.add(Certificates.open(settings, config, instruments.registry()));
+    var auth = MemberAuth.open(settings.security().auth(), config.file());
+    var state = MemberState.open(config, instruments.leases());
+    store.add(state.store());
+    var audit = open.add(audit(config));
+    var moved = moved(settings, state);
+    var peers = peers(settings, state, moved);
+    var status =
+        new MemberStatus(
+            settings.name(),
+            settings.memberId(),
+            config.journal().stallAfter(),
+            now -> peers.follow(moved.addresses(now)),
+            state.store()::appliedIndex);
+    count(status, instruments.registry());
+    var timeout = config.limits().electionTimeout();
+    var leaderHistory = new LeaderHistory(status::status, connections, timeout, System::nanoTime);
+    return new MemberComponents(
+        settings,
+        config,
+        disk,
+        instruments,
+        certificates,
+        auth,
+        state,
+        peers,
+        status,
+        leaderHistory,
+        replies(config, leaderHistory),
+        insight(config, status, audit));
+  }
+
+  private static PendingReplies replies(NodeConfig config, LeaderHistory leaderHistory) {
+    return new PendingReplies(
+        new RequestIds(config.settings().memberId().value(), new SecureRandom().nextLong()),
+        config.limits().maxPending(),
+        config.limits().requestTimeout(),
+        leaderHistory,
+        System::nanoTime);
+  }
+
+  private static Insight insight(NodeConfig config, MemberStatus status, AuditLog audit) {
+    var self = config.settings().memberId();
+    boolean counts = config.file().getBoolean("sampo.insight.count-requests");
+    return Insight.of(counts, () -> self.equals(status.leader()), audit);
+  }
+
+  /// Opens the audit log, if the settings name a file.
+  ///
+  /// @throws InvalidSettings if the file cannot be written
+  private static AuditLog audit(NodeConfig config) {
+    var audit = AuditSettings.of(config.file());
+    try {
+      return AuditLog.open(audit, config.settings().name());
+    } catch (UncheckedIOException unusable) {
+      throw new InvalidSettings(
+          "sampo.audit.file: " + IoFailure.explain(String.valueOf(audit.file()), unusable));
+    }
+  }
+
+  private static MovedPeers moved(Settings settings, MemberState state) {
+    var members = state.membership(settings.initialCluster());
+    return MovedPeers.of(settings, members, state.members()::nameOf);
+  }
+
+  private static PeerAddresses peers(Settings settings, MemberState state, MovedPeers moved) {
+    var first = settings.initialCluster();
+    return new PeerAddresses(first.clusterId(), moved.addresses(state.membership(first)));
+  }
+
+  private static void count(MemberStatus status, Metrics registry) {
+    registry.counter(
+        "sampo_forwarded_proposals_refused_total",
+        "Forwarded proposals that may not enter the log.",
+        status::refusedProposals);
+    registry.counter(
+        "sampo_disk_stalls_total",
+        "Times that a write to the log took longer than sampo.journal.stall-after.",
+        status::diskStalls);
+  }
+
+  /// The member as its services see it.
+  ///
+  /// @param bulkReads runs large reads
+  public MemberContext context(Executor bulkReads) {
+    return new MemberContext(
+        settings.initialCluster().clusterId(),
+        settings.memberId().value(),
+        status::status,
+        state.store()::view,
+        new BulkReads(bulkReads, config.file().getInt("sampo.limits.max-waiting-bulk-reads")),
+        config.limits(),
+        auth.permissions(),
+        config.clientMemory(this::indexBytes),
+        insight);
+  }
+
+  /// The memory of the keys, their revisions and the leases.
+  public long indexBytes() {
+    return state.store().view().indexBytes() + state.leases().memory();
+  }
+
+  /// The quota of the store, which also refuses writes when the disk is almost full.
+  public Quota quota(MemberContext member) {
+    return new Quota(
+        member,
+        config.quotaBounds(),
+        () -> state.store().view().liveBytes(),
+        new Quota.IndexMemory(this::indexBytes, config.memory().indexLimit()),
+        disk.guard()::admits,
+        new Quota.Alarms(state.alarms()::raised, state.alarms()::foundByMembers),
+        id -> leaderHistory.isConnected(new MemberId(id)),
+        System::nanoTime);
+  }
+}

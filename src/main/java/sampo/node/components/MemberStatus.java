@@ -1,0 +1,258 @@
+package sampo.node.components;
+
+import actors.ElectionCause;
+import actors.JournalFailure;
+import actors.RaftContext;
+import actors.RaftStatus;
+import actors.RoleName;
+import actors.peers.RemovedFromCluster;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.config.InvalidSettings;
+import sampo.raft.MemberId;
+import sampo.raft.Membership;
+
+/// The last status that a member's Raft actor has published, and the failure that stopped the
+/// member. Thread-safe.
+public final class MemberStatus implements RaftContext.Listener {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.raft");
+
+  /// The failure of a part outside of the actors, such as the files of the store. The message tells
+  /// an operator the cause, and what to do.
+  public static final class PartFailure extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    public PartFailure(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  /// The reason for an election that this member has caused.
+  ///
+  /// @param term the term that it has started, or in which it has given up its lead
+  public record Cause(long term, ElectionCause cause) {}
+
+  /// Enough for the elections that the web page shows.
+  private static final int KEPT_CAUSES = 64;
+
+  private final Deque<Cause> causes = new ArrayDeque<>();
+  private final String name;
+  private final Duration stallAfter;
+  private final Consumer<Membership> onMembers;
+  private final LongSupplier applied;
+  private final CountDownLatch recovered = new CountDownLatch(1);
+  private volatile RaftStatus status;
+  private volatile long refusedProposals;
+  private volatile long diskStalls;
+  private long stalledSince;
+  private final Map<List<MemberId>, String> missingVotes = new ConcurrentHashMap<>();
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private volatile @Nullable PartFailure storeFailure;
+
+  /// @param name the member's name, for the log
+  /// @param stallAfter the duration of a write after which the disk counts as stalled
+  /// @param onMembers called when the log names other members
+  /// @param applied the last index that the store has applied
+  MemberStatus(
+      String name,
+      MemberId self,
+      Duration stallAfter,
+      Consumer<Membership> onMembers,
+      LongSupplier applied) {
+    this.applied = applied;
+    this.name = name;
+    this.onMembers = onMembers;
+    this.stallAfter = stallAfter;
+    this.status =
+        new RaftStatus(
+            self, RoleName.RECOVERING, 0, null, 0, 0, 0, 0, List.of(), true, false, false);
+  }
+
+  public RaftStatus status() {
+    return status.withApplied(applied.getAsLong());
+  }
+
+  @Override
+  public void members(Membership now) {
+    onMembers.accept(now);
+  }
+
+  public @Nullable MemberId leader() {
+    return status.leader();
+  }
+
+  /// Whether the member has no data and has not taken part in the cluster yet. False until the
+  /// journal has been read.
+  boolean isNew() {
+    var now = status;
+    return now.role() != RoleName.RECOVERING && now.term() == 0;
+  }
+
+  /// Waits until the journal has been recovered or the member has failed.
+  ///
+  /// @return false if the time ended first
+  public boolean awaitRecovery(long millis) throws InterruptedException {
+    return recovered.await(millis, TimeUnit.MILLISECONDS);
+  }
+
+  /// Notes a failure that stops the member. The first one is the reason of all others.
+  public void fail(Throwable cause) {
+    failure.complete(cause);
+    recovered.countDown();
+  }
+
+  /// Notes why the member will stop. The failures that follow from it do not count.
+  public void explainBy(PartFailure reason) {
+    storeFailure = reason;
+  }
+
+  public boolean hasFailed() {
+    return failure.isDone();
+  }
+
+  /// Whether the member has failed because its log is lost or damaged.
+  public boolean hasLostLog() {
+    return hasFailed() && JournalFailure.isLossOfLog(failure.join());
+  }
+
+  /// Whether the member has stopped because its cluster has removed it.
+  public boolean wasRemoved() {
+    return hasFailed() && failure.join() instanceof RemovedFromCluster;
+  }
+
+  /// Runs a short task once the member has failed, at once if it has failed already.
+  public void whenFailed(Runnable task) {
+    var _ = failure.thenRun(task);
+  }
+
+  /// The reason why a step of the start has failed. If the member has stopped in the meantime, the
+  /// step has failed because of that, and its own exception would mislead the operator.
+  public RuntimeException reasonOf(RuntimeException symptom) {
+    return hasFailed() && !(symptom instanceof InvalidSettings)
+        ? new InvalidSettings(explainFailure())
+        : symptom;
+  }
+
+  /// One line that says why the member stopped and what an operator can do.
+  public String explainFailure() {
+    var store = storeFailure;
+    if (store != null) {
+      return String.valueOf(store.getMessage());
+    }
+    if (!hasFailed()) {
+      return "its actor system ended, for a reason that was logged before";
+    }
+    return failure.join() instanceof PartFailure part
+        ? String.valueOf(part.getMessage())
+        : JournalFailure.explain(failure.join());
+  }
+
+  @Override
+  public void status(RaftStatus status) {
+    if (status.diskStalls() != this.status.diskStalls()) {
+      noteStall(status.diskStalls());
+    }
+    if (status.leader() != null && this.status.leader() == null) {
+      missingVotes.clear();
+    }
+    this.status = status;
+    recovered.countDown();
+  }
+
+  /// Called by the Raft actor only.
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
+  private void noteStall(boolean begins) {
+    long now = System.nanoTime();
+    if (begins) {
+      diskStalls++;
+      stalledSince = now - stallAfter.toNanos();
+      LOGGER.warn(
+          "{}: the disk stalls, or the machine is overloaded: a write to the journal is not"
+              + " complete after {} ms",
+          name,
+          stallAfter.toMillis());
+    } else {
+      LOGGER.info(
+          "{}: the write to the journal is complete after {} ms",
+          name,
+          TimeUnit.NANOSECONDS.toMillis(now - stalledSince));
+    }
+  }
+
+  /// The number of times that the disk has stalled.
+  long diskStalls() {
+    return diskStalls;
+  }
+
+  @Override
+  public void transition(MemberId member, RoleName role, long term, String what) {
+    LOGGER.info("{} ({}) {}@{}: {}", name, member, role, term, what);
+  }
+
+  @Override
+  public synchronized void causesElection(long term, ElectionCause cause) {
+    causes.add(new Cause(term, cause));
+    if (causes.size() > KEPT_CAUSES) {
+      causes.remove();
+    }
+  }
+
+  /// The reasons for the last elections that this member has caused, the oldest first.
+  public synchronized List<Cause> causes() {
+    return List.copyOf(causes);
+  }
+
+  /// Called by the Raft actor only. Logs refusals number 1, 2, 4, 8 and so on, so that another
+  /// member cannot fill the log.
+  @Override
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
+  public void refused(MemberId from, Exception reason) {
+    refusedProposals++;
+    if (Long.bitCount(refusedProposals) == 1) {
+      LOGGER.warn(
+          "{} dropped a proposal that {} has forwarded: {}; {} so far. Both members should run the"
+              + " same release",
+          name,
+          from,
+          reason.getMessage(),
+          refusedProposals);
+    }
+  }
+
+  /// Called by the Raft actor only. The status of a member without a leader has the last reason of
+  /// each voter.
+  @Override
+  public void noVote(MemberId voter, MemberId candidate, long term, String why) {
+    LOGGER.debug("{}: {} has not voted for {} in term {}: {}", name, voter, candidate, term, why);
+    if (leader() == null) {
+      missingVotes.put(
+          List.of(voter, candidate),
+          "%s has not voted for %s in term %d: %s".formatted(voter, candidate, term, why));
+    }
+  }
+
+  /// The reasons why no leader has been elected, one line for each vote that is missing. Empty
+  /// while a leader is known.
+  public List<String> missingVotes() {
+    return missingVotes.values().stream().sorted().toList();
+  }
+
+  /// The number of forwarded proposals that this member has dropped as leader, because they may not
+  /// enter the log.
+  long refusedProposals() {
+    return refusedProposals;
+  }
+}

@@ -1,0 +1,231 @@
+package sampo.node.observe;
+
+import actors.RaftStatus;
+import com.google.protobuf.ByteString;
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import sampo.config.AutoCompaction;
+import sampo.config.SampoVersion;
+import sampo.etcd.EtcdVersion;
+import sampo.etcd.etcdserverpb.Member;
+import sampo.insight.Diagnosis;
+import sampo.insight.Health;
+import sampo.insight.History;
+import sampo.insight.Insight;
+import sampo.node.components.MemberComponents;
+import sampo.state.watch.Hub;
+
+/// Measures what the [Diagnosis] of a member judges.
+final class HealthChecks {
+
+  /// The points of the history that tell how the disk is now: those of a minute.
+  private static final int RECENT = 6;
+
+  /// The memory that a container may use, with cgroup v2 and v1.
+  private static final List<Path> MEMORY_LIMITS =
+      List.of(
+          Path.of("/sys/fs/cgroup/memory.max"),
+          Path.of("/sys/fs/cgroup/memory/memory.limit_in_bytes"));
+
+  private final MemberComponents parts;
+  private final Hub hub;
+  private final History history;
+  private final Supplier<List<Member>> members;
+  private final DiskProbe probe;
+
+  HealthChecks(MemberComponents parts, Hub hub, History history, Supplier<List<Member>> members) {
+    this.parts = parts;
+    this.hub = hub;
+    this.history = history;
+    this.members = members;
+    this.probe = new DiskProbe(parts.config().memberDir());
+  }
+
+  Health report() {
+    var status = parts.status().status();
+    var settings = parts.settings();
+    var known = new LinkedHashMap<String, String>();
+    members.get().forEach(member -> known.put(hex(member.getID()), member.getName()));
+    var leader = status.leader();
+    return new Health(
+        settings.name(),
+        hex(settings.memberId().value()),
+        hex(settings.initialCluster().clusterId()),
+        EtcdVersion.SERVER,
+        SampoVersion.CURRENT,
+        System.currentTimeMillis(),
+        status.term(),
+        leader == null ? null : hex(leader.value()),
+        status.commitIndex(),
+        status.lastApplied(),
+        known,
+        status.voters().stream().map(voter -> hex(voter.value())).toList(),
+        silent(status),
+        shared(),
+        diagnosis().findings());
+  }
+
+  private static String hex(long id) {
+    return Long.toHexString(id);
+  }
+
+  /// The members that this one does not hear. All greet each other each second.
+  private List<String> silent(RaftStatus status) {
+    return status.voters().stream()
+        .filter(voter -> !voter.equals(status.self()))
+        .filter(voter -> !parts.leaderHistory().isConnected(voter))
+        .map(voter -> hex(voter.value()))
+        .toList();
+  }
+
+  /// The settings that should be the same at all members.
+  private Map<String, String> shared() {
+    var settings = parts.settings();
+    var service = settings.service();
+    var shared = new LinkedHashMap<String, String>();
+    shared.put("heartbeat-interval", settings.heartbeatInterval().toMillis() + "ms");
+    shared.put("election-timeout", settings.electionTimeout().toMillis() + "ms");
+    shared.put("quota-backend-bytes", Long.toString(service.space().quotaBytes()));
+    shared.put("auto-compaction", text(service.space().autoCompaction()));
+    shared.put("max-request-bytes", Integer.toString(service.requests().maxBytes()));
+    shared.put("max-txn-ops", Integer.toString(service.requests().maxTxnOps()));
+    shared.put("max-learners", Integer.toString(service.membership().maxLearners()));
+    return shared;
+  }
+
+  private static String text(AutoCompaction compaction) {
+    return switch (compaction) {
+      case AutoCompaction.Off _ -> "off";
+      case AutoCompaction.Periodic(var time) -> time.toSeconds() + "s";
+      case AutoCompaction.Revisions(var count) -> count + " revisions";
+    };
+  }
+
+  private Diagnosis diagnosis() {
+    var found = new Diagnosis(parts.settings().name());
+    var status = parts.status().status();
+    boolean leads = parts.settings().memberId().equals(status.leader());
+    found.leader(status.leader() != null, parts.status().missingVotes());
+    parts.state().alarms().effective().stream()
+        .map(alarm -> alarm.getAlarm().name())
+        .distinct()
+        .forEach(found::alarm);
+    found.lag(status.commitIndex() - status.lastApplied());
+    disk(found, leads);
+    found.space(
+        parts.state().store().view().liveBytes(),
+        parts.config().quota(),
+        history.growthPerSecond("bytesInUse"));
+    growth(found);
+    process(found);
+    certificates(found);
+    var slowest = hub.slowest();
+    found.watcher(slowest.client(), slowest.revisions());
+    found.clients(parts.insight().clients());
+    found.audit(parts.insight().audit().lost());
+    return found;
+  }
+
+  private void disk(Diagnosis found, boolean leads) {
+    if (parts.status().status().diskStalls()) {
+      found.diskStalls();
+      return;
+    }
+    switch (probe.result()) {
+      case DiskProbe.Stalled _ -> found.diskStalls();
+      case DiskProbe.Failed(var reason) -> found.diskFails(reason);
+      case DiskProbe.Synced(var time) -> diskSpeed(found, time, leads);
+    }
+  }
+
+  /// The writes to the log of the last minute tell the speed, or the probe if there were none.
+  private void diskSpeed(Diagnosis found, Duration probed, boolean leads) {
+    double[] writes =
+        Arrays.stream(history.latest("diskSyncP99Micros", RECENT))
+            .filter(micros -> micros > 0)
+            .sorted()
+            .toArray();
+    if (writes.length > 0) {
+      var median = micros(writes[(writes.length - 1) / 2]);
+      found.disk(median, micros(writes[writes.length - 1]), leads);
+    } else {
+      found.disk(probed, probed, leads);
+    }
+  }
+
+  private static Duration micros(double micros) {
+    return Duration.ofNanos((long) (micros * 1000));
+  }
+
+  private void growth(Diagnosis found) {
+    for (var one : parts.insight().growing()) {
+      found.growth(
+          text(one.prefix()),
+          one.from(),
+          one.to(),
+          Math.max(1, one.steps() * Insight.STEP.toSeconds() / 60));
+    }
+  }
+
+  private static String text(ByteString prefix) {
+    return prefix.isValidUtf8() ? prefix.toStringUtf8() : prefix.toString();
+  }
+
+  private void process(Diagnosis found) {
+    var heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+    found.memory(heap.getUsed(), heap.getMax(), containerMemory());
+    if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
+      found.files(unix.getOpenFileDescriptorCount(), unix.getMaxFileDescriptorCount());
+    }
+    try {
+      var disk = Files.getFileStore(parts.config().memberDir());
+      found.freeDisk(disk.getUsableSpace(), parts.config().journal().diskReserve());
+    } catch (IOException unknown) {
+      return; // The member itself will say more about such a disk.
+    }
+  }
+
+  private static long containerMemory() {
+    return MEMORY_LIMITS.stream()
+        .mapToLong(HealthChecks::limit)
+        .filter(limit -> limit > 0)
+        .findFirst()
+        .orElse(0);
+  }
+
+  /// The limit in a file; 0 if it has none.
+  private static long limit(Path file) {
+    try {
+      long limit = Long.parseLong(Files.readString(file).strip());
+      return limit > Long.MAX_VALUE / 4 ? 0 : limit;
+    } catch (IOException | NumberFormatException none) {
+      return 0;
+    }
+  }
+
+  private void certificates(Diagnosis found) {
+    var metrics = parts.instruments().registry();
+    for (var side : List.of("client", "peer")) {
+      metrics
+          .value("sampo_%s_certificate_expiry_seconds".formatted(side))
+          .ifPresent(left -> found.certificate(side, Duration.ofSeconds((long) left)));
+    }
+    metrics
+        .value("sampo_backup_age_seconds")
+        .ifPresent(
+            age ->
+                found.backup(
+                    Duration.ofSeconds((long) age),
+                    Duration.ofSeconds(
+                        (long) metrics.value("sampo_backup_interval_seconds").orElse(age))));
+  }
+}

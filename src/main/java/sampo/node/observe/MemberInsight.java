@@ -1,0 +1,104 @@
+package sampo.node.observe;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.protobuf.ByteString;
+import java.lang.management.ManagementFactory;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import sampo.api.dashboard.Reports;
+import sampo.api.dashboard.WatcherList;
+import sampo.etcd.KeyRange;
+import sampo.etcd.etcdserverpb.Member;
+import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.insight.History;
+import sampo.insight.Insight;
+import sampo.insight.Load;
+import sampo.node.components.MemberComponents;
+import sampo.state.watch.Hub;
+
+/// The reports of a member about itself: its load, the last hour and its health.
+public final class MemberInsight {
+
+  private static final String[] READS = {"Range", "RangeStream"};
+  private static final String[] WRITES = {"Put", "DeleteRange", "Txn"};
+  private static final String[] ALL = {"Range", "Put", "DeleteRange", "Txn"};
+
+  /// Not needed for the start of a member.
+  private static final class Json {
+    static final Gson WRITER = new GsonBuilder().disableHtmlEscaping().create();
+  }
+
+  private final MemberComponents parts;
+  private final Hub hub;
+  private final History history;
+  private final HealthChecks health;
+
+  /// @param hub the watchers of the member
+  /// @param members the members of the cluster
+  public MemberInsight(MemberComponents parts, Hub hub, Supplier<List<Member>> members) {
+    this.parts = parts;
+    this.hub = hub;
+    this.history =
+        new History(
+            series(parts, hub),
+            () -> parts.insight().next(this::keysBelow),
+            System::nanoTime,
+            System::currentTimeMillis);
+    this.health = new HealthChecks(parts, hub, history, members);
+  }
+
+  private static Map<String, DoubleSupplier> series(MemberComponents parts, Hub hub) {
+    var insight = parts.insight();
+    var store = parts.state().store();
+    var status = parts.status();
+    var series = new LinkedHashMap<String, DoubleSupplier>();
+    series.put("putsPerSecond", () -> insight.perSecond(WRITES));
+    series.put("readsPerSecond", () -> insight.perSecond(READS));
+    series.put("p99Micros", () -> insight.p99Micros(ALL));
+    series.put("diskSyncP99Micros", insight.journal()::takeP99Micros);
+    series.put("bytesInUse", () -> store.view().liveBytes());
+    series.put("keys", () -> count(parts, KeyRange.ZERO_BYTE, KeyRange.ZERO_BYTE));
+    series.put("watchers", hub::watchers);
+    series.put("watchLag", hub::maxBacklog);
+    series.put("leases", () -> parts.state().leases().all().size());
+    series.put(
+        "heapBytes", () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+    series.put("appliedLag", () -> status.status().commitIndex() - status.status().lastApplied());
+    return series;
+  }
+
+  private long keysBelow(ByteString prefix) {
+    return count(parts, prefix, KeyRange.endOfPrefix(prefix));
+  }
+
+  private static long count(MemberComponents parts, ByteString from, ByteString end) {
+    var keys = RangeRequest.newBuilder().setKey(from).setRangeEnd(end).setCountOnly(true).build();
+    return parts.state().store().view().range(keys).getCount();
+  }
+
+  /// Takes the next point of the history if it is due.
+  public void tick() {
+    history.tick();
+  }
+
+  /// Adds the reports about the load, the last hour, the health and the watchers. They name keys
+  /// and clients.
+  public void addTo(Reports reports) {
+    reports
+        .with("load", Reports.Readers.ROOT, () -> Json.WRITER.toJsonTree(load()))
+        .with("history", Reports.Readers.ROOT, () -> Json.WRITER.toJsonTree(history.hour()))
+        .with("health", Reports.Readers.ROOT, () -> Json.WRITER.toJsonTree(health.report()))
+        .with("watchers", Reports.Readers.ROOT, () -> WatcherList.of(hub));
+  }
+
+  private Load load() {
+    var watchers = new HashMap<ByteString, Integer>();
+    hub.forEachRange((keys, count) -> watchers.merge(Insight.prefixOf(keys), count, Integer::sum));
+    return parts.insight().load(parts.settings().name(), System.currentTimeMillis(), watchers);
+  }
+}

@@ -1,0 +1,141 @@
+package sampo.node.observe;
+
+import actors.RaftStatus;
+import actors.exchange.ReportExchange;
+import actors.peers.RemotePeers;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import sampo.api.dashboard.Reports;
+import sampo.config.SampoVersion;
+import sampo.node.components.MemberActors;
+import sampo.node.components.MemberComponents;
+import sampo.raft.MemberId;
+import sampo.remoting.peerport.PeerTraffic;
+import sampo.threads.Worker;
+
+/// The report of a member about itself on the web pages of all members: its role, its progress, its
+/// sizes, and the elections that it has seen. Exchanges all reports of the members.
+public final class MemberReport implements AutoCloseable {
+
+  private final MemberComponents parts;
+  private final MemberActors actors;
+  private final Worker reader = Worker.start("reports");
+  private final long started = System.nanoTime();
+
+  private MemberReport(MemberComponents parts, MemberActors actors) {
+    this.parts = parts;
+    this.actors = actors;
+  }
+
+  /// Adds the report `member`, and exchanges all reports with the other members.
+  public static MemberReport exchange(MemberComponents parts, MemberActors actors) {
+    var memberReport = new MemberReport(parts, actors);
+    var reports = parts.instruments().reports();
+    reports.with("member", Reports.Readers.USERS, memberReport::json);
+    var self = parts.settings().memberId();
+    var exchange =
+        ReportExchange.start(
+            actors.system(),
+            new ReportExchange.Context(
+                self,
+                member -> parts.peers().isPeer(member, self),
+                RemotePeers.of(actors.system(), parts.peers(), ReportExchange.PATH),
+                reports::json,
+                memberReport.reader,
+                parts.replies()::newPositiveId));
+    reports.askOthers(
+        (member, report) -> {
+          var answer = new CompletableFuture<ByteString>();
+          exchange.tell(new ReportExchange.Ask(new MemberId(member), report, answer));
+          return answer;
+        });
+    return memberReport;
+  }
+
+  @Override
+  public void close() {
+    reader.close();
+  }
+
+  private JsonObject json() {
+    var status = parts.status().status();
+    var json = new JsonObject();
+    json.addProperty("time", System.currentTimeMillis());
+    json.addProperty("uptimeSeconds", Duration.ofNanos(System.nanoTime() - started).toSeconds());
+    json.addProperty("sampoVersion", SampoVersion.CURRENT);
+    json.addProperty("role", role(status));
+    json.addProperty("term", status.term());
+    json.addProperty("leader", hex(status.leader()));
+    json.addProperty("commitIndex", status.commitIndex());
+    json.addProperty("appliedIndex", status.lastApplied());
+    addSizes(json);
+    var errors = new JsonArray();
+    parts.state().alarms().raised().forEach(alarm -> errors.add("alarm " + alarm.getAlarm()));
+    parts.status().missingVotes().forEach(errors::add);
+    json.add("errors", errors);
+    json.add("roundTrips", roundTrips());
+    json.add("elections", elections());
+    addCauses(json);
+    return json;
+  }
+
+  private static String role(RaftStatus status) {
+    return status.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static @Nullable String hex(@Nullable MemberId member) {
+    return member == null ? null : Long.toHexString(member.value());
+  }
+
+  private void addSizes(JsonObject json) {
+    var heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+    json.addProperty("bytesInUse", parts.state().store().view().liveBytes());
+    json.addProperty("bytesOnDisk", parts.state().files().size());
+    json.addProperty("quota", parts.config().quota());
+    json.addProperty("indexBytes", parts.indexBytes());
+    json.addProperty("heapBytes", heap.getUsed());
+    json.addProperty("heapLimit", heap.getMax());
+  }
+
+  /// The latest round trips to the others in microseconds. Only a leader measures them.
+  private JsonObject roundTrips() {
+    var json = new JsonObject();
+    PeerTraffic.of(actors.system())
+        .latestRoundTrips()
+        .forEach((member, time) -> json.addProperty(hex(member), time.toNanos() / 1000));
+    return json;
+  }
+
+  /// The reasons why this member has started terms and has given them up, by term.
+  private void addCauses(JsonObject json) {
+    var stood = new JsonObject();
+    var resigned = new JsonObject();
+    for (var one : parts.status().causes()) {
+      (one.cause().startsTerm() ? stood : resigned)
+          .addProperty(Long.toString(one.term()), one.cause().name());
+    }
+    json.add("stood", stood);
+    json.add("resigned", resigned);
+  }
+
+  private JsonArray elections() {
+    long now = System.nanoTime();
+    long millis = System.currentTimeMillis();
+    var all = new JsonArray();
+    for (var change : parts.leaderHistory().changes()) {
+      var json = new JsonObject();
+      json.addProperty("time", millis - Duration.ofNanos(now - change.nanos()).toMillis());
+      json.addProperty("term", change.term());
+      json.addProperty("from", hex(change.from()));
+      json.addProperty("to", hex(change.to()));
+      all.add(json);
+    }
+    return all;
+  }
+}

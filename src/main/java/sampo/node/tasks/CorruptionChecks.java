@@ -1,0 +1,176 @@
+package sampo.node.tasks;
+
+import actors.Applier;
+import actors.exchange.HashExchange;
+import actors.peers.RemotePeers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.config.IntegritySettings;
+import sampo.config.IntegritySettings.FeatureGate;
+import sampo.config.InvalidSettings;
+import sampo.node.components.MemberActors;
+import sampo.node.components.MemberComponents;
+import sampo.raft.MemberId;
+import sampo.service.Comparison;
+import sampo.service.CorruptionWatch;
+import sampo.service.StartCheck;
+import sampo.state.apply.RefusedEntries;
+import sampo.state.integrity.StoreHashes;
+import sampo.state.mvcc.Store;
+import sampo.state.mvcc.Throttle;
+import sampo.storage.BackendException;
+import sampo.storage.IoFailure;
+import sampo.threads.Worker;
+
+/// The threads that compare the store of this member with those of its peers.
+///
+/// One thread computes hashes of this member's store, for peers and after compactions. Another one
+/// compares hashes. They are two because the second one waits for the hashes of peers.
+public final class CorruptionChecks implements AutoCloseable {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
+  /// Time between two looks for a new compaction.
+  private static final Duration COMPACTION_INTERVAL = Duration.ofSeconds(1);
+
+  /// Time between two looks for an entry that this member has refused.
+  private static final Duration REFUSAL_INTERVAL = Duration.ofSeconds(2);
+
+  /// Time between two looks for an alarm that names this member.
+  private static final Duration ALARM_INTERVAL = Duration.ofSeconds(1);
+
+  private final MemberComponents parts;
+  private final StoreHashes hashes;
+  private final Worker hashing;
+  private final Worker comparing;
+  private final ActorRef<HashExchange.Message> exchange;
+
+  private CorruptionChecks(
+      MemberComponents parts,
+      StoreHashes hashes,
+      Worker hashing,
+      ActorRef<HashExchange.Message> exchange) {
+    this.parts = parts;
+    this.hashes = hashes;
+    this.hashing = hashing;
+    this.comparing = Worker.start("corruption-checks");
+    this.exchange = exchange;
+  }
+
+  /// Starts the actor that exchanges hashes with peers. No comparison begins yet.
+  public static CorruptionChecks start(MemberComponents parts, MemberActors actors) {
+    var limits = parts.config().file().getConfig("sampo.integrity");
+    var hashes = hashes(parts.state().store(), throttle(parts));
+    var hashing = Worker.start("store-hashes");
+    var context =
+        new HashExchange.Context(
+            parts.settings().memberId(),
+            member -> parts.peers().isPeer(member, parts.settings().memberId()),
+            RemotePeers.of(actors.system(), parts.peers(), HashExchange.PATH),
+            hashes,
+            (index, then) -> actors.applier().tell(new Applier.ReadAt(index, List.of(then::run))),
+            hashing,
+            parts.replies()::newPositiveId);
+    var exchange =
+        HashExchange.start(actors.system(), limits.getDuration("retry-interval"), context);
+    return new CorruptionChecks(parts, hashes, hashing, exchange);
+  }
+
+  private static Throttle throttle(MemberComponents parts) {
+    return Throttle.of(parts.config().file().getDouble("sampo.integrity.walk-share"));
+  }
+
+  private static StoreHashes hashes(Store store, Throttle throttle) {
+    return new StoreHashes(store::view, () -> RefusedEntries.last(store), throttle);
+  }
+
+  private static Set<MemberId> peers(MemberComponents parts) {
+    return parts.peers().othersThan(parts.settings().memberId());
+  }
+
+  private Comparison comparison(StoreHashes by) {
+    return new Comparison(
+        new Comparison.Context(parts.settings().memberId(), peers(parts), by, exchange::tell));
+  }
+
+  /// Compares the data that this member starts with.
+  ///
+  /// @throws InvalidSettings if a majority of the members has other data. The next start replaces
+  ///   the store, if that is allowed
+  public void checkStart(Path memberDir) throws InterruptedException {
+    var store = parts.state().store();
+    if (peers(parts).isEmpty() || store.appliedIndex() == 0) {
+      return;
+    }
+    var unthrottled = hashes(store, Throttle.FULL);
+    var timeout = parts.config().file().getDuration("sampo.integrity.initial-timeout");
+    String found = new StartCheck(comparison(unthrottled), timeout).run();
+    if (found != null) {
+      replaceStore();
+      throw new InvalidSettings(
+          ("the data in %s are corrupt: they differ from those of a majority of members (%s);"
+                  + " keep a copy, then see docs/operations.md, \"When a member is corrupt\"")
+              .formatted(memberDir.resolve("store"), found));
+    }
+  }
+
+  /// Starts the periodic checks. Only the leader compares stores, except after a refused entry.
+  public void startPeriodicChecks(CorruptionWatch.Alarms alarms) {
+    var limits = parts.config().file().getConfig("sampo.integrity");
+    var scans = limits.getDuration("scan-interval");
+    every(hashing, scans, scans, this::scan);
+    var watch =
+        new CorruptionWatch(comparison(hashes), alarms, limits.getDuration("answer-timeout"));
+    every(comparing, ALARM_INTERVAL, ALARM_INTERVAL, () -> reviewOwnAlarm(watch));
+    if (peers(parts).isEmpty()) {
+      return;
+    }
+    IntegritySettings settings = parts.settings().service().integrity();
+    Duration interval = settings.corruptCheckTime();
+    every(comparing, interval, interval, watch::compareStores);
+    every(comparing, REFUSAL_INTERVAL, REFUSAL_INTERVAL, watch::compareAfterRefusal);
+    Duration compactions = settings.compactHashCheckTime();
+    if (settings.isOn(FeatureGate.CompactHashCheck) && !compactions.isZero()) {
+      every(hashing, compactions, COMPACTION_INTERVAL, hashes::keep);
+      every(comparing, compactions, compactions, watch::compareCompactions);
+    }
+  }
+
+  /// Lets the member start again with another store if its own contradicts a majority.
+  private void reviewOwnAlarm(CorruptionWatch watch) throws InterruptedException {
+    if (watch.reviewOwnAlarm()) {
+      replaceStore();
+    }
+  }
+
+  /// Ends the member with the reason that its store is wrong. The next start replaces the store.
+  private void replaceStore() {
+    String what = "the store differs from those of a majority of members";
+    parts.state().files().note(new BackendException(what, IoFailure.DAMAGED));
+  }
+
+  private void scan() {
+    try {
+      parts.state().store().verify(throttle(parts));
+    } catch (BackendException reported) {
+      LOGGER.debug("the scan of the store has ended: {}", reported.getMessage());
+    }
+  }
+
+  private static void every(Worker thread, Duration first, Duration interval, Worker.Task check) {
+    if (!interval.isZero()) {
+      var _ = thread.every("the search for damaged data", first, interval, check);
+    }
+  }
+
+  @Override
+  public void close() {
+    comparing.close();
+    hashing.close();
+  }
+}

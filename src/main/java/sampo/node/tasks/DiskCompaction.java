@@ -1,0 +1,115 @@
+package sampo.node.tasks;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.metrics.StoreMetrics;
+import sampo.node.components.MemberComponents;
+import sampo.service.Maintenance;
+import sampo.state.mvcc.Store;
+import sampo.state.mvcc.Throttle;
+import sampo.storage.BackendException;
+import sampo.threads.Threads;
+
+/// Frees the disk space of deleted revisions in the background, when an operator calls etcd's
+/// Defragment, and when a compaction frees at least as much as it copies.
+///
+/// LevelDB alone frees the space of a row only when it merges all files between the row and its
+/// deletion, which may take until the store has several times its size. Here the files stay below
+/// about twice the readable data, and what is deleted while a compaction runs. The revisions after
+/// the last compaction of revisions are all readable, so they are not copied.
+public final class DiskCompaction implements Runnable {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
+  /// Less deleted data than this stays. LevelDB's own log takes about as much.
+  private static final long MIN_DELETED_BYTES = 64 << 20;
+
+  /// The part of the time in which a compaction that nobody has asked for may work. LevelDB merges
+  /// new files in the rest.
+  private static final Throttle GENTLE = Throttle.of(0.5);
+
+  private final Store store;
+  private final LongSupplier onDisk;
+  private final long minDeletedBytes;
+  private final Maintenance.WorkTimes times;
+  private final AtomicBoolean underWay = new AtomicBoolean();
+
+  /// The deleted data, in bytes, that the last compaction could not free, for example because a
+  /// backup reads them.
+  private volatile long left;
+
+  /// @param onDisk the size of the files in bytes
+  /// @param times receives the duration of each compaction
+  DiskCompaction(
+      Store store, LongSupplier onDisk, long minDeletedBytes, Maintenance.WorkTimes times) {
+    this.store = store;
+    this.onDisk = onDisk;
+    this.minDeletedBytes = minDeletedBytes;
+    this.times = times;
+  }
+
+  /// Adds the metrics of the compaction too.
+  public static DiskCompaction of(MemberComponents parts) {
+    var state = parts.state();
+    var compaction =
+        new DiskCompaction(
+            state.store(), state.files()::size, MIN_DELETED_BYTES, parts.instruments().applied());
+    var metrics = parts.instruments().registry();
+    metrics.gauge(
+        "etcd_disk_defrag_inflight",
+        "1 while the files of the store are being compacted.",
+        () -> compaction.isUnderWay() ? 1 : 0);
+    metrics.counter(
+        "etcd_debugging_mvcc_db_compaction_keys_total",
+        "Revisions of keys that compactions have removed.",
+        state.store()::removedRevisions);
+    return compaction;
+  }
+
+  /// Compacts all files, unless a compaction is already running. Returns at once.
+  @Override
+  public void run() {
+    start(() -> store.defragment(store.view().revision(), Throttle.FULL));
+  }
+
+  /// Compacts the files up to the last compaction of revisions, if that frees at least as much as
+  /// it copies. Must be called regularly.
+  public void tick() {
+    long deleted = deleted();
+    long last = store.view().compactRevision();
+    if (deleted - left > minDeletedBytes && deleted - left >= store.fileBytes(0, last) - deleted) {
+      start(() -> store.defragment(last, GENTLE));
+    }
+  }
+
+  boolean isUnderWay() {
+    return underWay.get();
+  }
+
+  private long deleted() {
+    return onDisk.getAsLong() - store.view().liveBytes();
+  }
+
+  private void start(Runnable compaction) {
+    if (underWay.compareAndSet(false, true)) {
+      Threads.named("space-return").newThread(() -> giveBack(compaction)).start();
+    }
+  }
+
+  private void giveBack(Runnable compaction) {
+    long begun = System.nanoTime();
+    long removed = store.removedBytes();
+    try {
+      compaction.run();
+      // With many writes, much of the rest was deleted during the compaction.
+      left = Math.max(0, deleted() - (store.removedBytes() - removed));
+    } catch (BackendException closed) {
+      LOGGER.info("disk space was not all given back: {}", closed.getMessage());
+    } finally {
+      times.worked(StoreMetrics.Work.DEFRAGMENTATION, System.nanoTime() - begun);
+      underWay.set(false);
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package sampo.remoting.peerport;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import org.apache.pekko.io.Tcp;
+import org.jspecify.annotations.Nullable;
+import sampo.remoting.peerport.PeerConnection.Ready;
+
+/// Opens the Netty channels of a [PeerPort], with these handlers:
+///
+/// ```
+/// from another process:  TLS, InboundCheck, PeerSocket
+/// to another process:    TLS, PeerSocket
+/// ```
+///
+/// @param tls null if the connections have none
+record PeerChannels(
+    EventLoop loop, @Nullable PeerTls tls, InboundLimits limits, Refusals refusals) {
+
+  /// One thread needs one arena. It grows in steps of 1 MiB, a quarter of Netty's default.
+  private static final ByteBufAllocator BUFFERS =
+      new PooledByteBufAllocator(true, 1, 1, 8192, 7, 0, 0, false);
+
+  /// Opens the port.
+  ///
+  /// @param accepted gets each connection, on the event loop
+  CompletableFuture<Channel> bind(Tcp.Bind bind, Consumer<Ready> accepted) {
+    ChannelFactory<NioServerSocketChannel> ports = NioServerSocketChannel::new;
+    var bound =
+        new ServerBootstrap()
+            .group(loop)
+            .channelFactory(ports)
+            .option(ChannelOption.SO_BACKLOG, bind.backlog())
+            .childOption(ChannelOption.ALLOCATOR, BUFFERS)
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel channel) {
+                    accept(channel, accepted);
+                  }
+                })
+            .bind(bind.localAddress());
+    return stage(bound).thenApply(_ -> bound.channel());
+  }
+
+  private void accept(SocketChannel channel, Consumer<Ready> accepted) {
+    var ready = Ready.of(channel, new PeerSocket(channel));
+    var check = new InboundCheck(channel, limits, refusals);
+    if (tls == null) {
+      channel.pipeline().addLast(check, ready.socket());
+      accepted.accept(ready);
+      return;
+    }
+    var server = tls.server();
+    var remote = channel.remoteAddress();
+    channel.pipeline().addLast(server, check, ready.socket());
+    var _ =
+        server
+            .handshakeFuture()
+            .addListener(
+                handshake -> {
+                  if (handshake.isSuccess()) {
+                    tls.compareAddress(remote, server.engine().getSession());
+                    accepted.accept(ready);
+                  } else if (handshake.cause() instanceof SSLException refused) {
+                    refusals.connection(remote, PeerTls.explain(refused));
+                  }
+                });
+  }
+
+  /// Connects to another process. To be called on the event loop.
+  ///
+  /// @param address that of the host in `connect`
+  CompletableFuture<Ready> connect(Tcp.Connect connect, InetAddress address) {
+    var channel = new NioSocketChannel();
+    var socket = new PeerSocket(channel);
+    var remote = new InetSocketAddress(address, connect.remoteAddress().getPort());
+    channel.config().setAllocator(BUFFERS);
+    connect
+        .timeout()
+        .foreach(most -> channel.config().setConnectTimeoutMillis((int) most.toMillis()));
+    channel.pipeline().addLast(socket);
+    return stage(loop.register(channel))
+        .thenCompose(
+            _ ->
+                stage(
+                    connect.localAddress().isDefined()
+                        ? channel.connect(remote, connect.localAddress().get())
+                        : channel.connect(remote)))
+        .thenCompose(_ -> secure(Ready.of(channel, socket), connect.remoteAddress()))
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                var _ = channel.close();
+              }
+            });
+  }
+
+  /// The handshake begins only when the peer has accepted the connection, so that the attempts to
+  /// reach a member that is down cost no cryptography.
+  private CompletableFuture<Ready> secure(Ready ready, InetSocketAddress peer) {
+    if (tls == null) {
+      return CompletableFuture.completedFuture(ready);
+    }
+    var client = tls.client(peer.getHostString(), peer.getPort());
+    ready.channel().pipeline().addFirst(client);
+    return stage(client.handshakeFuture())
+        .thenCompose(
+            _ ->
+                tls.isImpostor(peer.getHostString(), peer.getPort(), client.engine().getSession())
+                    ? CompletableFuture.failedFuture(
+                        new SSLException("an application is at the address of a member"))
+                    : CompletableFuture.completedFuture(ready));
+  }
+
+  private static CompletableFuture<?> stage(Future<?> netty) {
+    var stage = new CompletableFuture<Future<?>>();
+    var _ =
+        netty.addListener(
+            done -> {
+              if (done.isSuccess()) {
+                stage.complete(done);
+              } else {
+                stage.completeExceptionally(done.cause());
+              }
+            });
+    return stage;
+  }
+}

@@ -1,0 +1,195 @@
+package sampo.remoting.peerport;
+
+import actors.runtime.EventLoopDispatcher;
+import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.SupervisorStrategy;
+import org.apache.pekko.io.Dns;
+import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.dns.DnsProtocol;
+import org.apache.pekko.pattern.Patterns;
+import org.jspecify.annotations.Nullable;
+import sampo.remoting.peerport.PeerConnection.Ready;
+import sampo.threads.Threads;
+
+/// Gives Pekko remoting its connections, in the place of Pekko's manager of TCP. It understands
+/// those messages of `org.apache.pekko.io.Tcp` that remoting sends.
+///
+/// Pekko's own sockets have no limits, do not tell whose certificate belongs to a connection, and
+/// need a second thread and more actors for each message.
+///
+/// 1. `Bind` opens the peer port. Each connection to it waits until TLS has identified the other
+///    side, and until remoting asks for the next one (`ResumeAccepting`).
+/// 2. `Connect` resolves the host and opens a connection to it.
+/// 3. Each connection gets a [PeerConnection], which introduces itself to remoting.
+final class PeerPort extends AbstractActor {
+
+  /// The thread of the sockets, the streams and Raft, so that no message wakes another one.
+  static final String DISPATCHER = "sampo.dispatchers.raft";
+
+  /// The path of Pekko's manager of TCP connections.
+  private static final String PATH = "/system/IO-TCP";
+
+  private static final Duration DNS_TIMEOUT = Duration.ofSeconds(2);
+
+  private record Listening(Channel port, ActorRef server) {}
+
+  private record Accepted(Ready connection) {}
+
+  private record Opened(Ready connection, ActorRef stream) {}
+
+  private final EventLoopDispatcher sockets;
+  private final boolean ownsThread;
+  private final PeerChannels channels;
+  private final Deque<Ready> accepted = new ArrayDeque<>();
+  private @Nullable Listening listening;
+
+  /// The number of connections that remoting has asked for.
+  private int wanted;
+
+  private long started;
+
+  private PeerPort(Refusals refusals) {
+    var settings = getContext().getSystem().settings();
+    var shared = EventLoopDispatcher.current();
+    // An operator may have given the dispatcher another executor.
+    ownsThread = shared == null;
+    sockets = shared != null ? shared : new EventLoopDispatcher(Threads.named("peer-sockets"));
+    var tls = settings.setup().get(PeerTls.class).orElse(null);
+    channels =
+        new PeerChannels(sockets.loop(), tls, new InboundLimits(settings.config()), refusals);
+  }
+
+  /// The actor that is started at a path: this one for the manager of TCP, otherwise `pekko`.
+  static Props inPlaceOf(Props pekko, ActorPath path, Refusals refusals) {
+    return path.toStringWithoutAddress().equals(PATH)
+        ? Props.create(PeerPort.class, () -> new PeerPort(refusals))
+            .withDeploy(pekko.deploy())
+            .withDispatcher(DISPATCHER)
+        : pekko;
+  }
+
+  @Override
+  public SupervisorStrategy supervisorStrategy() {
+    return SupervisorStrategy.stoppingStrategy();
+  }
+
+  @Override
+  public Receive createReceive() {
+    return receiveBuilder()
+        .match(Tcp.Bind.class, this::onBind)
+        .match(Listening.class, this::onListening)
+        .match(Accepted.class, this::onAccepted)
+        .match(Tcp.ResumeAccepting.class, this::onResumeAccepting)
+        .match(Tcp.Unbind$.class, _ -> onUnbind(getSender()))
+        .match(Tcp.Connect.class, connect -> onConnect(connect, getSender()))
+        .match(Opened.class, opened -> start(opened.connection(), opened.stream()))
+        .build();
+  }
+
+  private void onBind(Tcp.Bind bind) {
+    ActorRef self = getSelf();
+    var bound = channels.bind(bind, connection -> self.tell(new Accepted(connection), self));
+    await(bind, bound, port -> new Listening(port, bind.handler()));
+  }
+
+  private void onListening(Listening now) {
+    listening = now;
+    now.server().tell(new Tcp.Bound((InetSocketAddress) now.port().localAddress()), getSelf());
+  }
+
+  /// Connections that have ended while they waited are dropped, so that [InboundLimits] bounds this
+  /// queue too.
+  private void onAccepted(Accepted next) {
+    accepted.removeIf(waiting -> !waiting.channel().isOpen());
+    accepted.add(next.connection());
+    handOver();
+  }
+
+  private void onResumeAccepting(Tcp.ResumeAccepting resume) {
+    wanted = resume.batchSize();
+    handOver();
+  }
+
+  private void handOver() {
+    for (; listening != null && wanted > 0 && !accepted.isEmpty(); wanted--) {
+      start(accepted.remove(), listening.server());
+    }
+  }
+
+  private void onUnbind(ActorRef server) {
+    if (listening != null) {
+      ActorRef self = getSelf();
+      var _ = listening.port().close().addListener(_ -> server.tell(Tcp.Unbound$.MODULE$, self));
+      listening = null;
+    }
+  }
+
+  private void onConnect(Tcp.Connect connect, ActorRef stream) {
+    var opened =
+        resolve(connect.remoteAddress().getHostString())
+            .thenComposeAsync(address -> channels.connect(connect, address), sockets);
+    await(connect, opened, connection -> new Opened(connection, stream));
+  }
+
+  private CompletionStage<InetAddress> resolve(String host) {
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+    if (literal != null) {
+      return CompletableFuture.completedFuture(literal);
+    }
+    ActorRef dns = Dns.get(getContext().getSystem()).manager();
+    return Patterns.ask(dns, DnsProtocol.resolve(host), DNS_TIMEOUT)
+        .thenApply(answer -> addressIn((DnsProtocol.Resolved) answer));
+  }
+
+  private static InetAddress addressIn(DnsProtocol.Resolved answer) {
+    try {
+      return answer.address();
+    } catch (UnknownHostException unknown) {
+      throw new CompletionException(unknown);
+    }
+  }
+
+  /// Sends the result of a command to this actor, or its failure to the sender of the command.
+  private <T> void await(Tcp.Command command, CompletionStage<T> result, Function<T, Record> next) {
+    ActorRef self = getSelf();
+    ActorRef commander = getSender();
+    result.whenComplete(
+        (value, failure) -> {
+          if (failure == null) {
+            self.tell(next.apply(value), self);
+          } else {
+            var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            commander.tell(command.failureMessage().withCause(cause), self);
+          }
+        });
+  }
+
+  /// `StalledConnections` finds the actors by their names.
+  private void start(Ready connection, ActorRef commander) {
+    getContext().actorOf(PeerConnection.props(connection, commander), "connection-" + started++);
+  }
+
+  @Override
+  public void postStop() {
+    if (ownsThread) {
+      sockets.shutdown();
+    } else if (listening != null) {
+      var _ = listening.port().close();
+    }
+  }
+}

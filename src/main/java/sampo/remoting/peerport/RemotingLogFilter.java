@@ -1,0 +1,57 @@
+package sampo.remoting.peerport;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.event.EventStream;
+import org.apache.pekko.event.LogMarker;
+import org.apache.pekko.event.slf4j.Slf4jLoggingFilter;
+import org.jspecify.annotations.Nullable;
+import sampo.metrics.RateLimit;
+
+/// Limits the warnings and errors that other processes can cause in Pekko to one line of each class
+/// every ten seconds.
+///
+/// Pekko logs each message that it cannot read, and each connection that it cannot accept. So every
+/// process that can connect could fill the log of a member. Pekko creates this filter by the class
+/// name in `application.conf`.
+public final class RemotingLogFilter extends Slf4jLoggingFilter {
+
+  /// The packages of remoting, of its sockets, and of the serializers.
+  private static final List<String> LIMITED =
+      List.of(
+          "org.apache.pekko.remote.", "org.apache.pekko.io.", "org.apache.pekko.serialization.");
+
+  private final Map<Class<?>, RateLimit> limits = new ConcurrentHashMap<>();
+
+  /// Called by Pekko through reflection.
+  public RemotingLogFilter(ActorSystem.Settings settings, EventStream eventStream) {
+    super(settings, eventStream);
+  }
+
+  @Override
+  public boolean isErrorEnabled(Class<?> logClass, String logSource) {
+    return super.isErrorEnabled(logClass, logSource) && allows(logClass);
+  }
+
+  @Override
+  public boolean isWarningEnabled(Class<?> logClass, String logSource) {
+    return super.isWarningEnabled(logClass, logSource) && allows(logClass);
+  }
+
+  @Override
+  public boolean isErrorEnabled(Class<?> logClass, String logSource, @Nullable LogMarker marker) {
+    return super.isErrorEnabled(logClass, logSource, marker) && allows(logClass);
+  }
+
+  @Override
+  public boolean isWarningEnabled(Class<?> logClass, String logSource, @Nullable LogMarker marker) {
+    return super.isWarningEnabled(logClass, logSource, marker) && allows(logClass);
+  }
+
+  private boolean allows(Class<?> logClass) {
+    return LIMITED.stream().noneMatch(logClass.getName()::startsWith)
+        || limits.computeIfAbsent(logClass, _ -> new RateLimit(System::nanoTime)).allows();
+  }
+}

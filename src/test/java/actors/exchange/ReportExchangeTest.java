@@ -1,0 +1,70 @@
+package actors.exchange;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import actors.exchange.ReportExchange.Ask;
+import actors.exchange.ReportExchange.ReportAnswer;
+import actors.exchange.ReportExchange.ReportQuestion;
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import sampo.raft.MemberId;
+
+/// Questions and answers between two members, message by message.
+final class ReportExchangeTest {
+
+  private static final MemberId ONE = new MemberId(1);
+  private static final MemberId TWO = new MemberId(2);
+  private static final MemberId STRANGER = new MemberId(3);
+  private static final ByteString JSON = ByteString.copyFromUtf8("{\"keys\":7}");
+
+  private final List<ReportExchange.Rpc> sent = new ArrayList<>();
+  private final Queue<Runnable> reads = new ArrayDeque<>();
+  private final Queue<ReportExchange.Message> own = new ArrayDeque<>();
+  private final AtomicLong ids = new AtomicLong(10);
+  private final ReportExchange exchange =
+      new ReportExchange(
+          new ReportExchange.Context(
+              ONE,
+              TWO::equals,
+              (to, message) -> sent.add(message),
+              name -> name.equals("load") ? JSON : ByteString.EMPTY,
+              reads::add,
+              ids::incrementAndGet),
+          own::add);
+
+  @Test
+  void theAnswerOfTheAskedMemberCompletesAQuestion() {
+    var answer = new CompletableFuture<ByteString>();
+    exchange.receive(new Ask(TWO, "load", answer));
+    assertThat(sent).containsExactly(new ReportQuestion(ONE, 11, "load"));
+    exchange.receive(new ReportAnswer(STRANGER, 11, ByteString.EMPTY));
+    exchange.receive(new ReportAnswer(TWO, 12, ByteString.EMPTY));
+    assertThat(answer).isNotDone();
+    exchange.receive(new ReportAnswer(TWO, 11, JSON));
+    assertThat(answer).isCompletedWithValue(JSON);
+  }
+
+  @Test
+  void oneReportIsCreatedAtATimeHoweverOftenAMemberAsks() {
+    exchange.receive(new ReportQuestion(TWO, 1, "load"));
+    exchange.receive(new ReportQuestion(TWO, 2, "load"));
+    assertThat(reads).hasSize(1);
+    reads.remove().run();
+    exchange.receive(own.remove());
+    assertThat(sent).containsExactly(new ReportAnswer(ONE, 1, JSON));
+    exchange.receive(new ReportQuestion(TWO, 3, "load"));
+    assertThat(reads).hasSize(1);
+  }
+
+  @Test
+  void aStrangerGetsNoReport() {
+    exchange.receive(new ReportQuestion(STRANGER, 1, "load"));
+    assertThat(reads).isEmpty();
+  }
+}

@@ -1,0 +1,144 @@
+package actors.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import sampo.state.lease.LeaseAnswer;
+
+/// How a lessor renews and expires leases while its member is the leader.
+final class LessorStateTest extends LeaseSteps {
+
+  @Test
+  void answersARenewalOnlyAfterAQuorumHasConfirmedTheLeader() {
+    lead(1);
+    grant(5, 10);
+    confirm();
+    var renewal = renew(5);
+    assertThat(renewal).isNotDone();
+    confirm();
+    assertThat(renewal).isCompletedWithValue(new LeaseAnswer.Alive(10, 10));
+  }
+
+  @Test
+  void aRoundServesOnlyQuestionsThatArrivedBeforeIt() {
+    lead(1);
+    grant(5, 10);
+    confirm();
+    var first = renew(5);
+    var second = renew(5);
+    var third = renew(404);
+    assertThat(rounds).hasSize(1);
+    confirm();
+    assertThat(first).isDone();
+    assertThat(second).isNotDone();
+    confirm();
+    assertThat(second).isDone();
+    assertThat(third).isCompletedWithValue(GONE);
+    assertThat(rounds).isEmpty();
+  }
+
+  /// A leader that was replaced may not know it yet. In etcd it could still renew leases (issue
+  /// 20615).
+  @Test
+  void aLeaderReplacedDuringTheRoundAnswersNoRenewal() {
+    lead(1);
+    grant(5, 10);
+    confirm();
+    var renewal = renew(5);
+    follow(OTHER, 2);
+    confirm();
+    assertThat(renewal).isNotDone();
+    pass(0.1);
+    assertThat(sent).extracting(Sent::to).contains(OTHER);
+  }
+
+  /// This member was the leader before and is the leader again, but another one may have been the
+  /// leader in between.
+  @Test
+  void aRoundOfAnEarlierTermDoesNotCount() {
+    lead(1);
+    grant(5, 10);
+    confirm();
+    var renewal = renew(5);
+    lead(3);
+    confirm();
+    assertThat(renewal).isNotDone();
+    pass(0.1);
+    confirm();
+    assertThat(renewal).isCompletedWithValue(new LeaseAnswer.Alive(10, 10));
+  }
+
+  @Test
+  void expiresLeasesOnlyAfterAQuorumHasConfirmedTheLeader() {
+    lead(1);
+    confirm();
+    grant(5, 10);
+    pass(10.2);
+    assertThat(proposed).isEmpty();
+    confirm();
+    assertThat(ended()).containsExactly(5L);
+    assertThat(proposed.getFirst().term()).isEqualTo(1);
+  }
+
+  @Test
+  void expiresNoLeaseWithoutAQuorum() {
+    lead(1);
+    confirm();
+    grant(5, 10);
+    for (int i = 0; i < 20; i++) {
+      pass(1);
+      fail();
+    }
+    assertThat(proposed).isEmpty();
+    confirmOnceBegun();
+    assertThat(ended()).containsExactly(5L);
+  }
+
+  /// After an interruption, all clients send their renewals at the same time.
+  @Test
+  void aRenewalThatArrivesBeforeTheConfirmationPreventsTheExpiry() {
+    lead(1);
+    confirm();
+    grant(5, 10);
+    pass(10.2);
+    var late = renew(5);
+    confirm();
+    assertThat(proposed).isEmpty();
+    confirm();
+    assertThat(late).isCompletedWithValue(new LeaseAnswer.Alive(10, 10));
+    pass(9.8);
+    assertThat(rounds).isEmpty();
+  }
+
+  @Test
+  void aRenewalAfterTheProposedExpiryIsRefusedOnceItIsApplied() {
+    lead(1);
+    confirm();
+    grant(5, 10);
+    pass(10.2);
+    confirm();
+    var late = renew(5);
+    confirm();
+    assertThat(late).isNotDone();
+    applyProposed();
+    confirm();
+    assertThat(late).isCompletedWithValue(GONE);
+  }
+
+  @Test
+  void aNewLeaderGivesEveryLeaseItsFullTime() {
+    lead(1);
+    confirm();
+    grant(5, 10);
+    pass(9);
+    follow(OTHER, 2);
+    pass(60);
+    lead(3);
+    confirm();
+    pass(10.8);
+    assertThat(rounds).isEmpty();
+    pass(0.3);
+    confirm();
+    assertThat(ended()).containsExactly(5L);
+  }
+}

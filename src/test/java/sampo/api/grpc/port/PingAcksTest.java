@@ -1,0 +1,79 @@
+package sampo.api.grpc.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class PingAcksTest {
+
+  private final EmbeddedChannel channel = new EmbeddedChannel(new PingAcks());
+
+  PingAcksTest() {
+    channel.freezeTime();
+  }
+
+  private static ByteBuf ping(int flags) {
+    return Unpooled.buffer().writeMedium(8).writeByte(6).writeByte(flags).writeInt(0).writeLong(77);
+  }
+
+  private void send(ByteBuf frame) {
+    channel.write(frame);
+    channel.flush();
+  }
+
+  @Test
+  void anAcknowledgementIsSentAfterTheNextResponse() {
+    var ack = ping(1);
+    var response = Unpooled.buffer().writeZero(17);
+    send(ack);
+    assertThat(channel.outboundMessages()).isEmpty();
+
+    send(response);
+
+    assertThat(channel.outboundMessages()).containsExactly(response, ack);
+  }
+
+  @Test
+  void anAcknowledgementWithoutAResponseIsSentAfterTheDelay() {
+    var ack = ping(1);
+    send(ack);
+    channel.advanceTimeBy(PingAcks.MAX_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    channel.runScheduledPendingTasks();
+
+    assertThat(channel.outboundMessages()).containsExactly(ack);
+  }
+
+  @Test
+  void everyPingIsAcknowledgedInOrder() {
+    var first = ping(1);
+    var second = ping(1);
+    send(first);
+    send(second);
+
+    assertThat(channel.outboundMessages()).containsExactly(first, second);
+  }
+
+  // The member tests by its own pings whether the client is there.
+  @Test
+  void aPingOfTheMemberIsSentAtOnce() {
+    var ping = ping(0);
+    send(ping);
+
+    assertThat(channel.outboundMessages()).containsExactly(ping);
+  }
+
+  @Test
+  void theAcknowledgementOfAClosedConnectionIsReleased() {
+    var ack = ping(1);
+    var written = channel.newPromise();
+    channel.write(ack, written);
+    channel.close();
+
+    assertThat(ack.refCnt()).isZero();
+    assertThat(written.isDone()).isTrue();
+  }
+}

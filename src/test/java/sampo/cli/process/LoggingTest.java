@@ -1,0 +1,97 @@
+package sampo.cli.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.LoggerContext;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.config.LogSettings;
+import sampo.config.LogSettings.Format;
+import sampo.config.LogSettings.Level;
+
+/// etcd's log flags override the configuration of logback.
+final class LoggingTest {
+
+  private static final Logger OURS = LoggerFactory.getLogger("sampo.test");
+  private static final Logger THEIRS = LoggerFactory.getLogger("org.example.test");
+
+  @TempDir private Path folder;
+
+  /// Restores the configuration for other tests.
+  @AfterEach
+  void restore() throws Exception {
+    var context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    context.reset();
+    new ch.qos.logback.classic.util.ContextInitializer(context).autoConfig();
+  }
+
+  @Test
+  void everyOutputGetsJson() throws IOException {
+    Path one = folder.resolve("one.log");
+    Path two = folder.resolve("two.log");
+    Logging.configure(
+        new LogSettings(Level.DEBUG, Format.JSON, List.of(one.toString(), two.toString())));
+    OURS.debug("said \"so\"");
+    THEIRS.debug("not to be heard");
+    assertThat(Files.readAllLines(one)).isEqualTo(Files.readAllLines(two)).hasSize(1);
+    var line = JsonParser.parseString(Files.readString(one)).getAsJsonObject();
+    assertThat(line.get("level").getAsString()).isEqualTo("debug");
+    assertThat(line.get("msg").getAsString()).isEqualTo("said \"so\"");
+  }
+
+  /// The fields are those that `TestServerJsonLogging` of etcd demands, and Kubernetes' tests read.
+  @Test
+  void aLineOfJsonHasTheFieldsOfEtcd() throws IOException {
+    Path file = folder.resolve("file.log");
+    Logging.configure(new LogSettings(null, Format.JSON, List.of(file.toString())));
+    Logging.writeInBackground();
+    OURS.atWarn()
+        .addKeyValue("member", "m1")
+        .addKeyValue("max", 7)
+        .addKeyValue("on", true)
+        .log("{} <b> of\n{}", 1, 2);
+    OURS.error("failed", new IllegalStateException("why"));
+    Logging.flush();
+    var lines = Files.readAllLines(file);
+    assertThat(lines).hasSize(2).first().asString().contains("\"msg\":\"1 <b> of\\n2\"");
+    var warning = JsonParser.parseString(lines.getFirst()).getAsJsonObject();
+    assertThat(warning.keySet())
+        .containsExactly("level", "ts", "caller", "msg", "member", "max", "on");
+    assertThat(lines.getFirst()).endsWith("\"member\":\"m1\",\"max\":7,\"on\":true}");
+    assertThat(warning.get("level").getAsString()).isEqualTo("warn");
+    assertThat(warning.get("ts").getAsString())
+        .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z");
+    assertThat(warning.get("caller").getAsString()).matches("cli/LoggingTest.java:\\d+");
+    var failure = JsonParser.parseString(lines.getLast()).getAsJsonObject();
+    assertThat(failure.get("error").getAsString())
+        .isEqualTo("java.lang.IllegalStateException: why");
+    assertThat(failure.get("stacktrace").getAsString()).contains("LoggingTest.java:");
+  }
+
+  @Test
+  void listsAreArraysAndTheReasonOfTheEndIsFatal() throws IOException {
+    Path file = folder.resolve("file.log");
+    Logging.configure(new LogSettings(null, Format.JSON, List.of(file.toString())));
+    OURS.atError().addMarker(EtcdLogEncoder.FATAL).addKeyValue("urls", List.of("a", "b")).log("x");
+    assertThat(Files.readString(file))
+        .startsWith("{\"level\":\"fatal\",")
+        .endsWith("\"msg\":\"x\",\"urls\":[\"a\",\"b\"]}\n");
+  }
+
+  @Test
+  void aLevelAloneDoesNotChangeTheOutputs() {
+    assertThat(OURS.isInfoEnabled()).isTrue();
+    Logging.configure(new LogSettings(Level.ERROR, null, List.of()));
+    assertThat(OURS.isWarnEnabled()).isFalse();
+    assertThat(OURS.isErrorEnabled()).isTrue();
+    assertThat(THEIRS.isWarnEnabled()).isTrue();
+  }
+}

@@ -1,0 +1,77 @@
+package sampo.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/// When a member collects garbage to return memory. `src/test/sh/cluster` shows that the JVM then
+/// returns it.
+final class HeapReturnTest {
+
+  private static final long MIB = 1 << 20;
+
+  /// A heap that each collection halves, down to what its objects need.
+  private static final class Halving implements HeapReturn.Heap {
+    long committed = 32 * MIB;
+    long used = 20 * MIB;
+    long needed = 32 * MIB;
+    int collections;
+
+    @Override
+    public long committed() {
+      return committed;
+    }
+
+    @Override
+    public long used() {
+      return used;
+    }
+
+    @Override
+    public void collect() {
+      collections++;
+      committed = Math.max(needed, committed / 2);
+      used = Math.min(used, committed);
+    }
+  }
+
+  private final Halving heap = new Halving();
+  private final HeapReturn tended = new HeapReturn(heap);
+
+  private void beQuiet() {
+    for (int i = 0; i < 100; i++) {
+      heap.used += 1024;
+      tended.tick();
+    }
+  }
+
+  @Test
+  void aHeapThatHasNotGrownIsLeftAlone() {
+    beQuiet();
+    assertThat(heap.collections).isZero();
+  }
+
+  @Test
+  void aBusyMemberIsLeftAlone() {
+    heap.committed = 256 * MIB;
+    for (long used : new long[] {100, 200, 50, 150, 40, 45}) {
+      heap.used = used * MIB;
+      tended.tick();
+    }
+    assertThat(heap.collections).isZero();
+  }
+
+  @Test
+  void collectionsFollowEachLoadAndEnd() {
+    heap.needed = 64 * MIB;
+    heap.committed = 256 * MIB;
+    beQuiet();
+    assertThat(heap.committed).isEqualTo(heap.needed);
+    assertThat(heap.collections).as("the last one has gained nothing").isEqualTo(3);
+
+    heap.committed = 256 * MIB;
+    beQuiet();
+    assertThat(heap.committed).isEqualTo(heap.needed);
+    assertThat(heap.collections).as("the size at rest is known now").isEqualTo(5);
+  }
+}

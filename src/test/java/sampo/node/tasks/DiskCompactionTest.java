@@ -1,0 +1,114 @@
+package sampo.node.tasks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sampo.etcd.etcdserverpb.CompactionRequest;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.node.datadir.StoreFiles;
+import sampo.state.mvcc.Batch;
+import sampo.state.mvcc.Store;
+import sampo.state.mvcc.StoreLimits;
+import sampo.storage.MemoryBackend;
+import sampo.storage.NativeLevelDb;
+
+/// The disk space of deleted revisions returns without an operator.
+final class DiskCompactionTest {
+
+  private static final int REVISIONS = 60_000;
+  private static final int VALUE_BYTES = 1000;
+  private static final int MEGABYTE = 1 << 20;
+
+  @TempDir private Path folder;
+
+  @Test
+  void filesOfMostlyDeletedRevisionsShrink() {
+    try (var backend = NativeLevelDb.open(folder)) {
+      var store = Store.open(backend, StoreLimits.defaults());
+      var files = new StoreFiles(folder);
+      var compaction = new DiskCompaction(store, files::size, MEGABYTE, (_, _) -> {});
+      fill(store);
+      compaction.tick();
+      assertThat(files.size()).isGreaterThan(REVISIONS * VALUE_BYTES);
+      compactRevisions(store);
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .until(
+              () -> {
+                compaction.tick();
+                return files.size() < 20 * MEGABYTE;
+              });
+    }
+  }
+
+  /// Otherwise the files would grow by the deleted data of each compaction.
+  @Test
+  void dataThatAreDeletedDuringACompactionAreFreedByTheNextOne() {
+    assertThat(compactions(DiskCompactionTest::compactRevisions)).isEqualTo(2);
+  }
+
+  @Test
+  void aCompactionThatFreesNothingIsNotRepeated() {
+    assertThat(compactions(_ -> {})).isEqualTo(1);
+  }
+
+  /// Tends the files of a store twice. They always seem to have the same size.
+  ///
+  /// @param meanwhile runs during the first compaction
+  /// @return the number of compactions
+  private static int compactions(Consumer<Store> meanwhile) {
+    var ended = new AtomicInteger();
+    try (var store = Store.open(new MemoryBackend(), StoreLimits.defaults())) {
+      fill(store);
+      // Each compaction asks for the size before it begins and at its end.
+      var calls = new AtomicInteger();
+      LongSupplier size =
+          () -> {
+            if (calls.getAndIncrement() == 1) {
+              meanwhile.accept(store);
+            }
+            return 3L * REVISIONS * VALUE_BYTES;
+          };
+      var compaction = new DiskCompaction(store, size, MEGABYTE, (_, _) -> ended.incrementAndGet());
+      for (int i = 0; i < 2; i++) {
+        compaction.tick();
+        Awaitility.await().until(() -> !compaction.isUnderWay());
+      }
+      return ended.get();
+    }
+  }
+
+  /// Puts ten keys again and again, with values that cannot be compressed.
+  private static void fill(Store store) {
+    var random = new Random(1);
+    for (int revision = 0; revision < REVISIONS; revision += 1000) {
+      Batch batch = store.begin();
+      for (int i = 0; i < 1000; i++) {
+        var value = new byte[VALUE_BYTES];
+        random.nextBytes(value);
+        batch.put(
+            PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k" + i % 10))
+                .setValue(ByteString.copyFrom(value))
+                .build());
+      }
+      batch.commit(revision + 1L, 1);
+    }
+  }
+
+  private static void compactRevisions(Store store) {
+    Batch batch = store.begin();
+    batch.compact(CompactionRequest.newBuilder().setRevision(store.view().revision()).build());
+    batch.commit(REVISIONS + 1L, 1);
+    while (store.compactSlice(1000)) {}
+  }
+}

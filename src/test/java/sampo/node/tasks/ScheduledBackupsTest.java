@@ -1,0 +1,167 @@
+package sampo.node.tasks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sampo.config.BackupSettings;
+import sampo.state.backup.BackupFile;
+import sampo.state.backup.BackupFile.Digest;
+import sampo.state.backup.EtcdBackup;
+import sampo.state.mvcc.RandomStore;
+import sampo.state.mvcc.Throttle;
+
+/// Members save backups in turns, keep the last ones, and replace none by a worse one.
+final class ScheduledBackupsTest {
+
+  private static final Duration INTERVAL = Duration.ofHours(6);
+  private static final Instant MIDNIGHT = Instant.parse("2030-01-01T00:00:00Z");
+
+  @TempDir private Path folder;
+
+  private final RandomStore random = new RandomStore(1);
+  private Instant now = MIDNIGHT.plus(Duration.ofHours(1));
+  private boolean hasLeader = true;
+  private boolean isCorrupt;
+
+  private ScheduledBackups member(int position, int keep) {
+    var files = new BackupDirectory(folder.resolve("saved"), "m/" + position, 7, folder, 0);
+    var member =
+        new ScheduledBackups.Member(
+            () -> new BackupTimes.Turn(position, 3),
+            () ->
+                hasLeader
+                    ? CompletableFuture.completedFuture(true)
+                    : CompletableFuture.failedFuture(new IOException("no leader")),
+            () -> isCorrupt,
+            () -> new EtcdBackup(random.store()),
+            Throttle.FULL);
+    var settings = new BackupSettings(folder.resolve("saved"), INTERVAL, keep);
+    return new ScheduledBackups(settings, files, member, () -> now);
+  }
+
+  private void pass(Duration time, List<ScheduledBackups> members) throws InterruptedException {
+    for (Instant end = now.plus(time); now.isBefore(end); now = now.plusSeconds(10)) {
+      for (var member : members) {
+        member.tick();
+      }
+    }
+  }
+
+  private List<String> saved(String prefix) throws IOException {
+    if (!Files.exists(folder.resolve("saved"))) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(folder.resolve("saved"))) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.startsWith(prefix))
+          .sorted()
+          .toList();
+    }
+  }
+
+  @Test
+  void membersTakeTurnsAndKeepTheirLastBackups() throws Exception {
+    random.write(50);
+    var members = IntStream.range(0, 3).mapToObj(i -> member(i, 2)).toList();
+    pass(Duration.ofMinutes(10), members);
+    assertThat(saved("m_"))
+        .containsExactly(
+            "m_0-0000000000000007-20300101T010100Z.db",
+            "m_1-0000000000000007-20300101T010200Z.db",
+            "m_2-0000000000000007-20300101T010300Z.db");
+    Path other = Files.createFile(folder.resolve("saved/m_0-0000000000000008-20300101T000000Z.db"));
+
+    pass(Duration.ofHours(23), members);
+    assertThat(saved("m_0-0000000000000007"))
+        .containsExactly(
+            "m_0-0000000000000007-20300101T180000Z.db", "m_0-0000000000000007-20300102T000000Z.db");
+    assertThat(saved("m_1"))
+        .containsExactly(
+            "m_1-0000000000000007-20300101T140000Z.db", "m_1-0000000000000007-20300101T200000Z.db");
+    assertThat(saved("m_2"))
+        .containsExactly(
+            "m_2-0000000000000007-20300101T160000Z.db", "m_2-0000000000000007-20300101T220000Z.db");
+    assertThat(other).exists();
+    for (String name : saved("m_1")) {
+      try (var backup = BackupFile.open(folder.resolve("saved").resolve(name), Digest.REQUIRED)) {
+        assertThat(backup.verify().revision()).isEqualTo(random.store().view().revision());
+      }
+    }
+  }
+
+  @Test
+  void aRestartKeepsTheTimes() throws Exception {
+    pass(Duration.ofHours(6), List.of(member(1, 8)));
+    assertThat(saved("m_1")).hasSize(2);
+    var restarted = member(1, 8);
+    pass(Duration.ofHours(5), List.of(restarted));
+    assertThat(saved("m_1"))
+        .containsExactly(
+            "m_1-0000000000000007-20300101T010200Z.db",
+            "m_1-0000000000000007-20300101T020000Z.db",
+            "m_1-0000000000000007-20300101T080000Z.db");
+    assertThat(restarted.age())
+        .isEqualTo(Duration.between(MIDNIGHT.plus(Duration.ofHours(8)), now));
+
+    now = now.plus(Duration.ofDays(30));
+    pass(Duration.ofMinutes(5), List.of(member(1, 8)));
+    assertThat(saved("m_1")).as("the missing one follows at once").hasSize(4);
+  }
+
+  @Test
+  void aFailureIsRepeatedSoonerAndLeavesNoFile() throws Exception {
+    Files.createFile(folder.resolve("saved"));
+    var member = member(0, 8);
+    pass(Duration.ofMinutes(2), List.of(member));
+    assertThat(folder.resolve("saved")).isEmptyFile();
+    Files.delete(folder.resolve("saved"));
+    hasLeader = false;
+    pass(Duration.ofMinutes(3), List.of(member));
+    assertThat(saved("")).isEmpty();
+    hasLeader = true;
+    isCorrupt = true;
+    pass(Duration.ofMinutes(10), List.of(member));
+    assertThat(saved("")).isEmpty();
+    assertThat(member.age()).isEqualTo(Duration.ofMinutes(15));
+    isCorrupt = false;
+    pass(Duration.ofMinutes(10), List.of(member));
+    assertThat(saved("")).hasSize(1);
+  }
+
+  /// A file with a later time stays from when the clock was wrong. It neither delays a backup nor
+  /// takes the place of a new one.
+  @Test
+  void aWrongClockStopsNothing() throws Exception {
+    Instant today = now;
+    now = now.plus(Duration.ofDays(3000));
+    pass(Duration.ofMinutes(5), List.of(member(0, 1)));
+    now = today;
+    var names = new ArrayList<>(saved(""));
+    pass(Duration.ofMinutes(5), List.of(member(0, 1)));
+    assertThat(saved("")).hasSize(1).doesNotContainAnyElementsOf(names);
+  }
+
+  @Test
+  void aBackupIsNotBegunWithoutSpace() throws Exception {
+    var full = new BackupDirectory(folder.resolve("saved"), "m", 7, folder, Long.MAX_VALUE / 2);
+    try (var backup = new EtcdBackup(random.store())) {
+      assertThatThrownBy(() -> full.save(backup, now, 1, Throttle.FULL))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("free some space, or keep fewer backups (--backup-keep)");
+    }
+    assertThat(saved("")).isEmpty();
+  }
+}
