@@ -41,10 +41,7 @@ final class TxnScript {
     var compare = Compare.newBuilder().setKey(RawText.bytes(scanner.string()));
     scanner.expect(')');
     compare.setResult(result(scanner.upTo("\"`").strip()));
-    String operand = scanner.string();
-    if (!scanner.isAtEnd()) {
-      throw new IllegalArgumentException("text follows the operand; write \\\" for a quote in it");
-    }
+    String operand = operand(scanner);
     switch (target) {
       case "ver", "version" -> compare.setTarget(CompareTarget.VERSION).setVersion(number(operand));
       case "c", "create" ->
@@ -58,6 +55,21 @@ final class TxnScript {
               "the target must be value, version, create, mod or lease");
     }
     return compare.build();
+  }
+
+  /// Reads the last string of a comparison. Its quotes need no escapes if it has no backslash, as
+  /// in `value("doc") = "{"n":1}"`, which etcdctl cuts at the second quote. A second comparison on
+  /// the line is not taken for a part of it.
+  private static String operand(LineScanner scanner) {
+    String operand = scanner.string();
+    String rest = scanner.upTo("\\");
+    if (rest.isEmpty() && scanner.isAtEnd()) {
+      return operand;
+    }
+    if (!scanner.isAtEnd() || !rest.endsWith("\"") || rest.contains("(\"")) {
+      throw new IllegalArgumentException("text follows the operand; write \\\" for a quote in it");
+    }
+    return operand + '"' + rest.substring(0, rest.length() - 1);
   }
 
   RequestOp request(String line) {

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import sampo.cli.text.RawText;
 
@@ -22,6 +24,9 @@ public final class InputLines {
   private final InputStream in;
   private @Nullable Charset encoding;
   private int number;
+
+  /// The remaining lines of an input whose lines all end with CR alone.
+  private final Queue<String> split = new ArrayDeque<>();
 
   public InputLines(InputStream in) {
     this.in = in.markSupported() ? in : new BufferedInputStream(in);
@@ -34,6 +39,14 @@ public final class InputLines {
 
   /// The next line as [RawText], without white space around it; null at the end of the input.
   public @Nullable String next() {
+    String line = split.isEmpty() ? read() : split.remove();
+    if (line == null) {
+      return null;
+    }
+    return trimmed(number++ == 0 && line.startsWith("\uFEFF") ? line.substring(1) : line);
+  }
+
+  private @Nullable String read() {
     try {
       var charset = encoding == null ? detectEncoding() : encoding;
       encoding = charset;
@@ -52,7 +65,11 @@ public final class InputLines {
           charset.equals(UTF_8)
               ? RawText.of(ByteString.copyFrom(line.toByteArray()))
               : line.toString(charset);
-      return trimmed(number++ == 0 && text.startsWith("\uFEFF") ? text.substring(1) : text);
+      if (read == 0 && number == 0) {
+        text.lines().forEach(split::add);
+        return split.poll();
+      }
+      return text;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -61,7 +78,7 @@ public final class InputLines {
   /// Whether more input has arrived already.
   public boolean hasMore() {
     try {
-      return in.available() > 0;
+      return !split.isEmpty() || in.available() > 0;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -60,12 +60,19 @@ final class TxnScriptTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void linesAreReadAsEditorsSaveThem(String encoding) {
-    for (var text : List.of("\nput ä b\n", "\uFEFF\r\nput ä b\r\n")) {
+    for (var text : List.of("\nput ä b\n", "\uFEFF\r\nput ä b\r\n", "\rput ä b\r")) {
       var lines =
           new InputLines(new ByteArrayInputStream(text.getBytes(Charset.forName(encoding))));
       assertThat(Arrays.asList(lines.next(), lines.next(), lines.next()))
           .containsExactly("", "put ä b", null);
     }
+  }
+
+  /// Releases up to 0.2.0 took the operand literally, so scripts compare JSON in this form.
+  @Test
+  void quotesInAnOperandNeedNoEscapes() {
+    assertThat(compare("value(\"doc\") = \"{\"n\": \"1\"}\"").getValue().toStringUtf8())
+        .isEqualTo("{\"n\": \"1\"}");
   }
 
   @Test
@@ -83,6 +90,8 @@ final class TxnScriptTest {
         "size(\"k\") = \"0\"",
         "mod(\"k\") = \"x\"",
         "lease(\"k\") = \"xyz\"",
+        "val(\"a\") = \"1\" && val(\"b\") = \"2\"",
+        "val(\"a\") = \"1\" or 2",
         "",
       })
   void aMalformedCompareIsRefused(String line) {
