@@ -162,7 +162,7 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
   ///
   /// @param index the current bytes of the index
   /// @param largest the size limit of a request
-  /// @param patience how long a large request may take to arrive
+  /// @param timeout how long a large request may take to arrive
   public ClientMemory clients(LongSupplier index, int largest, Duration timeout) {
     long limit = requestLimit(largest);
     int unfinished = (int) (direct * DIRECT_FOR_UNFINISHED_REQUESTS / UNFINISHED_REQUEST_BYTES);

@@ -17,7 +17,7 @@ public final class RequestMemory {
 
   /// @param budget the memory for large requests
   /// @param maxUnfinished the most requests whose end has not arrived
-  /// @param patience how long a request may take to arrive, without the time that it waits for
+  /// @param timeout how long a request may take to arrive, without the time that it waits for
   ///   memory
   public RequestMemory(MemoryBudget budget, int maxUnfinished, Duration timeout) {
     this.budget = budget;

@@ -280,7 +280,7 @@ public final class Core {
 
   /// Stops the actors, then closes the store, which nothing writes to any more.
   ///
-  /// @param patience how long to wait for the actors; the store stays open if they take longer
+  /// @param timeout how long to wait for the actors; the store stays open if they take longer
   public void close(Duration timeout) {
     background.close();
     actors.system().tell(Guardian.Message.STOP);

@@ -59,7 +59,7 @@ final class Backups {
   /// @param ended is called with the duration of each finished backup, in nanoseconds
   record Source(Supplier<EtcdBackup> backups, LongConsumer ended) {}
 
-  /// @param patience how long a client may accept no message although there is one to send
+  /// @param timeout how long a client may accept no message although there is one to send
   Backups(MemberContext member, RaftRequests raftRequests, Source source, Duration timeout) {
     this.member = member;
     this.raftRequests = raftRequests;

@@ -63,7 +63,7 @@ public final class Comparison {
   /// Compares the current stores. Returns null if a compaction prevented this member from computing
   /// its hash.
   ///
-  /// @param patience how long to wait for responses
+  /// @param timeout how long to wait for responses
   /// @param enough whether a verdict from only some of the responses is sufficient
   Agreement.@Nullable Verdict ofStores(Duration timeout, Predicate<Agreement.Verdict> enough)
       throws InterruptedException {

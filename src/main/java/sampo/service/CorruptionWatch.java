@@ -70,7 +70,7 @@ public final class CorruptionWatch {
   /// The index of the last refused entry after which the stores were compared.
   private long comparedRefusal;
 
-  /// @param patience how long to wait for responses, and for the alarm to be applied
+  /// @param timeout how long to wait for responses, and for the alarm to be applied
   public CorruptionWatch(Comparison comparison, Alarms alarms, Duration timeout) {
     this.comparison = comparison;
     this.alarms = alarms;

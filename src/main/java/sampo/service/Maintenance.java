@@ -67,7 +67,7 @@ public final class Maintenance {
   ///   since its start because of a bug
   /// @param transfers transfers leadership
   /// @param backups opens a backup of the store; called on a thread for bulk reads
-  /// @param snapshotPatience how long the client of a backup may accept no message
+  /// @param snapshotTimeout how long the client of a backup may accept no message
   /// @param times receives the durations of backups and hashes
   /// @param giveBackSpace starts to free the disk space of deleted data, and returns immediately
   public record Context(

@@ -17,7 +17,7 @@ public final class StartCheck {
   private final Comparison comparison;
   private final Duration timeout;
 
-  /// @param patience how long to wait for responses
+  /// @param timeout how long to wait for responses
   public StartCheck(Comparison comparison, Duration timeout) {
     this.comparison = comparison;
     this.timeout = timeout;

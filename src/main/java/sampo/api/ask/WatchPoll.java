@@ -32,7 +32,7 @@ import sampo.protocol.LimitExceeded;
 ///
 /// @param create etcd's request; the id, `progress_notify` and `fragment` have no effect
 /// @param received the number of events of the start revision that the client has already
-/// @param patience the time to wait for events, in whole milliseconds, up to [#MAX_WAIT]
+/// @param maxWait the time to wait for events, in whole milliseconds, up to [#MAX_WAIT]
 /// @param maxBytes the largest response that the client's remoting can receive
 public record WatchPoll(WatchCreateRequest create, int received, Duration maxWait, int maxBytes) {
 

@@ -1,5 +1,5 @@
-/// The observability of a running member: metrics, health checks, the reports for the web page,
-/// and etcd's log lines.
+/// The observability of a running member: metrics, health checks, the reports for the web page, and
+/// etcd's log lines.
 @NullMarked
 package sampo.node.observe;
 

@@ -22,7 +22,7 @@ import sampo.tls.LiveTls;
 ///
 /// @param members the members, with or without TLS
 /// @param tls for the connections of clients; null for no TLS
-/// @param patience how long a client may send nothing before its first line is complete
+/// @param timeout how long a client may send nothing before its first line is complete
 public record GrpcProxy(EndpointPool members, @Nullable LiveTls tls, Duration timeout)
     implements ProxyPort.Service {
 
