@@ -23,7 +23,8 @@ import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// Clients send and ask for more than the members have memory for.
+/// Clients send and ask for more than the members have memory for. Only this class finds many large
+/// requests that exhaust a real heap.
 @Tag("process")
 @Tag("slow")
 final class MemoryTest {

@@ -8,7 +8,8 @@ import process.fixture.Cluster;
 import process.fixture.EtcdCluster;
 
 /// Three Sampo members that get requests in turn give the same answers as one etcd. Each member
-/// must have all writes that any member has acknowledged.
+/// must have all writes that any member has acknowledged. Only this class finds a follower whose
+/// response differs from the leader's.
 ///
 /// `-Ddifferential.cluster.requests` sets the number of requests.
 @Tag("process")

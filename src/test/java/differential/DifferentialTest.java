@@ -12,7 +12,8 @@ import process.fixture.Cluster;
 import process.fixture.EtcdCluster;
 import sampo.etcd.EtcdError;
 
-/// Sends the same valid and invalid KV requests to Sampo and to etcd.
+/// Sends the same valid and invalid KV requests to Sampo and to etcd. Only this class finds a KV
+/// response that differs from etcd's.
 ///
 /// `-Ddifferential.seed` repeats a run, `-Ddifferential.requests` sets the number of requests.
 /// After 3,000 each kind of request has had each of its errors. [AllServicesTest] sends many more.

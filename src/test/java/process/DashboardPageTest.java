@@ -37,7 +37,8 @@ import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// The web page in a real browser, while members fail and others write.
+/// The web page in a real browser, while members fail and others write. Only this class finds
+/// faults that need a browser: markup in keys, edits, logins and small screens.
 @Tag("process")
 @Tag("slow")
 final class DashboardPageTest {

@@ -25,7 +25,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// `etcdctl make-mirror` between two Sampo clusters gives the same result as between two etcd
-/// clusters.
+/// clusters. Only this class finds pages and watches that do not fit together for `make-mirror`.
 @Tag("process")
 @Tag("slow")
 final class EtcdctlMirrorTest {

@@ -12,7 +12,8 @@ import process.fixture.Load;
 import process.fixture.Member;
 
 /// Members are killed under load. No acknowledged write is lost, and the cluster recovers by
-/// itself.
+/// itself. Only this class finds a write that is acknowledged before it is in the files, also when
+/// all members are killed at once.
 @Tag("process")
 final class KillTest {
 

@@ -32,7 +32,8 @@ import sampo.etcd.etcdserverpb.LeaseTimeToLiveResponse;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// Leases of real members, used through etcdctl, jetcd and gRPC.
+/// Leases of real members, used through etcdctl, jetcd and gRPC. Only this class finds a lease that
+/// expires because of a restart or a resumed leader.
 @Tag("process")
 @Tag("slow")
 final class LeaseTest {

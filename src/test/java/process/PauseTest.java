@@ -14,7 +14,7 @@ import process.fixture.Member;
 import process.fixture.Register;
 
 /// Members that are suspended and resumed, as by a long garbage collection or on a suspended
-/// virtual machine.
+/// virtual machine. Only this class finds a stale read from a leader whose process was suspended.
 @Tag("process")
 @Tag("slow")
 final class PauseTest {

@@ -16,7 +16,8 @@ import process.singleton.SplitCluster;
 import torture.Sandbox;
 
 /// A Pekko cluster of three processes, with the split-brain resolver and a singleton under leases
-/// of Sampo.
+/// of Sampo. Only this class finds two owners of a singleton in a real Pekko cluster that is
+/// partitioned.
 @Tag("process")
 @Tag("slow")
 final class SingletonLeaseTest {

@@ -28,7 +28,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// Members as Kubernetes runs them: all have the flags of one pod template, each has an address of
-/// its own, and a folder that outlives the pod.
+/// its own, and a folder that outlives the pod. Only this class finds members that fail to join or
+/// leave with the flags of the pod template.
 @Tag("process")
 @Tag("slow")
 final class StatefulSetTest {

@@ -29,7 +29,8 @@ import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.tls.TestCa;
 
-/// Three members that require certificates of peers and clients, used through etcdctl.
+/// Three members that require certificates of peers and clients, used through etcdctl. Only this
+/// class finds certificates and CAs that cannot be replaced without a restart.
 @Tag("process")
 @Tag("slow")
 final class TlsTest {

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import process.fixture.Folders;
 import process.fixture.Processes;
 
-/// `SampoClient` over gRPC, while its member is cut off from the others.
+/// `SampoClient` over gRPC, while its member is cut off from the others. Only this class finds a
+/// watch over gRPC that stays at a member without a leader.
 @Tag("process")
 final class CutOffMemberTest {
 

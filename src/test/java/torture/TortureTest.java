@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `ops/torture` for two minutes. The system properties `torture.minutes` and `torture.seed`
-/// change the duration and the seed.
+/// change the duration and the seed. Only this class finds a guarantee that breaks when faults of
+/// real processes, networks and disks coincide.
 @Tag("torture")
 final class TortureTest {
 

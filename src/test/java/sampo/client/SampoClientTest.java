@@ -27,7 +27,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
-/// A client that has only remoting configured, with members on loopback.
+/// A client that has only remoting configured, with members on loopback. Only this class finds a
+/// wrong retry by the client, for each message that can be lost.
 @Timeout(60)
 public final class SampoClientTest {
 
