@@ -1,5 +1,6 @@
 package sampo.api.http;
 
+import com.google.gson.JsonPrimitive;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,11 +45,10 @@ final class Health implements Endpoint {
     return Response.text("{\"health\":\"true\",\"reason\":\"\"}");
   }
 
-  /// The reasons are etcd's texts. They contain nothing that JSON has to escape except quotes.
   private Response unhealthy(String reason) {
     metrics.health(false);
     return Response.failure(
         HttpResponseStatus.SERVICE_UNAVAILABLE,
-        "{\"health\":\"false\",\"reason\":\"" + reason.replace("\"", "'") + "\"}");
+        "{\"health\":\"false\",\"reason\":" + new JsonPrimitive(reason) + "}");
   }
 }

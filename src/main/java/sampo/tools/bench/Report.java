@@ -1,5 +1,6 @@
 package sampo.tools.bench;
 
+import com.google.gson.JsonPrimitive;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -85,7 +86,11 @@ public record Report(
   public String json() {
     String failed =
         failures.entrySet().stream()
-            .map(e -> "\"%s\":%d".formatted(escaped(e.getKey()), e.getValue()))
+            .map(
+                e ->
+                    new JsonPrimitive(e.getKey().replaceAll("\\p{Cntrl}", " "))
+                        + ":"
+                        + e.getValue())
             .collect(Collectors.joining(",", "{", "}"));
     return String.format(
         Locale.ROOT,
@@ -115,9 +120,5 @@ public record Report(
 
   private double ms(double percentile) {
     return micros.getValueAtPercentile(percentile) / 1000.0;
-  }
-
-  private static String escaped(String text) {
-    return text.replace("\\", "\\\\").replace("\"", "\\\"").replaceAll("\\p{Cntrl}", " ");
   }
 }
