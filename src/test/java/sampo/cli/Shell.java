@@ -38,6 +38,8 @@ final class Shell implements AutoCloseable {
     var bin = Files.createDirectories(directory.resolve("bin"));
     var lib = Files.createDirectories(directory.resolve("lib"));
     Files.copy(Path.of("ops", "lib.sh"), bin.resolve("lib.sh"));
+    Files.createDirectories(directory.resolve("ops"));
+    Files.createSymbolicLink(directory.resolve("ops/jvm"), Path.of("ops/jvm").toAbsolutePath());
     var launcher = Files.copy(Path.of("ops", "sampo"), bin.resolve("sampo"));
     Files.createSymbolicLink(lib.resolve("runtime"), Path.of(System.getProperty("java.home")));
     var manifest = new Manifest();

@@ -89,7 +89,7 @@ final class MaintenanceTest {
   void defragmentFreesDiskSpaceInTheBackground() {
     var answer = maintenance.defragment(DefragmentRequest.getDefaultInstance(), CALLER);
     assertThat(answer).isCompleted();
-    assertThat(answer.join().hasHeader()).isFalse();
+    assertThat(answer.join().hasHeader()).isTrue();
     assertThat(member.tidied()).isOne();
   }
 
@@ -101,7 +101,7 @@ final class MaintenanceTest {
     assertThat(moved).isNotDone();
     member.follow(OTHER);
     await().until(moved::isDone);
-    assertThat(moved.join().hasHeader()).isFalse();
+    assertThat(moved.join().hasHeader()).isTrue();
   }
 
   @Test

@@ -70,8 +70,7 @@ final class MaintenanceServiceTest {
     assertThat(maintenance.hash(HashRequest.getDefaultInstance()).getHash()).isNotZero();
     assertThat(maintenance.hashKV(HashKVRequest.getDefaultInstance()).getHashRevision())
         .isEqualTo(4);
-    assertThat(maintenance.defragment(DefragmentRequest.getDefaultInstance()).hasHeader())
-        .isFalse();
+    assertThat(maintenance.defragment(DefragmentRequest.getDefaultInstance()).hasHeader()).isTrue();
     assertThatThrownBy(
             () -> maintenance.moveLeader(MoveLeaderRequest.newBuilder().setTargetID(5).build()))
         .hasMessage("FAILED_PRECONDITION: etcdserver: bad leader transferee");
@@ -101,7 +100,7 @@ final class MaintenanceServiceTest {
     assertThat(all.getLast().getBlob().size()).isEqualTo(32);
     assertThat(all.getLast().getRemainingBytes()).isZero();
     assertThat(all.subList(0, all.size() - 1)).allMatch(part -> part.getBlob().size() <= 32 << 10);
-    assertThat(all).allMatch(part -> part.getVersion().equals("3.7.0") && !part.hasHeader());
+    assertThat(all).allMatch(part -> part.getVersion().equals("3.7.0") && part.hasHeader());
   }
 
   @Test

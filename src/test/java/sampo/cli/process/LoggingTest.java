@@ -69,7 +69,7 @@ final class LoggingTest {
     assertThat(warning.get("level").getAsString()).isEqualTo("warn");
     assertThat(warning.get("ts").getAsString())
         .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z");
-    assertThat(warning.get("caller").getAsString()).matches("cli/LoggingTest.java:\\d+");
+    assertThat(warning.get("caller").getAsString()).matches("process/LoggingTest.java:\\d+");
     var failure = JsonParser.parseString(lines.getLast()).getAsJsonObject();
     assertThat(failure.get("error").getAsString())
         .isEqualTo("java.lang.IllegalStateException: why");
