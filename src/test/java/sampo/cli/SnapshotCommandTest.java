@@ -152,8 +152,9 @@ final class SnapshotCommandTest {
     assertThat(cut.err().lines()).singleElement().asString().contains("ends too early");
     assertThat(data.getParent()).doesNotExist();
     Files.write(etcd, bytes);
-    assertThat(run("snapshot", "restore", etcd.toString(), "--data-dir=" + data).out())
-        .startsWith("restored revision 10, readable from 8, ");
+    var restored = run("snapshot", "restore", etcd.toString(), "--data-dir=" + data);
+    assertThat(restored.out()).startsWith("restored revision 10, readable from 8, ");
+    assertThat(restored.err()).contains("starts at revision 1000000010", "--bump-revision=0");
   }
 
   @Test

@@ -211,6 +211,14 @@ public final class SnapshotCommand {
         progress.ifPresent(ProgressBar::clear);
       }
       spec.commandLine().getOut().println("restored " + line(content) + " into " + into);
+      if (bump > 0) {
+        spec.commandLine()
+            .getErr()
+            .printf(
+                "the member starts at revision %d, and all earlier ones count as compacted;"
+                    + " --bump-revision=0 keeps the history readable%n",
+                content.revision() + bump);
+      }
       return 0;
     }
 

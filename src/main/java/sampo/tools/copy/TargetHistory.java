@@ -151,9 +151,7 @@ final class TargetHistory implements AutoCloseable {
         return;
       }
       if (!merges) {
-        throw isPut
-            ? CopyFailed.foreign(Names.key(key))
-            : CopyFailed.conflict("deleted " + Names.key(key));
+        throw CopyFailed.conflict((isPut ? "written " : "deleted ") + Names.key(key));
       }
       hasForeignPut |= isPut;
       if (foreignKeys.add(key)) {

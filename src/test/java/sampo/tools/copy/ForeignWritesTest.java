@@ -20,7 +20,7 @@ final class ForeignWritesTest extends ImportFixture {
 
   @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
   enum Write {
-    PUT("the key \"a\"", at -> at.put("a", "foreign")),
+    PUT("has written the key \"a\"", at -> at.put("a", "foreign")),
     PUT_OF_THE_SAME_VALUE("the key \"a\"", at -> at.put("a", "1")),
     PUT_OF_A_NEW_KEY("the key \"new\"", at -> at.put("new", "foreign")),
     DELETE("deleted the key \"a\"", at -> at.delete("a")),
