@@ -25,7 +25,7 @@ final class ClassFiles {
   /// The names of our classes in constant pools, where they stand alone or in descriptors. After
   /// each name comes a character that is in no name.
   private static final Pattern NAME =
-      Pattern.compile("(?:actors|checkers|simulation|sampo(?:/[a-z]\\w*)*)/[A-Z][\\w$]*");
+      Pattern.compile("(?:actors|checkers|simulation|sampo)(?:/[a-z]\\w*)*/[A-Z][\\w$]*");
 
   /// The classes that run in a [Mutant].
   static final ClassFiles OF_SIMULATION = new ClassFiles(FirstNoticed.class.getName());
