@@ -86,8 +86,10 @@ func record(t *testing.T, kind traffic.Traffic, endpoints []string, compact bool
 			Logger:     zap.NewNop(),
 		}))
 	if compact {
-		require.NoError(t, traffic.SimulateCompactionTraffic(ctx, &loops, &traffic.CompactionDefault, endpoints, clients, kind,
-			traffic.RunCompactLoopParam{Period: traffic.CompactionDefault.Period, Finish: finish}))
+		// Always Kubernetes' compactions: those of etcd's traffic panic if the revision in Status decreases, which it does
+		// at a member that rebuilds a lost store.
+		require.NoError(t, traffic.SimulateCompactionTraffic(ctx, &loops, &traffic.CompactionDefault, endpoints, clients,
+			traffic.Kubernetes, traffic.RunCompactLoopParam{Period: traffic.CompactionDefault.Period, Finish: finish}))
 	}
 	during()
 	close(finish)
