@@ -176,6 +176,7 @@ final class RefusalsTest {
             member -> {
               Folders.delete(member);
               Files.createDirectories(member.resolve("wal"));
+              Files.createFile(Files.createDirectory(member.resolve("snap")).resolve("1-2.snap"));
             },
             "has the data of an etcd member",
             "give another --data-dir"),
