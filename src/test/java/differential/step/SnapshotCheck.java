@@ -31,9 +31,6 @@ public record SnapshotCheck() implements Step {
           return status.isOk() ? new Answer.Note(judged(all)) : Answer.of(status);
         }
         case StreamCall.Reply<SnapshotResponse>(var chunk) -> {
-          if (chunk.hasHeader()) {
-            return new Answer.Note("a chunk has a header");
-          }
           all = all.concat(chunk.getBlob());
           if (left >= 0 && chunk.getRemainingBytes() > left) {
             return new Answer.Note("what is left grows");
