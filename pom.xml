@@ -63,12 +63,12 @@
     <processes.skip>true</processes.skip>
 
     <!--
-      The packages of sampo-client and sampo-pekko, which run on the Java of the application. The one
-      single class, InvalidSettings, shares its package with the settings of a member, and the names
-      of both are promised (docs/compatibility.md).
+      The packages of sampo-client and sampo-pekko, which run on the Java of the application. The two
+      single classes cannot leave their packages, because released public methods throw, take or
+      return them (docs/compatibility.md).
     -->
     <application.release>17</application.release>
-    <client.classes>sampo/api/ask/**,sampo/client/**,sampo/etcd/**,sampo/net/**,sampo/protocol/**,sampo/remoting/*,sampo/text/**,sampo/threads/**,sampo/tls/**,sampo/config/InvalidSettings.*</client.classes>
+    <client.classes>sampo/api/ask/**,sampo/client/**,sampo/etcd/**,sampo/net/**,sampo/protocol/**,sampo/remoting/*,sampo/text/**,sampo/threads/**,sampo/tls/**,sampo/config/InvalidSettings.*,sampo/raft/WriteId.*</client.classes>
     <pekko.classes>sampo/pekko/**</pekko.classes>
 
     <scala.binary>2.13</scala.binary>

@@ -1,6 +1,6 @@
 /// The actors of a member. They implement Raft, keep its log, apply it to the store and keep the
 /// time of leases. Everything else in the process talks to them by messages. This package has the
-/// Raft roles, the journal and the applier; the other actors are in its subpackages.
+/// Raft roles, the journal, the applier and the lessor; the other actors are in its subpackages.
 ///
 /// # Actors
 ///
@@ -32,7 +32,7 @@
 ///   sends the recovered state to the Raft actor.
 /// - [Applier] is the only writer of the key-value store. It sends the applied index to the Raft
 ///   actor, and completes the requests of clients.
-/// - `Lessor` owns the deadlines of leases while its member is the leader. It asks the leader's
+/// - [Lessor] owns the deadlines of leases while its member is the leader. It asks the leader's
 ///   lessor otherwise, and sends proposals to the Raft actor.
 /// - `HashExchange` compares the store with those of the other members.
 /// - `ReportExchange` shows the reports of the other members on the web page.
@@ -43,7 +43,7 @@
 /// - `ClusterJoiner` joins the Pekko cluster.
 ///
 /// The Raft actor and its children stop together when one of them fails, and the member with them
-/// ([Guardian], [FailTogether]). `Lessor`, `HashExchange` and `SnapshotTransfer` are restarted.
+/// ([Guardian], [FailTogether]). [Lessor], `HashExchange` and `SnapshotTransfer` are restarted.
 ///
 /// # A write, from the request to the response
 ///
@@ -64,7 +64,7 @@
 /// - [ApplierFeed]: how committed entries reach the applier, also those that are only on disk.
 /// - [HeldRequests]: requests that wait until a leader is known. [UnappliedProposals]: proposals
 ///   that are sent to a leader, and are proposed again if that leader loses them.
-/// - `LessorState`, `LeaseQuestions`, `LeaseProposals`: how a lessor handles its messages.
+/// - [LessorState], [LeaseQuestions], [LeaseProposals]: how a lessor handles its messages.
 /// - `Peers`, `RemotePeers`, `PeerMessage`: messages to other members.
 /// - [JournalFailure]: the message for the operator when the journal has stopped.
 ///

@@ -77,7 +77,6 @@ final class ImportRulesTest {
           List.of("sampo.service.locks"),
           List.of("sampo.service"),
           List.of("sampo.metrics", "sampo.service.request", "sampo.wire"),
-          List.of("actors.lease"),
           List.of("actors"),
           List.of("actors.exchange", "actors.snapshot"),
           List.of("actors.peers", "actors.runtime"),
@@ -91,7 +90,8 @@ final class ImportRulesTest {
           List.of("sampo.tools.verify.leases"),
           List.of("sampo.tools.verify.watches"),
           List.of("sampo.tools.verify"),
-          List.of("sampo.api.ask", "sampo.raft"),
+          List.of("sampo.api.ask"),
+          List.of("sampo.raft"),
           List.of("sampo.net", "sampo.remoting"),
           List.of("sampo.bolt", "sampo.etcd", "sampo.protocol", "sampo.text", "sampo.threads"));
 

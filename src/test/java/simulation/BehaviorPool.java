@@ -2,8 +2,8 @@ package simulation;
 
 import actors.Applier;
 import actors.Journal;
+import actors.Lessor;
 import actors.Raft;
-import actors.lease.Lessor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

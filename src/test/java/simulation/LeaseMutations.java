@@ -46,7 +46,7 @@ final class LeaseMutations {
     return List.of(
         Mutation.of(
             "a new leader keeps the deadlines of its earlier term",
-            "actors.lease.LessorState",
+            "actors.LessorState",
             "    if (leading != null && !(leads(status) && leading.term() == status.term())) {",
             "    if (leading != null && leads(status) && leading.term() != status.term()) {\n"
                 + "      leading = new Leading(status.term(), leading.deadlines());\n"
@@ -72,7 +72,7 @@ final class LeaseMutations {
         Mutation.of(
             "a leader renews and expires leases without a quorum",
             new Edit(
-                "actors.lease.LessorState",
+                "actors.LessorState",
                 "        .confirm()\n        .get()\n        .whenComplete(",
                 "        .confirm();\n    java.util.concurrent.CompletableFuture"
                     + ".completedFuture(true)\n        .whenComplete(")));

@@ -1,6 +1,6 @@
 package simulation;
 
-import actors.lease.LessorState;
+import actors.LessorState;
 import checkers.LeaseAnswersFitTheLog;
 import checkers.LeaseHistory;
 import checkers.LeaseNotEndedEarly;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.protocol.WriteId;
+import sampo.raft.WriteId;
 import sampo.service.request.Caller;
 import sampo.threads.Failures;
 

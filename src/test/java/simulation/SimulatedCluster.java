@@ -2,11 +2,11 @@ package simulation;
 
 import static java.util.stream.Collectors.toMap;
 
+import actors.Lessor;
+import actors.LessorState;
 import actors.Raft;
 import actors.RaftStatus;
 import actors.RoleName;
-import actors.lease.Lessor;
-import actors.lease.LessorState;
 import actors.peers.PeerAddresses;
 import actors.peers.PeerMessage;
 import checkers.Checker;

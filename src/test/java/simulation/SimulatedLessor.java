@@ -1,8 +1,8 @@
 package simulation;
 
+import actors.Lessor;
+import actors.LessorState;
 import actors.Raft;
-import actors.lease.Lessor;
-import actors.lease.LessorState;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import sampo.protocol.WriteId;
+import sampo.raft.WriteId;
 import sampo.threads.Failures;
 
 /// Numbers the writes of a client, so that it can send a write again without a second effect (Raft

@@ -33,7 +33,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
 import sampo.net.HostNameResolver;
 import sampo.net.RetryPolicy;
-import sampo.protocol.WriteId;
+import sampo.raft.WriteId;
 import sampo.tls.ClientContext;
 
 /// A member of any etcd cluster, over gRPC. Its answers have the types of the ask protocol, so that

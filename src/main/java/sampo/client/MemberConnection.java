@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.etcd.EtcdError;
-import sampo.protocol.WriteId;
+import sampo.raft.WriteId;
 
 /// The connection of a client to one member, over Pekko remoting ([RemotingMember]) or gRPC
 /// ([GrpcMember]). Thread-safe.

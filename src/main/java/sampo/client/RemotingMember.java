@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
-import sampo.protocol.WriteId;
+import sampo.raft.WriteId;
 
 /// A member of Sampo, over Pekko remoting.
 ///

@@ -1,7 +1,7 @@
 package sampo.node;
 
-import actors.lease.Lessor;
-import actors.lease.LessorState;
+import actors.Lessor;
+import actors.LessorState;
 import actors.peers.JoinRequests;
 import actors.peers.RemotePeers;
 import actors.peers.RemovedFromCluster;

@@ -232,7 +232,7 @@ public final class Kv {
 
   /// Registers a client that may send its writes again ([sampo.state.apply.WriterTable]).
   ///
-  /// @return the id of the writer, for [sampo.protocol.WriteId]
+  /// @return the id of the writer, for [sampo.raft.WriteId]
   public CompletableFuture<Long> registerWriter(Caller caller) {
     var writer = RegisterWriter.newBuilder().setWriter(writerIds.nextLong());
     return raftRequests.propose(

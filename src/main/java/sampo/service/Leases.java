@@ -1,6 +1,6 @@
 package sampo.service;
 
-import actors.lease.Lessor;
+import actors.Lessor;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,10 +2,10 @@ package sampo.wire;
 
 import static sampo.wire.Encoding.readMemberId;
 
-import actors.lease.Lessor.Answers;
-import actors.lease.Lessor.NotLeading;
-import actors.lease.Lessor.Questions;
-import actors.lease.Lessor.Rpc;
+import actors.Lessor.Answers;
+import actors.Lessor.NotLeading;
+import actors.Lessor.Questions;
+import actors.Lessor.Rpc;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -15,7 +15,7 @@ import java.util.List;
 import sampo.state.lease.LeaseAnswer;
 import sampo.state.lease.LeaseQuestion;
 
-/// The codecs of the messages of `actors.lease.Lessor`: sender, id, then the other fields.
+/// The codecs of the messages of `actors.Lessor`: sender, id, then the other fields.
 final class LessorCodecs {
 
   static final List<Codec<? extends Rpc>> ALL =

@@ -1,7 +1,7 @@
 package sampo.client;
 
+import actors.Lessor;
 import actors.Raft;
-import actors.lease.Lessor;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import actors.Applier;
+import actors.Lessor;
 import actors.Raft;
-import actors.lease.Lessor;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package sampo.service;
 
+import actors.Lessor;
+import actors.LessorState;
 import actors.Raft;
 import actors.RaftStatus;
 import actors.RoleName;
-import actors.lease.Lessor;
-import actors.lease.LessorState;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;

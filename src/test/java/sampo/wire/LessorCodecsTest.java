@@ -1,6 +1,6 @@
 package sampo.wire;
 
-import actors.lease.Lessor;
+import actors.Lessor;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;

@@ -9,7 +9,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
-import sampo.protocol.WriteId;
+import sampo.raft.WriteId;
 
 /// The binary format of each message of [AskProtocol].
 ///

@@ -5,7 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.protocol.Coded;
-import sampo.protocol.WriteId;
+import sampo.raft.WriteId;
 
 /// The messages between a member and clients in other actor systems.
 ///

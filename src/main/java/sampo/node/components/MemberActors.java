@@ -2,11 +2,11 @@ package sampo.node.components;
 
 import actors.Applier;
 import actors.Guardian;
+import actors.Lessor;
 import actors.Raft;
 import actors.RaftContext;
 import actors.exchange.HashExchange;
 import actors.exchange.ReportExchange;
-import actors.lease.Lessor;
 import actors.peers.Handshake;
 import actors.peers.JoinRequests;
 import actors.peers.RemotePeers;

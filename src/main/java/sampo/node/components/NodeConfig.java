@@ -1,7 +1,7 @@
 package sampo.node.components;
 
+import actors.LessorState;
 import actors.RaftSettings;
-import actors.lease.LessorState;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;

@@ -3,7 +3,7 @@ package sampo.service.request;
 import java.net.SocketAddress;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import sampo.protocol.WriteId;
+import sampo.raft.WriteId;
 
 /// The sender of a request, and its connection.
 ///

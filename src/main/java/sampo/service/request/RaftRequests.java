@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
-import sampo.protocol.WriteId;
+import sampo.raft.WriteId;
 import sampo.raft.proposal.DeferredRead;
 import sampo.raft.proposal.PendingReplies;
 import sampo.raft.proposal.ProposalBatch;

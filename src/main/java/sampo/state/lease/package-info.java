@@ -12,8 +12,8 @@
 /// - [sampo.state.lease.LeaseQuestion] and [sampo.state.lease.LeaseAnswer]: requests to the leader
 ///   to renew a lease or to return its remaining time.
 /// - `sampo.service.Leases`: etcd's Lease service, which receives the requests of clients.
-/// - `actors.lease.Lessor`: the actor of each member that has the deadlines while the member leads,
-///   and forwards requests to the leader otherwise. `actors.lease.LessorState` is its behaviour.
+/// - `actors.Lessor`: the actor of each member that has the deadlines while the member leads, and
+///   forwards requests to the leader otherwise. `actors.LessorState` is its behaviour.
 /// - `sampo.wire.LessorCodecs`: the bytes of the messages between the lessors of the members.
 /// - `sampo.state.apply.StateMachine`: applies grants, revocations, expiries and checkpoints.
 ///

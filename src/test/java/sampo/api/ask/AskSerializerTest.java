@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import sampo.client.Application;
 import sampo.etcd.EtcdError;
-import sampo.protocol.WriteId;
+import sampo.raft.WriteId;
 
 /// The binary format between client and member, in an application that has only `reference.conf`.
 final class AskSerializerTest {

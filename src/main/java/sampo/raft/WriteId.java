@@ -1,4 +1,4 @@
-package sampo.protocol;
+package sampo.raft;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package actors.lease;
+package actors;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
-package actors.lease;
+package actors;
 
-import actors.Raft;
-import actors.RaftStatus;
 import actors.peers.Peers;
 import com.google.protobuf.ByteString;
 import java.time.Duration;

@@ -1,10 +1,7 @@
-package actors.lease;
+package actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import actors.Raft;
-import actors.RaftStatus;
-import actors.RoleName;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;

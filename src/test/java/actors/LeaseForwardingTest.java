@@ -1,4 +1,4 @@
-package actors.lease;
+package actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package actors.lease;
+package actors;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
-package actors.lease;
+package actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import actors.lease.Lessor.Message;
+import actors.Lessor.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.Effect;

@@ -1,6 +1,6 @@
-package actors.lease;
+package actors;
 
-import actors.lease.Lessor.Message;
+import actors.Lessor.Message;
 import actors.peers.PeerMessage;
 import java.time.Duration;
 import java.util.List;
