@@ -21,7 +21,6 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import sampo.config.ApplicationConf;
-import sampo.node.components.PekkoManifests;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
@@ -53,7 +52,7 @@ public final class JournalNode implements AutoCloseable {
 
   static JournalNode start(Path directory, JournalStore.Applied applied, Map<String, ?> more) {
     Config config = config(directory, more);
-    var system = ActorSystem.create(Behaviors.empty(), "journal", PekkoManifests.setup(config));
+    var system = ActorSystem.create(Behaviors.empty(), "journal", config);
     return new JournalNode(ActorTestKit.create(system), JournalSettings.of(config), applied);
   }
 

@@ -2,7 +2,6 @@ package sampo.cli;
 
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -142,15 +141,8 @@ public final class Main {
 
   /// Starts the log, runs a command, and returns its exit code.
   static int run(LogSettings.Format log, String... args) {
-    var libraries = CompletableFuture.<Void>completedFuture(null);
-    if (isClientCommand(args)) {
-      libraries = Libraries.start();
-    } else {
-      Logging.start(log);
-    }
-    var program = commandLine(args);
-    libraries.join();
-    return program.execute(args);
+    Logging.start(log);
+    return commandLine(args).execute(args);
   }
 
   /// Whether a command line begins with a client command, or with an option before one.

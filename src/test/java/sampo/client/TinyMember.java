@@ -28,7 +28,6 @@ import sampo.etcd.etcdserverpb.Member;
 import sampo.memory.ReadBudget;
 import sampo.metrics.Metrics;
 import sampo.metrics.PromotionMetrics;
-import sampo.node.components.PekkoManifests;
 import sampo.raft.MemberId;
 import sampo.raft.proposal.PendingReplies;
 import sampo.raft.proposal.RequestIds;
@@ -68,7 +67,7 @@ public final class TinyMember implements AutoCloseable {
   TinyMember(TinyCluster cluster, long id, Config config) {
     this.cluster = cluster;
     this.id = id;
-    this.system = ActorSystem.create(Behaviors.empty(), "sampo", PekkoManifests.setup(config));
+    this.system = ActorSystem.create(Behaviors.empty(), "sampo", config);
     var _ = system.systemActorOf(guarded(keeper()), AskProtocol.NAME, Props.empty());
   }
 

@@ -77,9 +77,6 @@ public final class Server implements Callable<Integer> {
     SampoNode member = start.start(configuration.settings());
     Logging.writeInBackground();
     HeapReturn.start();
-    if (Logging.isUsuallyJson()) {
-      FirstCall.begin(configuration.settings());
-    }
     SystemdNotice systemd = SystemdNotice.of(System.getenv());
     var _ =
         member

@@ -87,14 +87,6 @@ final class ApplicationConfTest {
     assertThat(member.getBoolean("pekko.remote.artery.untrusted-mode")).isTrue();
   }
 
-  /// Pekko warns of modules with different versions, which it finds by their manifests.
-  @Test
-  void aMemberSeesTheManifestsOfPekko() throws IOException {
-    assertThat(Collections.list(new PekkoManifests().getResources("META-INF/MANIFEST.MF")))
-        .isNotEmpty()
-        .allSatisfy(manifest -> assertThat(manifest.getPath()).contains("pekko"));
-  }
-
   @Test
   void theSettingsOfAMemberDoNotReachThePekkoOfTheApplication() {
     var application = ConfigFactory.load();
