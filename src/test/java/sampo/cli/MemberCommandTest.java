@@ -67,7 +67,9 @@ final class MemberCommandTest {
   @ParameterizedTest
   @ValueSource(strings = {"-w=simple", "-w=json --hex"})
   void printsWhatEtcdctlPrints(String format) throws Exception {
-    assumeTrue(!ETCDCTL.isEmpty() && Files.isExecutable(Path.of(ETCDCTL)), "no etcdctl 3.7");
+    assumeTrue(
+        !ETCDCTL.isEmpty() && Files.isExecutable(Path.of(ETCDCTL)),
+        "-Dprocess.newest-etcdctl names no program");
     var expected = run(this::etcdctl, format);
     var printed = run(this::sampo, format);
     for (int i = 0; i < expected.size(); i++) {
