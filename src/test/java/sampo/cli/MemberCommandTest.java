@@ -7,10 +7,13 @@ import com.google.gson.JsonParser;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +58,16 @@ final class MemberCommandTest {
         .map(line -> line.substring(0, line.indexOf(',')))
         .findFirst()
         .orElse("");
+  }
+
+  /// A member serves before it has published its name.
+  @BeforeEach
+  void awaitTheNameOfTheMember() {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .pollDelay(Duration.ZERO)
+        .pollInSameThread()
+        .until(() -> !id("started").isEmpty());
   }
 
   @AfterEach
