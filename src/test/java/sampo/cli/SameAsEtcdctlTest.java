@@ -56,6 +56,7 @@ final class SameAsEtcdctlTest {
   private final String endpoint;
 
   SameAsEtcdctlTest(SampoNode node, URI member) {
+    node.whenReady().toCompletableFuture().join(); // until then the member list lacks its URLs
     this.node = node;
     endpoint = member.getHost() + ":" + member.getPort();
   }
