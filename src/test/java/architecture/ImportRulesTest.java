@@ -93,7 +93,13 @@ final class ImportRulesTest {
           List.of("sampo.api.ask"),
           List.of("sampo.raft"),
           List.of("sampo.net", "sampo.remoting"),
-          List.of("sampo.bolt", "sampo.etcd", "sampo.protocol", "sampo.text", "sampo.threads"));
+          List.of(
+              "sampo.bolt",
+              "sampo.etcd",
+              "sampo.fairness",
+              "sampo.protocol",
+              "sampo.text",
+              "sampo.threads"));
 
   /// The messages of etcd's API and of the log. Every package may import them.
   private static final List<String> GENERATED =

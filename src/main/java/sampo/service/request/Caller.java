@@ -3,6 +3,7 @@ package sampo.service.request;
 import java.net.SocketAddress;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import sampo.fairness.Flow;
 import sampo.raft.WriteId;
 
 /// The sender of a request, and its connection.
@@ -37,6 +38,16 @@ public record Caller(
   /// This caller with its address.
   public Caller from(@Nullable SocketAddress client) {
     return new Caller(thread, identity, completion, write, client);
+  }
+
+  /// The user and the connection by which the caller gets its share of a saturated resource. Only a
+  /// proved name counts, so that a client cannot multiply its share by inventing tokens.
+  public Flow flow(Permissions permissions) {
+    var user = permissions.userOf(this);
+    if (user.isEmpty() && identity instanceof Credentials(var _, String certificateName)) {
+      user = certificateName;
+    }
+    return new Flow(user, address);
   }
 
   /// Reports when a call has completed: its response has been sent or discarded, and uses no more

@@ -1,0 +1,6 @@
+/// The order in which waiting work gets a saturated resource. The package has no threads, locks or
+/// clocks: the owner of a resource locks its [sampo.fairness.FairQueue] and passes the time.
+@NullMarked
+package sampo.fairness;
+
+import org.jspecify.annotations.NullMarked;
