@@ -117,16 +117,27 @@ read_memory() {
   done 2>/dev/null <"${1:-}/proc/self/cgroup" || true
 }
 
-# Sets heap to the size for the heap of a member, unless SAMPO_HEAP does: the usual 512 MiB, or what the memory of this
-# process leaves. A member needs 240 MiB beside the heap, and cannot start with less than 64 MiB.
+# Sets heap to the largest heap of a member, unless SAMPO_HEAP does, and direct to its largest direct memory in MiB.
+#
+# The heap may take half of the memory, or of the member's share if SAMPO_LOCAL_MEMBERS run on this machine; the rest is
+# for buffers and the page cache. It stays below the size at which references need twice the memory. It has at least
+# 512 MiB if that leaves the 240 MiB that a member needs beside it, and a member cannot start with less than 64 MiB.
 choose_heap() {
+  local members=${SAMPO_LOCAL_MEMBERS:-1} share size=0
+  [[ $members =~ ^[1-9][0-9]{0,3}$ ]] || die "SAMPO_LOCAL_MEMBERS is the number of members on this machine, not \"$members\""
+  share=$((memory / members))
   heap=${SAMPO_HEAP:-}
   if [[ -z $heap ]]; then
-    heap=512
-    if ((memory > 0 && memory - 240 < heap)); then heap=$((memory - 240)); fi
-    if ((heap < 64)); then heap=64; fi
-    heap+=m
+    size=$((share / 2 > 28672 ? 28672 : share / 2 < 512 ? 512 : share / 2))
+    if ((memory > 0 && memory - 240 < size)); then size=$((memory - 240)); fi
+    if ((size < 64)); then size=64; fi
+    heap=${size}m
+  elif [[ $heap =~ ^([1-9][0-9]{0,8})([mMgG])$ ]]; then
+    size=${BASH_REMATCH[1]}
+    [[ ${BASH_REMATCH[2]} == [mM] ]] || size=$((size * 1024))
   fi
+  direct=$(((share - size < size ? share - size : size) / 2))
+  if ((direct < 256)); then direct=256; fi
 }
 
 # Whether the jar is missing or older than its sources.

@@ -107,8 +107,6 @@ spec:
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - name: SAMPO_HEAP
-              value: 512m
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}

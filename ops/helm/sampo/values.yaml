@@ -70,7 +70,7 @@ autoCompactionMode: "" # periodic or revision
 autoCompactionRetention: ""
 initialClusterToken: etcd-cluster-k8s
 logLevel: info
-# The heap of the JVM, such as 2g. Without it, a member takes 512m, or what the memory limit leaves.
+# The largest heap of the JVM, such as 2g. Without it, the heap may grow to half of the memory limit (docs/sizing.md).
 heap: ""
 
 # Any other setting of a member, as a variable: ETCD_QUOTA_BACKEND_BYTES for --quota-backend-bytes

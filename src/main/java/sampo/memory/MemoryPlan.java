@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import sampo.config.InvalidSettings;
 
 /// How the memory of a member is divided, so that clients can never make it hold more than there
@@ -21,6 +20,11 @@ import sampo.config.InvalidSettings;
 ///    direct memory.
 ///
 /// The limits are settings in `application.conf`: a size, or a part of the heap in percent.
+///
+/// A heap that `ops/sampo` has derived from the memory of the machine is only a limit, and a small
+/// cluster must stay small on a large machine. Caches fill whatever they get, so the percentages of
+/// the [Part]s then refer to at most [#USUAL_HEAP]. Those of the index and of responses, which take
+/// only what data and requests need, always refer to the whole heap.
 public record MemoryPlan(Config config, long heap, long direct, int members) {
 
   /// A part of the heap with a limit of its own.
@@ -45,6 +49,11 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
 
   private static final String LARGE_READS = "sampo.limits.large-read-bytes";
   private static final String INDEX = "sampo.store.index-memory";
+
+  /// The setting by which `ops/sampo` says that no operator has chosen the size of the heap.
+  private static final String AUTOMATIC_HEAP = "sampo.automatic-heap";
+
+  private static final long USUAL_HEAP = 512L << 20;
 
   /// Classes, actors, and buffers of the size of a request.
   static final long PROGRAM_BYTES = 32L << 20;
@@ -80,19 +89,20 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
   }
 
   static MemoryPlan of(Config config, long heap, long direct, int members) {
-    var settings =
-        Stream.concat(
-                Arrays.stream(Part.values()).map(Part::setting), Stream.of(LARGE_READS, INDEX))
-            .toList();
-    var sizes = config;
-    for (var setting : settings) {
-      sizes = sizes.withValue(setting, ConfigValueFactory.fromAnyRef(bytes(config, setting, heap)));
+    boolean automatic = config.hasPath(AUTOMATIC_HEAP) && config.getBoolean(AUTOMATIC_HEAP);
+    var sizes = inBytes(inBytes(config, LARGE_READS, heap), INDEX, heap);
+    for (var part : Part.values()) {
+      sizes = inBytes(sizes, part.setting(), automatic ? Math.min(heap, USUAL_HEAP) : heap);
     }
     var plan = new MemoryPlan(sizes, heap, direct, members);
     if (plan.shared() < MIN_SHARED_BYTES) {
       throw new InvalidSettings(plan.tooSmall());
     }
     return plan;
+  }
+
+  private static Config inBytes(Config config, String setting, long heap) {
+    return config.withValue(setting, ConfigValueFactory.fromAnyRef(bytes(config, setting, heap)));
   }
 
   /// The size of a setting: a number of bytes, or a part of the heap in percent.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,18 @@ final class MemoryPlanTest {
     var clients = clients(plan, plan.indexLimit());
     assertThat(clients.calls().limit()).isGreaterThan(1 << 20);
     assertThat(plan.indexLimit() + clients.calls().limit()).isLessThanOrEqualTo(plan.shared());
+  }
+
+  @Test
+  void anAutomaticHeapGrowsForKeysAndResponsesButNotForCaches() {
+    var automatic = CONFIG.withValue("sampo.automatic-heap", ConfigValueFactory.fromAnyRef(true));
+    var plan = MemoryPlan.of(automatic, 12L << 30, 6L << 30, 3);
+    for (var part : MemoryPlan.Part.values()) {
+      assertThat(plan.limit(part)).isEqualTo(plan(512).limit(part));
+      assertThat(plan(4096).limit(part)).isGreaterThan(7 * plan.limit(part));
+    }
+    assertThat(plan.indexLimit()).isEqualTo(6L << 30);
+    assertThat(clients(plan, 0).calls().claimLimit()).isGreaterThan(1L << 30);
   }
 
   @Test
