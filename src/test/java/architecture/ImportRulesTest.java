@@ -92,7 +92,7 @@ final class ImportRulesTest {
           List.of("sampo.tools.verify"),
           List.of("sampo.api.ask"),
           List.of("sampo.raft"),
-          List.of("sampo.net", "sampo.remoting"),
+          List.of("sampo.destination", "sampo.net", "sampo.remoting"),
           List.of(
               "sampo.bolt",
               "sampo.etcd",

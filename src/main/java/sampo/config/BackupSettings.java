@@ -2,14 +2,19 @@ package sampo.config;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import sampo.destination.Destination;
+import sampo.destination.Location;
 
-/// The backups that a member saves by itself.
+/// The backups that a member saves automatically.
 ///
-/// @param folder null for none (`--backup-dir`)
+/// @param location null for none (`--backup-dir`)
 /// @param interval the time between two backups (`--backup-interval`)
 /// @param keep the number of backups that stay (`--backup-keep`)
-public record BackupSettings(@Nullable Path folder, Duration interval, int keep) {
+/// @param continuous whether the changes between backups are archived (`--backup-continuous`)
+public record BackupSettings(
+    @Nullable Location location, Duration interval, int keep, boolean continuous) {
 
   /// @throws InvalidSettings if a value is wrong
   public BackupSettings {
@@ -21,10 +26,21 @@ public record BackupSettings(@Nullable Path folder, Duration interval, int keep)
     }
   }
 
-  /// Refuses a folder whose backups would be lost together with the data.
+  /// Opens the [#location], which must be set, without accessing it yet.
+  public Destination open() {
+    return Objects.requireNonNull(location).open();
+  }
+
+  /// The local directory of the backups; null if there is none.
+  public @Nullable Path folder() {
+    return location instanceof Location.Directory(var path) ? path : null;
+  }
+
+  /// Rejects a directory whose backups would be lost together with the data.
   ///
   /// @throws InvalidSettings if the backups are in the data folder
   void requireOutside(Path dataDir) {
+    Path folder = folder();
     if (folder != null
         && folder.toAbsolutePath().normalize().startsWith(dataDir.toAbsolutePath().normalize())) {
       throw new InvalidSettings(

@@ -1,13 +1,14 @@
 package sampo.config.flags;
 
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import sampo.config.BackupSettings;
 import sampo.config.InvalidSettings;
+import sampo.destination.Location;
 
-/// The flags of the backups that a member saves by itself. etcd has none.
+/// The flags of the backups that a member saves automatically. etcd has none.
 final class BackupFlags {
 
   private static final Duration DEFAULT_INTERVAL = Duration.ofHours(6);
@@ -17,7 +18,7 @@ final class BackupFlags {
       names = "--backup-dir",
       paramLabel = "DIR",
       description = "Directory in which this member saves backups automatically (default: none).")
-  private @Nullable Path folder;
+  private @Nullable String location;
 
   @Option(
       names = "--backup-interval",
@@ -32,13 +33,34 @@ final class BackupFlags {
       description = "Number of backups of this member to keep in --backup-dir (default: 8).")
   private @Nullable Integer keep;
 
+  @Option(
+      names = "--backup-continuous",
+      arity = "0..1",
+      fallbackValue = "true",
+      description = "Also archive every committed change in --backup-dir (default: false).")
+  private boolean continuous;
+
   /// @throws InvalidSettings if a value is wrong, or has no effect
   BackupSettings settings() {
-    if (folder == null && (interval != null || keep != null)) {
+    if (location == null && (interval != null || keep != null)) {
       throw new InvalidSettings(
           "--backup-interval and --backup-keep need --backup-dir, the folder of the backups");
     }
+    if (location == null && continuous) {
+      throw new InvalidSettings("--backup-continuous needs --backup-dir");
+    }
     return new BackupSettings(
-        folder, interval == null ? DEFAULT_INTERVAL : interval, keep == null ? DEFAULT_KEEP : keep);
+        location == null ? null : parsed("--backup-dir", location, Location::parse),
+        interval == null ? DEFAULT_INTERVAL : interval,
+        keep == null ? DEFAULT_KEEP : keep,
+        continuous);
+  }
+
+  private static <T> T parsed(String flag, String text, Function<String, T> parser) {
+    try {
+      return parser.apply(text);
+    } catch (IllegalArgumentException invalid) {
+      throw new InvalidSettings(flag + ": " + invalid.getMessage());
+    }
   }
 }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.config.BackupSettings;
+import sampo.destination.Location;
 import sampo.state.backup.BackupFile;
 import sampo.state.backup.BackupFile.Digest;
 import sampo.state.backup.EtcdBackup;
@@ -47,7 +48,8 @@ final class ScheduledBackupsTest {
             () -> isCorrupt,
             () -> new EtcdBackup(random.store()),
             Throttle.FULL);
-    var settings = new BackupSettings(folder.resolve("saved"), INTERVAL, keep);
+    var settings =
+        new BackupSettings(new Location.Directory(folder.resolve("saved")), INTERVAL, keep, false);
     return new ScheduledBackups(settings, files, member, () -> now);
   }
 
