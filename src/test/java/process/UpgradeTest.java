@@ -44,7 +44,7 @@ final class UpgradeTest {
       underLoad(
           cluster,
           load -> {
-            upgrade(cluster, Program.SAMPO_0_2_0, ": 0.2.0", load);
+            upgrade(cluster, Program.SAMPO_0_2_0, "m2 and m3: 0.2.0", load);
             assertThat(doctor(Program.SAMPO_0_2_0, cluster.members().getFirst()))
                 .contains("Members asked: 3.");
             goBack(cluster, Program.SAMPO_0_2_0, load);
@@ -58,7 +58,7 @@ final class UpgradeTest {
 
     @Test
     void aClusterIsUpgradedAndLosesNothing() {
-      underLoad(cluster, load -> upgrade(cluster, Program.SAMPO_0_1_0, ": 0.1.0", load));
+      underLoad(cluster, load -> upgrade(cluster, Program.SAMPO_0_1_0, "m3: 0.1.0", load));
     }
   }
 
@@ -89,7 +89,7 @@ final class UpgradeTest {
       replace(cluster, member, Program.SAMPO, load);
       if (member == cluster.members().getFirst()) {
         assertThat(doctor(Program.SAMPO, member))
-            .contains("(versions-differ)", "m1: " + SampoVersion.CURRENT, "m3" + named);
+            .contains("(versions-differ)", "m1: " + SampoVersion.CURRENT, named);
       }
     }
     assertThat(doctor(Program.SAMPO, cluster.members().getFirst()))

@@ -39,8 +39,10 @@ public final class ClusterDiagnosis {
   private final List<Finding> findings = new ArrayList<>();
 
   private ClusterDiagnosis(List<Answer> answers, Map<String, String> silent) {
-    this.answers = answers;
-    this.silent = silent;
+    // Members are listed by their ids. Findings name them in the order of their names.
+    this.answers =
+        answers.stream().sorted(Comparator.comparing(answer -> answer.health.member())).toList();
+    this.silent = new TreeMap<>(silent);
   }
 
   /// All findings, those of the members included, those that need action first.
@@ -189,11 +191,10 @@ public final class ClusterDiagnosis {
     Function<Health, String> version =
         member -> Objects.requireNonNullElse(member.sampoVersion(), "0.2.0");
     var withoutReports =
-        new TreeMap<>(silent)
-            .entrySet().stream()
-                .filter(member -> member.getValue().endsWith(NO_REPORTS))
-                .map(member -> ", " + member.getKey() + ": 0.1.0, unless sampo.dashboard is off")
-                .collect(Collectors.joining());
+        silent.entrySet().stream()
+            .filter(member -> member.getValue().endsWith(NO_REPORTS))
+            .map(member -> ", " + member.getKey() + ": 0.1.0, unless sampo.dashboard is off")
+            .collect(Collectors.joining());
     if (values(version).size() > 1 || (!answers.isEmpty() && !withoutReports.isEmpty())) {
       add(
           "versions-differ",

@@ -156,6 +156,16 @@ final class DiagnosisTest {
         .contains("versions-differ");
   }
 
+  @Test
+  void theOrderOfTheResponsesChangesNoFinding() {
+    var shuffled = List.of(member(3, null), member(1, "0.3.0"), member(2, null));
+    assertThat(ClusterDiagnosis.of(shuffled, Map.of()))
+        .singleElement()
+        .extracting(Finding::text)
+        .asString()
+        .contains("m1: 0.3.0, m2 and m3: 0.2.0");
+  }
+
   private static Answer member(int number) {
     return member(number, "0.3.0");
   }
