@@ -61,12 +61,13 @@ final class TxnScript {
   /// in `value("doc") = "{"n":1}"`, which etcdctl cuts at the second quote. A second comparison on
   /// the line is not taken for a part of it.
   private static String operand(LineScanner scanner) {
+    boolean isLiteral = scanner.remainder().matches("(?s)\"[^\\\\]*+");
     String operand = scanner.string();
-    String rest = scanner.upTo("\\");
-    if (rest.isEmpty() && scanner.isAtEnd()) {
+    String rest = scanner.remainder();
+    if (scanner.isAtEnd()) {
       return operand;
     }
-    if (!scanner.isAtEnd() || !rest.endsWith("\"") || rest.contains("(\"")) {
+    if (!isLiteral || !rest.endsWith("\"") || rest.contains("(\"")) {
       throw new IllegalArgumentException("text follows the operand; write \\\" for a quote in it");
     }
     return operand + '"' + rest.substring(0, rest.length() - 1);

@@ -58,6 +58,11 @@ public final class LineScanner {
     return line.substring(begin, at);
   }
 
+  /// Returns the text that has not been read, without reading it.
+  public String remainder() {
+    return line.substring(at);
+  }
+
   public void expect(char next) {
     if (at == line.length() || line.charAt(at) != next) {
       long quotes = line.replaceAll("\\\\.", "").chars().filter(c -> c == '"').count();

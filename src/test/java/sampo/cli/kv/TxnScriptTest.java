@@ -85,6 +85,8 @@ final class TxnScriptTest {
   @ValueSource(
       strings = {
         "mod(k) = \"0\"",
+        "value(\"k\") = \"a\\nb\"c\"",
+        "value(\"k\") = `a`c\"",
         "mod(\"k\") == \"0\"",
         "mod(\"k\") = 0",
         "size(\"k\") = \"0\"",
