@@ -26,6 +26,7 @@ import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.raft.journal.JournalSettings;
 import sampo.raft.proposal.PendingReplies;
+import sampo.raft.proposal.ProposalGate;
 import sampo.state.apply.StateMachine;
 import sampo.state.mvcc.Store;
 
@@ -166,6 +167,7 @@ public final class Guardian {
                   applier,
                   guardianContext.fetchSnapshot(),
                   identity.dice(),
+                  proposal -> ProposalGate.stamp(proposal, System.currentTimeMillis()),
                   guardianContext.listeners().raft(),
                   identity.bootstrap()));
         });

@@ -132,7 +132,7 @@ final class LeaderProposals {
         changes.add(proposal);
         continue;
       }
-      var entry = Entry.proposal(++index, state.term(), proposal);
+      var entry = Entry.proposal(++index, state.term(), state.stamp(proposal));
       if (!piece.isEmpty() && bytes + entry.size() > state.settings().maxAppendBytes()) {
         write(piece);
         piece = new ArrayList<>();

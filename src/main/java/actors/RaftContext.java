@@ -1,8 +1,10 @@
 package actors;
 
 import actors.peers.Peers;
+import com.google.protobuf.ByteString;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import sampo.raft.MemberId;
@@ -15,6 +17,7 @@ import sampo.raft.Membership;
 ///   it is complete, this member starts again with it
 /// @param dice the source of randomness, for election timeouts. It comes from outside, so that a
 ///   simulation can repeat a run from its seed.
+/// @param stamp adds the current time to a proposal that this member appends as the leader
 public record RaftContext(
     MemberId self,
     Membership membership,
@@ -24,6 +27,7 @@ public record RaftContext(
     ActorRef<Applier.Message> applier,
     Consumer<MemberId> fetchSnapshot,
     RandomGenerator dice,
+    UnaryOperator<ByteString> stamp,
     Listener listener,
     Bootstrap bootstrap) {
 

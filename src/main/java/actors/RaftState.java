@@ -83,6 +83,11 @@ final class RaftState {
     }
   }
 
+  /// The data of the entry for a proposal.
+  ByteString stamp(ByteString proposal) {
+    return raftContext.stamp().apply(proposal);
+  }
+
   MemberId self() {
     return raftContext.self();
   }

@@ -92,6 +92,7 @@ final class TestMember {
             applier.getRef(),
             snapshotsFetched::add,
             dice,
+            proposal -> proposal,
             listener(),
             bootstrap);
     kit = BehaviorTestKit.create(Recovering.create(raftContext));

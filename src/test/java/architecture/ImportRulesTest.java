@@ -91,7 +91,7 @@ final class ImportRulesTest {
           List.of("sampo.tools.verify.watches"),
           List.of("sampo.tools.verify"),
           List.of("sampo.api.ask"),
-          List.of("sampo.raft"),
+          List.of("sampo.history", "sampo.raft"),
           List.of("sampo.destination", "sampo.net", "sampo.remoting"),
           List.of(
               "sampo.bolt",

@@ -492,6 +492,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
                       applier.ref(),
                       this::fetchSnapshot,
                       random(),
+                      proposal -> proposal,
                       this,
                       new RaftContext.Bootstrap(lostDisk, true, false, false, _ -> true))));
       var last = new EntryId(store.appliedIndex(), store.appliedTerm());

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import sampo.etcd.EtcdError;
 import sampo.raft.proposal.wire.Proposal;
 
@@ -27,6 +28,9 @@ public final class ProposalGate {
 
   /// The two bytes of the encoded tag of a change of the members, the first one in the lower byte.
   private static final int MEMBER_CHANGE_TAG = 0xea | 1 << 8;
+
+  /// Up to this size, copying a proposal costs less than parsing it from two arrays.
+  private static final int MAX_COPIED_BYTES = 32 << 10;
 
   private static final Parser<Proposal> KNOWN_FIELDS =
       DiscardUnknownFieldsParser.wrap(Proposal.parser());
@@ -90,6 +94,21 @@ public final class ProposalGate {
 
   private static Proposal parse(ByteString encoded) throws InvalidProtocolBufferException {
     return parse(KNOWN_FIELDS, encoded, true);
+  }
+
+  /// Adds the leader's time to a proposal that has passed the gate, without parsing it: protobuf
+  /// merges concatenated messages, and the last value of a field wins.
+  ///
+  /// @param millis since the epoch
+  public static ByteString stamp(ByteString proposal, long millis) {
+    byte[] time = Proposal.newBuilder().setAppendTime(millis).build().toByteArray();
+    if (proposal.size() > MAX_COPIED_BYTES) {
+      return proposal.concat(UnsafeByteOperations.unsafeWrap(time));
+    }
+    byte[] both = new byte[proposal.size() + time.length];
+    proposal.copyTo(both, 0);
+    System.arraycopy(time, 0, both, proposal.size(), time.length);
+    return UnsafeByteOperations.unsafeWrap(both);
   }
 
   /// Parses the data of an entry.

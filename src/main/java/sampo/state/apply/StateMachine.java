@@ -59,9 +59,17 @@ public final class StateMachine {
   public Message apply(Batch batch, Proposal proposal) {
     auth.checkPermission(proposal, leases::keys);
     alarms.check(proposal);
-    return proposal.hasWrite()
-        ? writers.once(batch, proposal, () -> applyAllowed(batch, proposal))
-        : applyAllowed(batch, proposal);
+    long before = batch.revision();
+    try {
+      return proposal.hasWrite()
+          ? writers.once(batch, proposal, () -> applyAllowed(batch, proposal))
+          : applyAllowed(batch, proposal);
+    } finally {
+      // A proposal whose response is lost has taken effect too.
+      if (proposal.getAppendTime() > 0) {
+        batch.recordTime(before, proposal.getAppendTime(), proposal.getUser());
+      }
+    }
   }
 
   private Message applyAllowed(Batch batch, Proposal proposal) {

@@ -105,7 +105,7 @@ public final class BackupSource implements AutoCloseable {
     rows.visit(payload);
     if (payload.isEmpty()) {
       if (then == Part.TABLES) {
-        rows.seek(RowKey.FIRST_TABLE);
+        rows.seek(RowKey.FIRST_TIME);
       }
       part = then;
       return next();
@@ -149,7 +149,9 @@ public final class BackupSource implements AutoCloseable {
     @Override
     public boolean visit(byte[] row, byte[] value) {
       boolean wanted =
-          part == Part.REVISIONS ? RowKey.isRevision(row) : row[0] == RowKey.FIRST_TABLE[0];
+          part == Part.REVISIONS
+              ? RowKey.isRevision(row)
+              : RowKey.isTime(row) || row[0] == RowKey.FIRST_TABLE[0];
       if (!wanted) {
         return false;
       }

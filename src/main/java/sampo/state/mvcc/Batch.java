@@ -21,6 +21,7 @@ import sampo.etcd.etcdserverpb.ResponseOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.history.OpenMark;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
@@ -47,6 +48,7 @@ public final class Batch {
   private final Writer writer;
   private final List<Backend.Rows> tableChanges = new ArrayList<>();
   private boolean synced;
+  private OpenMark time;
   private final List<Runnable> undo = new ArrayList<>();
   private boolean responding = true;
   private long responseBytes;
@@ -57,6 +59,7 @@ public final class Batch {
     this.base = base;
     this.leases = leases;
     this.writer = new Writer(base, leases);
+    this.time = store.times().newest();
   }
 
   /// Sets whether a client of this member waits for the responses to the next proposals. If not,
@@ -208,6 +211,31 @@ public final class Batch {
     tableChanges.add(sink -> sink.delete(RowKey.inTable(table, key)));
   }
 
+  /// Records the time and the user of the last proposal in [RevisionTimes].
+  ///
+  /// @param before the revision before that proposal
+  /// @param millis the time at which the leader appended it, since the epoch
+  public void recordTime(long before, long millis, String user) {
+    OpenMark previous = time;
+    OpenMark next = previous.next(before, revision(), millis, user, deletionsAfter(before));
+    if (next.number() != previous.number()) {
+      if (!previous.equals(store.times().newest())) {
+        tableChanges.add(sink -> RevisionTimes.write(previous, sink));
+      }
+      tableChanges.add(sink -> RevisionTimes.trim(next.number(), sink));
+    }
+    time = next;
+  }
+
+  private int deletionsAfter(long revision) {
+    List<Change> changes = writer.changes();
+    int deletions = 0;
+    for (int i = changes.size() - 1; i >= 0 && changes.get(i).main() > revision; i--) {
+      deletions += changes.get(i) instanceof Change.Deletion ? 1 : 0;
+    }
+    return deletions;
+  }
+
   /// The store revision after the proposals so far.
   public long revision() {
     return writer.revision();
@@ -227,7 +255,7 @@ public final class Batch {
     long compactRevision = writer.compactRevision();
     StoreHead head = new StoreHead(revision(), compactRevision, appliedIndex, appliedTerm);
     CommittedState next = new CommittedState(store, writer.index(), head);
-    store.commit(base, next, this::write, synced);
+    store.commit(base, next, this::write, time, synced);
     store.events().append(writer.changes());
   }
 
@@ -236,6 +264,9 @@ public final class Batch {
       sink.put(RowKey.of(change.keyRevision()), change.row());
     }
     tableChanges.forEach(change -> change.into(sink));
+    if (!time.equals(store.times().newest())) {
+      RevisionTimes.write(time, sink);
+    }
   }
 
   private ResponseOp runOperation(RequestOp operation) {

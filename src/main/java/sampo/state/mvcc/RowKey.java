@@ -14,6 +14,7 @@ import sampo.state.mvcc.index.KeyRevision;
 /// - `s`: the [StoreHead] of the last batch. `sd`: the one of the last synced batch. `si`: the one
 ///   that the store had when it was received from another member. These rows belong to one member
 ///   and are in no backup.
+/// - `sm` number: a row of [RevisionTimes].
 /// - `t` table 0 key: a row of a table beside the keys.
 ///
 /// The rows of the head sort after those of revisions. LevelDB can then move files of old revisions
@@ -32,6 +33,10 @@ public final class RowKey {
 
   /// The prefix of the rows of revisions.
   static final byte[] FIRST_REVISION = {'k'};
+
+  /// The prefix of the rows of [RevisionTimes]. They sort before the tables, so that no release
+  /// includes them in a hash.
+  static final byte[] FIRST_TIME = {'s', 'm'};
 
   /// The prefix of the rows of tables.
   static final byte[] FIRST_TABLE = {'t'};
@@ -67,6 +72,10 @@ public final class RowKey {
 
   static boolean isRevision(byte[] row) {
     return row[0] == 'k';
+  }
+
+  static boolean isTime(byte[] row) {
+    return row.length > 1 && row[0] == FIRST_TIME[0] && row[1] == FIRST_TIME[1];
   }
 
   /// Whether a row that begins with `k` has the format of [#of].

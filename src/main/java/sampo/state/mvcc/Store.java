@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import sampo.history.OpenMark;
 import sampo.state.mvcc.index.IndexEdit;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
@@ -25,6 +26,7 @@ public final class Store implements AutoCloseable {
   private final LeaseCheck leases;
   private final CompactionSweep sweep = new CompactionSweep();
   private final EventLog events;
+  private final RevisionTimes times;
 
   /// The head of the last synced write. After a crash of the machine the store recovers to this
   /// head or to a later one.
@@ -47,6 +49,7 @@ public final class Store implements AutoCloseable {
     this.durable = recovery.durable();
     this.view = new View(this, new CommittedState(this, recovery.index(), recovery.head()));
     this.events = new EventLog(limits.eventLogBytes(), view.revision());
+    this.times = new RevisionTimes(backend, () -> view.revision());
   }
 
   /// Opens the store in `backend`. Puts with a lease fail, because there are no leases.
@@ -118,7 +121,8 @@ public final class Store implements AutoCloseable {
   }
 
   /// Writes the rows of a batch together with the new head, and publishes the new state.
-  void commit(CommittedState base, CommittedState next, Backend.Rows rows, boolean sync) {
+  void commit(
+      CommittedState base, CommittedState next, Backend.Rows rows, OpenMark time, boolean sync) {
     if (base != view.state()) {
       throw new IllegalStateException("another batch or slice was written since this one began");
     }
@@ -137,7 +141,13 @@ public final class Store implements AutoCloseable {
         };
     backend.write(withHead, sync);
     durable = sync ? head : durable;
+    times.publish(time);
     view = new View(this, next);
+  }
+
+  /// The times at which revisions were written.
+  public RevisionTimes times() {
+    return times;
   }
 
   /// The log of the newest events.
@@ -214,7 +224,7 @@ public final class Store implements AutoCloseable {
       }
       CommittedState next = new CommittedState(this, index.root(), before.head());
       removedBytes.addAndGet(before.index().weight - next.index().weight);
-      commit(before, next, sink -> delete(slice, sink), slice.endsWithinKey());
+      commit(before, next, sink -> delete(slice, sink), times.newest(), slice.endsWithinKey());
     }
     return sweep.done(slice);
   }

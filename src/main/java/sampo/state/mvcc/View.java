@@ -70,6 +70,11 @@ public final class View {
     return state.index().memory;
   }
 
+  /// The times at which revisions were written, also those after this view.
+  public RevisionTimes times() {
+    return store.times();
+  }
+
   CommittedState state() {
     return state;
   }

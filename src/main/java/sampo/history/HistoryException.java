@@ -1,0 +1,28 @@
+package sampo.history;
+
+/// The requested state of the past cannot be determined. The message is for the user.
+public final class HistoryException extends RuntimeException {
+
+  private static final long serialVersionUID = 1;
+
+  private final boolean tooOld;
+
+  /// The moment is invalid or ambiguous, whichever source is used.
+  public HistoryException(String message) {
+    this(message, false);
+  }
+
+  private HistoryException(String message, boolean tooOld) {
+    super(message);
+    this.tooOld = tooOld;
+  }
+
+  /// This source does not have the moment, but one that keeps more history may.
+  public static HistoryException tooOld(String message) {
+    return new HistoryException(message, true);
+  }
+
+  public boolean isTooOld() {
+    return tooOld;
+  }
+}

@@ -1,0 +1,214 @@
+package sampo.state.mvcc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import sampo.etcd.etcdserverpb.DeleteRangeRequest;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.OpenMark;
+import sampo.history.TimeMark;
+import sampo.storage.MemoryBackend;
+
+final class RevisionTimesTest {
+
+  private static final long START = 1_800_000_000_000L;
+  private static final Instant LATER = Instant.ofEpochMilli(START).plus(Duration.ofDays(100));
+
+  private MemoryBackend backend = new MemoryBackend();
+  private Store store = open();
+
+  private Store open() {
+    return Store.open(backend, StoreLimits.defaults());
+  }
+
+  private static void put(Batch batch, String key) {
+    var _ = batch.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+  }
+
+  /// Writes one revision at each time, in one batch. A negative time stands for an older leader.
+  private void write(String user, long... millis) {
+    var batch = store.begin();
+    for (long time : millis) {
+      put(batch, "k" + batch.revision() % 100);
+      if (time >= 0) {
+        batch.recordTime(batch.revision() - 1, START + time, user);
+      }
+    }
+    batch.commit(store.appliedIndex() + 1, 1);
+  }
+
+  private long at(long millis) {
+    return store.times().revisionAt(new Moment.At(Instant.ofEpochMilli(START + millis)), LATER);
+  }
+
+  private long ago(int seconds, long now) {
+    return store
+        .times()
+        .revisionAt(new Moment.Ago(Duration.ofSeconds(seconds)), Instant.ofEpochMilli(START + now));
+  }
+
+  private void transfer() throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    try (var source = store.snapshot()) {
+      for (byte[] chunk = source.next(); chunk != null; chunk = source.next()) {
+        bytes.write(chunk);
+      }
+    }
+    backend = new MemoryBackend();
+    var _ = new BackupStream(new ByteArrayInputStream(bytes.toByteArray())).install(backend);
+    store = open();
+  }
+
+  /// Any result must separate the earlier writes from the later ones, to a second.
+  @Test
+  void revisionOfTimeIsRightOrRejectedWhateverTheClockDoes() throws IOException {
+    int found = 0;
+    for (int seed = 0; seed < 60; seed++) {
+      var random = new Random(seed);
+      backend = new MemoryBackend();
+      store = open();
+      var times = new ArrayList<Long>();
+      long clock = 1_000_000;
+      while (times.size() < 150) {
+        long[] batch = new long[1 + random.nextInt(4)];
+        for (int i = 0; i < batch.length; i++) {
+          clock +=
+              seed % 2 == 1 && random.nextInt(40) == 0
+                  ? -random.nextInt(9000)
+                  : random.nextInt(900);
+          times.add(batch[i] = clock);
+        }
+        write("u" + random.nextInt(2), batch);
+        switch (random.nextInt(15)) {
+          case 0 -> store = open();
+          case 1 -> transfer();
+          default -> {}
+        }
+      }
+      for (long time = 1_001_000; time < clock + 3000; time += 370) {
+        long asked = time;
+        try {
+          int writes = (int) at(asked) - 1;
+          assertThat(times.subList(0, writes)).allMatch(written -> written <= asked);
+          assertThat(times.subList(writes, times.size()))
+              .allMatch(written -> written > asked - 2000);
+          found++;
+        } catch (HistoryException rejected) {
+          assertThat(seed % 2).as("seed %d: %s", seed, rejected).isOne();
+        }
+      }
+    }
+    assertThat(found).isGreaterThan(5000);
+  }
+
+  @Test
+  void timeThatTheClockShowedTwiceNamesBothRevisions() {
+    write("", 10_000, 20_000, 30_000, 15_000, 25_000, 35_000);
+    assertThatThrownBy(() -> at(22_000)).hasMessageContaining("revision 3 or 5");
+    assertThat(at(12_000)).isEqualTo(2);
+    assertThat(at(32_000)).isEqualTo(6);
+  }
+
+  @Test
+  void ageCountsOnlySinceTheClockSteppedBack() {
+    write("", 10_000, 90_000);
+    assertThatThrownBy(() -> ago(5, 20_000)).hasMessageContaining("ambiguous");
+    write("", 20_000, 30_000);
+    assertThat(ago(10, 35_000)).isEqualTo(4);
+    assertThatThrownBy(() -> ago(20, 35_000)).hasMessageContaining("ambiguous");
+  }
+
+  @Test
+  void revisionsOfAnOlderLeaderHaveNoTime() {
+    assertThatThrownBy(() -> at(0)).hasMessageContaining("no times");
+    write("", 10_000, -1, -1, 20_000, 30_000, -1);
+    assertThatThrownBy(() -> at(5000)).hasMessageContaining("older than");
+    assertThatThrownBy(() -> at(15_000)).hasMessageContaining("between 2 and 4");
+    assertThatThrownBy(() -> at(35_000)).hasMessageContaining("between 6 and 7");
+    assertThat(at(25_000)).isEqualTo(5);
+    assertThat(store.times().markOf(3)).isNull();
+  }
+
+  @Test
+  void proposalWithoutRevisionDatesTheStateOfAnUpgradedStore() {
+    write("", -1, -1);
+    var batch = store.begin();
+    batch.recordTime(3, START, "");
+    batch.commit(9, 1);
+    write("", 60_000);
+    assertThat(at(30_000)).isEqualTo(3);
+  }
+
+  @Test
+  void timesAreInNoHash() {
+    write("", -1, -1);
+    int without = store.view().hashOfAll();
+    backend = new MemoryBackend();
+    store = open();
+    write("bob", 1000, 2000);
+    assertThat(store.view().hashOfAll()).isEqualTo(without);
+  }
+
+  @Test
+  void marksOfRevisionsThatCrashLostAreRemoved() {
+    write("", 1000, 2000);
+    store.sync();
+    write("", 2500, 3000, 4000);
+    backend.write(sink -> sink.delete(RowKey.of(5)), false);
+    store = open();
+    assertThat(store.times().marks(0, 9)).extracting(TimeMark::last).containsExactly(2L, 3L);
+    write("", 2500, 3000, 4000);
+    assertThat(open().times().marks(0, 9))
+        .extracting(TimeMark::last)
+        .containsExactly(2L, 4L, 5L, 6L);
+  }
+
+  @Test
+  void userOfLargeDeletionIsKnownAmongManyWriters() {
+    IntStream.range(0, 2000).forEach(i -> write("u" + i % 7, i / 10));
+    var batch = store.begin();
+    var all =
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("k"))
+            .setRangeEnd(ByteString.copyFromUtf8("l"));
+    var _ = batch.deleteRange(all.build());
+    batch.recordTime(2001, START + 300, "bob");
+    batch.commit(store.appliedIndex(), 1);
+    IntStream.range(0, 2000).forEach(i -> write("u" + i % 7, 400));
+    assertThat(store.times().markOf(2002)).extracting(TimeMark::user).isEqualTo("bob");
+    assertThat(store.times().markOf(3000)).extracting(TimeMark::user).isEqualTo("");
+    assertThat(store.times().marks(0, 9999)).hasSizeLessThan(400);
+  }
+
+  @Test
+  void oldestMarksAreDeleted() {
+    int count = RevisionTimes.MAX_MARKS + 5000;
+    backend.write(
+        sink -> {
+          for (int n = 0; n < count; n++) {
+            RevisionTimes.write(
+                OpenMark.of(n, 0, new TimeMark(1, 1, START + n, START + n, "")), sink);
+            RevisionTimes.trim(n, sink);
+          }
+        },
+        false);
+    int[] rows = {0};
+    backend.scan(RowKey.FIRST_TIME, (_, _) -> ++rows[0] > 0);
+    assertThat(rows[0]).isBetween(RevisionTimes.MAX_MARKS, RevisionTimes.MAX_MARKS + 2048);
+    store = open();
+    assertThat(at(5000)).isOne();
+    assertThatThrownBy(() -> at(4999)).hasMessageContaining("older than");
+  }
+}
