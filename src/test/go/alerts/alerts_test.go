@@ -306,7 +306,7 @@ func (m *monitor) fill() {
 // name writes keys with long names.
 func (m *monitor) name(from, to int) {
 	for i := from; i < to; i++ {
-		if _, err := m.client.Put(m.t.Context(), fmt.Sprintf("name/%0*d", nameBytes, i), ""); err != nil {
+		if _, err := m.client.Put(m.t.Context(), fmt.Sprintf("name/%-*d", nameBytes, i), ""); err != nil {
 			m.t.Fatal(err)
 		}
 	}

@@ -64,7 +64,7 @@ final class MemoryPlanTest {
       assertThat(plan.limit(part)).isEqualTo(plan(512).limit(part));
       assertThat(plan(4096).limit(part)).isGreaterThan(7 * plan.limit(part));
     }
-    assertThat(plan.indexLimit()).isEqualTo(6L << 30);
+    assertThat(plan.indexLimit()).isEqualTo((12L << 30) * 2 / 5);
     assertThat(clients(plan, 0).calls().claimLimit()).isGreaterThan(1L << 30);
   }
 

@@ -323,8 +323,7 @@ public final class Batch {
           read(RangeResponse.getDefaultInstance(), () -> RangeRead.run(writer, previous))
               .getKvsList());
     }
-    List<ByteString> keys = RangeRead.keys(writer, range);
-    keys.forEach(writer::delete);
-    return response.setDeleted(keys.size()).setHeader(RangeRead.header(writer.revision())).build();
+    int deleted = writer.delete(range);
+    return response.setDeleted(deleted).setHeader(RangeRead.header(writer.revision())).build();
   }
 }

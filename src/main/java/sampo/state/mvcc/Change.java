@@ -2,8 +2,10 @@ package sampo.state.mvcc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.state.mvcc.index.IndexLeaf;
 import sampo.state.mvcc.index.KeyHistory;
 import sampo.state.mvcc.index.KeyRevision;
 
@@ -59,21 +61,39 @@ sealed interface Change {
     }
   }
 
-  /// A key is deleted. One request can delete as many keys as the store has, so a deletion takes as
-  /// little memory as possible until the batch is written.
-  record Deletion(ByteString key, long main, int sub, @Nullable KeyHistory before)
-      implements Change {
+  /// A key is deleted.
+  sealed interface Deletion extends Change {
 
     @Override
-    public KeyRevision keyRevision() {
+    default KeyRevision keyRevision() {
+      ByteString key = key();
       int bytes =
           key.isEmpty() ? 0 : CodedOutputStream.computeBytesSize(KeyValue.KEY_FIELD_NUMBER, key);
-      return KeyRevision.tombstone(main, sub, RowKey.weight(true, bytes));
+      return KeyRevision.tombstone(main(), sub(), RowKey.weight(true, bytes));
     }
 
     @Override
-    public byte[] row() {
-      return KeyValue.newBuilder().setKey(key).build().toByteArray();
+    default byte[] row() {
+      return KeyValue.newBuilder().setKey(key()).build().toByteArray();
+    }
+  }
+
+  /// A key is deleted by its name.
+  record KeyDeletion(ByteString key, long main, int sub, @Nullable KeyHistory before)
+      implements Deletion {}
+
+  /// A key is deleted with its range. One request can delete as many keys as the store has, so this
+  /// only refers to the slot that the key had in the index before.
+  record RangeDeletion(IndexLeaf leaf, int slot, long main, int sub) implements Deletion {
+
+    @Override
+    public ByteString key() {
+      return UnsafeByteOperations.unsafeWrap(leaf.key(slot));
+    }
+
+    @Override
+    public KeyHistory before() {
+      return leaf.history(slot);
     }
   }
 }

@@ -1,20 +1,22 @@
 package sampo.state.mvcc;
 
-import java.io.EOFException;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
+import sampo.state.mvcc.index.IndexFormat;
 import sampo.state.mvcc.index.IndexNode;
-import sampo.state.mvcc.index.KeyHistory;
-import sampo.state.mvcc.index.KeyRevision;
 
 /// A checkpoint of the index in a file, so that a start need not read all rows of the store.
 ///
@@ -23,11 +25,10 @@ import sampo.state.mvcc.index.KeyRevision;
 /// [View]. The store must have been synced at that view, or the next start cannot use the file.
 public final class IndexCheckpoint {
 
-  private static final int FORMAT = 0x53_49_43_32;
-  private static final int HEAD_BYTES = Integer.BYTES + 2 * Long.BYTES;
-  private static final int CHECKSUM_BYTES = Long.BYTES;
-  private static final int REVISION_BYTES = 2 * Integer.BYTES + 4 * Long.BYTES;
-  private static final int PIECE_BYTES = 1 << 20;
+  /// Releases up to 0.2.0 have other formats. They ignore this one, as this release ignores theirs.
+  private static final int FORMAT = 0x53_49_43_33;
+
+  private static final int BUFFER_BYTES = 256 << 10;
 
   /// A checkpoint writes the whole index, so a large one is written less often. A start may then
   /// have to read the rows of this part of the revisions.
@@ -37,7 +38,7 @@ public final class IndexCheckpoint {
   private static final int USEFUL_PART = 100;
 
   /// The approximate memory of a key with one revision in the index.
-  private static final int KEY_MEMORY = 128;
+  private static final int KEY_MEMORY = 48;
 
   private final Path file;
   private final long minRevisions;
@@ -119,180 +120,62 @@ public final class IndexCheckpoint {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      var out = new Output(channel);
-      out.next(HEAD_BYTES)
-          .putInt(FORMAT)
-          .putLong(state.revision())
-          .putLong(state.compactRevision());
-      state.index().ascendAll((key, history) -> writeKey(out, key, history));
-      out.next(Integer.BYTES).putInt(-1);
-      out.endWithItsChecksum();
+      var checked = new CheckedOutputStream(Channels.newOutputStream(channel), new CRC32C());
+      var out = new DataOutputStream(new BufferedOutputStream(checked, BUFFER_BYTES));
+      out.writeInt(FORMAT);
+      out.writeLong(state.revision());
+      out.writeLong(state.compactRevision());
+      out.writeLong(state.index().retainedMemory());
+      out.writeLong(state.index().memory);
+      IndexFormat.write(state.index(), out);
+      out.flush();
+      out.writeLong(checked.getChecksum().getValue());
+      out.flush();
       channel.force(true);
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
     }
     return state.index().revisions();
   }
 
-  private static boolean writeKey(Output out, byte[] key, KeyHistory history) {
-    try {
-      int revisions = history.size();
-      out.next(key.length + 2 * Integer.BYTES).putInt(key.length).put(key).putInt(revisions);
-      for (int i = 0; i < revisions; i++) {
-        KeyRevision keyRevision = history.get(i);
-        out.next(REVISION_BYTES)
-            .putInt(keyRevision.sub())
-            .putLong(keyRevision.main())
-            .putLong(keyRevision.create())
-            .putLong(keyRevision.version())
-            .putLong(keyRevision.lease())
-            .putInt(keyRevision.bytes());
-      }
-      return true;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /// The content of the file; null if it is missing or damaged.
+  /// The content of the file; null if it is missing, corrupt or of another format.
   @Nullable Content read() {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      var in = new Input(channel, channel.size() - CHECKSUM_BYTES);
-      if (in.next(Integer.BYTES).getInt() != FORMAT) {
+      if (!isIntact(channel)) {
         return null;
       }
-      var read =
-          new Content(in.next(Long.BYTES).getLong(), in.next(Long.BYTES).getLong(), readIndex(in));
-      if (!in.endsWithItsChecksum()) {
-        return null;
-      }
+      var in = from(channel, Integer.BYTES);
+      long revision = in.readLong();
+      long compactRevision = in.readLong();
+      in.readLong();
+      in.readLong();
+      var read = new Content(revision, compactRevision, IndexFormat.read(in));
       size = read.index().revisions();
-      writtenRevision = read.revision();
-      writtenCompaction = read.compactRevision();
+      writtenRevision = revision;
+      writtenCompaction = compactRevision;
       return read;
-    } catch (NoSuchFileException none) {
-      return null;
-    } catch (IOException | IllegalArgumentException damaged) {
+    } catch (IOException missingOrUnreadable) {
       return null;
     }
   }
 
-  private static IndexNode readIndex(Input in) throws IOException {
-    var index = new IndexBuild();
-    for (int length = readInt(in); length >= 0; length = readInt(in)) {
-      // A damaged length fails here, before memory is allocated for it.
-      ByteBuffer buffer = in.next(length + Integer.BYTES);
-      byte[] key = new byte[length];
-      buffer.get(key);
-      int revisions = buffer.getInt();
-      KeyHistory history = readRevision(in);
-      for (int i = 1; i < revisions; i++) {
-        history = history.append(readRevision(in));
-      }
-      index.append(key, history);
+  /// Whether the file has this format and ends with its checksum. That is checked before the
+  /// content is parsed, because memory for a corrupt length would end the member at each startup.
+  private static boolean isIntact(FileChannel channel) throws IOException {
+    if (from(channel, 0).readInt() != FORMAT) {
+      return false;
     }
-    return index.finish();
+    var in = from(channel, 0);
+    var checksum = new CRC32C();
+    byte[] chunk = new byte[BUFFER_BYTES];
+    for (long left = channel.size() - Long.BYTES; left > 0; left -= chunk.length) {
+      int length = (int) Math.min(left, chunk.length);
+      in.readFully(chunk, 0, length);
+      checksum.update(chunk, 0, length);
+    }
+    return in.readLong() == checksum.getValue();
   }
 
-  private static int readInt(Input in) throws IOException {
-    return in.next(Integer.BYTES).getInt();
-  }
-
-  private static KeyRevision readRevision(Input in) throws IOException {
-    ByteBuffer buffer = in.next(REVISION_BYTES);
-    return new KeyRevision(
-        buffer.getInt(),
-        buffer.getLong(),
-        buffer.getLong(),
-        buffer.getLong(),
-        buffer.getLong(),
-        buffer.getInt());
-  }
-
-  /// The file, written in large pieces.
-  private static final class Output {
-    private final FileChannel channel;
-    private final CRC32C checksum = new CRC32C();
-    private ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-
-    Output(FileChannel channel) {
-      this.channel = channel;
-    }
-
-    /// A buffer at the current position, with room for at least `bytes`.
-    ByteBuffer next(int bytes) throws IOException {
-      if (piece.remaining() < bytes) {
-        flush();
-        if (piece.capacity() < bytes) {
-          piece = ByteBuffer.allocate(bytes);
-        }
-      }
-      return piece;
-    }
-
-    private void flush() throws IOException {
-      checksum.update(piece.flip());
-      piece.rewind();
-      while (piece.hasRemaining()) {
-        channel.write(piece);
-      }
-      piece.clear();
-    }
-
-    void endWithItsChecksum() throws IOException {
-      flush();
-      next(CHECKSUM_BYTES).putLong(checksum.getValue());
-      flush();
-    }
-  }
-
-  /// The file, read in large pieces. To read each number from a stream takes three times as long.
-  private static final class Input {
-    private final FileChannel channel;
-    private final CRC32C checksum = new CRC32C();
-    private ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES).limit(0);
-    private long left;
-
-    /// @param bytes the size of the content, without its checksum
-    Input(FileChannel channel, long bytes) {
-      this.channel = channel;
-      this.left = bytes;
-    }
-
-    /// A buffer at the current position, with at least `bytes` more.
-    ByteBuffer next(int bytes) throws IOException {
-      if (bytes < 0 || piece.remaining() < bytes) {
-        fill(bytes);
-      }
-      return piece;
-    }
-
-    private void fill(int bytes) throws IOException {
-      if (bytes < 0 || bytes - piece.remaining() > left) {
-        throw new EOFException("the file ends too early");
-      }
-      int capacity = Math.max(bytes, PIECE_BYTES);
-      ByteBuffer larger = capacity > piece.capacity() ? ByteBuffer.allocate(capacity) : null;
-      piece = larger == null ? piece.compact() : larger.put(piece);
-      int from = piece.position();
-      piece.limit((int) Math.min(piece.capacity(), from + left));
-      while (piece.hasRemaining()) {
-        if (channel.read(piece) < 0) {
-          throw new EOFException("the file has become shorter");
-        }
-      }
-      left -= piece.position() - from;
-      checksum.update(piece.array(), from, piece.position() - from);
-      piece.flip();
-    }
-
-    /// Whether all was read, and its checksum follows.
-    boolean endsWithItsChecksum() throws IOException {
-      var stored = ByteBuffer.allocate(CHECKSUM_BYTES);
-      return left == 0
-          && !piece.hasRemaining()
-          && channel.read(stored) == CHECKSUM_BYTES
-          && stored.flip().getLong() == checksum.getValue();
-    }
+  private static DataInputStream from(FileChannel channel, long position) throws IOException {
+    var in = Channels.newInputStream(channel.position(position));
+    return new DataInputStream(new BufferedInputStream(in, BUFFER_BYTES));
   }
 }

@@ -4,9 +4,6 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.state.mvcc.index.IndexEdit;
@@ -30,16 +27,17 @@ final class IndexLoader implements Backend.Visitor {
   private final StoreHead head;
 
   /// All keys read so far.
-  private final Map<Loaded, Loaded> keys = new HashMap<>();
+  private final IndexEdit index;
 
   /// The newest revision read so far. At first, the last revision whose rows may be missing.
   private long newest;
 
   private @Nullable Damaged damage;
 
-  private IndexLoader(StoreHead head, StoreHead durable) {
+  private IndexLoader(StoreHead head, IndexNode known, long newest) {
     this.head = head;
-    this.newest = Math.max(1, durable.compactRevision());
+    this.index = new IndexEdit(known);
+    this.newest = newest;
   }
 
   /// @param head the head that the rows must lead to
@@ -47,25 +45,8 @@ final class IndexLoader implements Backend.Visitor {
   ///   deleted yet
   /// @throws Damaged if rows are missing or unreadable
   static IndexNode load(Backend backend, StoreHead head, StoreHead durable) throws Damaged {
-    IndexLoader loader = new IndexLoader(head, durable);
-    backend.scan(RowKey.FIRST_REVISION, loader);
-    if (loader.damage != null) {
-      throw loader.damage;
-    }
-    if (loader.newest != head.revision()) {
-      throw damaged("revision " + (loader.newest + 1) + " is missing");
-    }
-    return loader.index();
-  }
-
-  private IndexNode index() {
-    Loaded[] sorted = keys.values().toArray(Loaded[]::new);
-    Arrays.sort(sorted);
-    var build = new IndexBuild();
-    for (Loaded loaded : sorted) {
-      build.append(loaded.key, loaded.history);
-    }
-    return build.finish();
+    return new IndexLoader(head, IndexNode.empty(), Math.max(1, durable.compactRevision()))
+        .load(backend, RowKey.FIRST_REVISION);
   }
 
   /// Builds the index from a checkpoint and the rows after it.
@@ -75,30 +56,19 @@ final class IndexLoader implements Backend.Visitor {
   /// @throws Damaged if rows are missing or unreadable
   static IndexNode load(Backend backend, StoreHead head, IndexCheckpoint.Content checkpoint)
       throws Damaged {
-    IndexLoader loader = new IndexLoader(head, head);
-    loader.newest = checkpoint.revision();
-    backend.scan(RowKey.of(checkpoint.revision() + 1), loader);
-    if (loader.damage != null) {
-      throw loader.damage;
-    }
-    if (loader.newest != head.revision()) {
-      throw damaged("revision " + (loader.newest + 1) + " is missing");
-    }
-    IndexEdit index = new IndexEdit(checkpoint.index());
-    for (Loaded later : loader.keys.values()) {
-      KeyHistory known = index.root().get(later.key);
-      index.set(later.key, known == null ? later.history : join(known, later.history));
-    }
-    return index.root();
+    return new IndexLoader(head, checkpoint.index(), checkpoint.revision())
+        .load(backend, RowKey.of(checkpoint.revision() + 1));
   }
 
-  /// @throws Damaged if revisions between the two are missing
-  private static KeyHistory join(KeyHistory known, KeyHistory later) throws Damaged {
-    KeyHistory joined = known;
-    for (int i = 0; i < later.size(); i++) {
-      joined = append(joined, later.get(i));
+  private IndexNode load(Backend backend, byte[] firstRow) throws Damaged {
+    backend.scan(firstRow, this);
+    if (damage != null) {
+      throw damage;
     }
-    return joined;
+    if (newest != head.revision()) {
+      throw damaged("revision " + (newest + 1) + " is missing");
+    }
+    return index.root();
   }
 
   /// Compactions remove the oldest revisions of a key first, so there is no gap between those left.
@@ -152,7 +122,8 @@ final class IndexLoader implements Backend.Visitor {
 
   private void add(long main, int sub, boolean tombstone, int bytes, byte[] value)
       throws IOException, Damaged {
-    byte @Nullable [] key = null;
+    // Protobuf omits an empty key. The store accepts one, though the services reject it.
+    byte[] key = {};
     long create = 0;
     long version = 0;
     long lease = 0;
@@ -173,43 +144,9 @@ final class IndexLoader implements Backend.Visitor {
     if (tombstone != (version == 0)) {
       throw new InvalidProtocolBufferException("version " + version);
     }
-    // Protobuf omits an empty key. The store accepts one, though the services refuse it.
-    Loaded loaded =
-        new Loaded(
-            key == null ? new byte[0] : key,
-            new KeyRevision(sub, main, create, version, lease, bytes));
-    Loaded known = keys.putIfAbsent(loaded, loaded);
-    if (known != null) {
-      known.history = append(known.history, loaded.history.get(0));
-    }
-  }
-
-  /// A key and the part of its history that has been read. Equality is that of the key.
-  private static final class Loaded implements Comparable<Loaded> {
-    final byte[] key;
-    private final int hash;
-    KeyHistory history;
-
-    Loaded(byte[] key, KeyHistory history) {
-      this.key = key;
-      this.hash = Arrays.hashCode(key);
-      this.history = history;
-    }
-
-    @Override
-    public int compareTo(Loaded other) {
-      return Arrays.compareUnsigned(key, other.key);
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Loaded loaded && Arrays.equals(key, loaded.key);
-    }
-
-    @Override
-    public int hashCode() {
-      return hash;
-    }
+    var next = new KeyRevision(sub, main, create, version, lease, bytes);
+    KeyHistory known = index.get(key);
+    index.put(key, known == null ? next : append(known, next));
   }
 
   private static Damaged damaged(String what) {

@@ -165,13 +165,14 @@ public final class View {
   public void leasedKeys(LeasedKeys visitor) {
     state
         .index()
-        .ascend(
+        .scan(
             null,
             null,
             revision(),
-            (key, keyRevision) -> {
+            false,
+            (leaf, slot, keyRevision) -> {
               if (keyRevision.lease() != 0) {
-                visitor.visit(key, keyRevision.lease());
+                visitor.visit(leaf.key(slot), keyRevision.lease());
               }
               return true;
             });

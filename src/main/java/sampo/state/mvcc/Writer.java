@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdException;
+import sampo.etcd.KeyRange;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.state.mvcc.index.IndexEdit;
+import sampo.state.mvcc.index.IndexLeaf;
 import sampo.state.mvcc.index.IndexNode;
 import sampo.state.mvcc.index.KeyHistory;
 import sampo.state.mvcc.index.KeyRevision;
@@ -127,7 +129,7 @@ final class Writer implements ReadState {
     long version = previous == null ? 1 : previous.version() + 1;
     KeyValue pair =
         KeyValue.newBuilder()
-            // The index, the lease of the key and its event share one copy of the key.
+            // The lease of the key and its event share one copy of the key.
             .setKey(UnsafeByteOperations.unsafeWrap(bytes))
             .setCreateRevision(create)
             .setModRevision(main)
@@ -144,7 +146,34 @@ final class Writer implements ReadState {
   void delete(ByteString key) {
     byte[] bytes = key.toByteArray();
     KeyHistory before = index.get(bytes);
-    change(bytes, new Change.Deletion(key, revisionBefore + 1, nextSub(), before));
+    change(bytes, new Change.KeyDeletion(key, revisionBefore + 1, nextSub(), before));
+  }
+
+  /// Deletes the existing keys of a range in key order, and returns their number.
+  int delete(KeyRange range) {
+    int before = changes.size();
+    switch (range) {
+      case KeyRange.OneKey(var key) -> {
+        if (newest(key.toByteArray()) != null) {
+          delete(key);
+        }
+      }
+      case KeyRange.Span span ->
+          index
+              .freeze()
+              .scan(
+                  span.fromBytes(),
+                  span.toBytes(),
+                  revision(),
+                  false,
+                  (leaf, slot, _) -> delete(leaf, slot));
+    }
+    return changes.size() - before;
+  }
+
+  private boolean delete(IndexLeaf leaf, int slot) {
+    change(leaf.key(slot), new Change.RangeDeletion(leaf, slot, revisionBefore + 1, nextSub()));
+    return true;
   }
 
   private int nextSub() {

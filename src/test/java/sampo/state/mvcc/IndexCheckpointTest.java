@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,10 +166,24 @@ class IndexCheckpointTest {
     write(300);
     checkpoint();
     byte[] bytes = Files.readAllBytes(file);
-    int lengthOfFirstKey = Integer.BYTES + 2 * Long.BYTES;
+    int lengthOfFirstKey = Integer.BYTES + 4 * Long.BYTES + 1;
     ByteBuffer.wrap(bytes).putInt(lengthOfFirstKey, Integer.MAX_VALUE);
     Files.write(file, bytes);
     assertThat(new IndexCheckpoint(file, 1).read()).isNull();
+  }
+
+  /// The file has the key "old" in the format of release 0.2.0.
+  @Test
+  void aCheckpointOfAReleasedFormatIsReplacedByTheRows() throws IOException {
+    write(300);
+    store.sync();
+    var old = ByteBuffer.allocate(83).putInt(0x53_49_43_32).putLong(2).putLong(-1);
+    old.putInt(3).put("old".getBytes(UTF_8)).putInt(1);
+    old.putInt(0).putLong(2).putLong(2).putLong(1).putLong(0).putInt(30).putInt(-1);
+    var checksum = new CRC32C();
+    checksum.update(old.array(), 0, old.position());
+    Files.write(file, old.putLong(checksum.getValue()).array());
+    assertSameAsFromRows(reopened());
   }
 
   @Test

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// @param bytes the size of the row of the deletion
 record DeletedKey(KeyRevision only, long main, int sub, int bytes) implements KeyHistory {
 
-  private static final int OBJECT_BYTES = 32;
-
   private KeyRevision tombstone() {
     return KeyRevision.tombstone(main, sub, bytes);
   }
@@ -41,11 +39,6 @@ record DeletedKey(KeyRevision only, long main, int sub, int bytes) implements Ke
   @Override
   public long weight() {
     return only.weight() + bytes;
-  }
-
-  @Override
-  public long memory() {
-    return only.memory() + OBJECT_BYTES;
   }
 
   @Override

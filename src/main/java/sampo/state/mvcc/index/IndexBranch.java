@@ -1,10 +1,23 @@
 package sampo.state.mvcc.index;
 
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An inner node of the tree.
 public final class IndexBranch extends IndexNode {
+
+  /// The maximum number of children: small, because a write copies whole nodes, but large enough
+  /// for a tree of few levels.
+  static final int SLOTS = 64;
+
+  /// This object and its two arrays.
+  private static final int OBJECT_BYTES = 96 + 2 * SLOTS * Integer.BYTES;
+
+  /// The header and the padding of a separator.
+  private static final int SEPARATOR_BYTES = 16;
+
+  private static final byte[] LOWEST = {};
 
   /// All keys below child `i` are at or above `separators[i]`, except that child 0 also receives
   /// keys below its separator.
@@ -12,28 +25,35 @@ public final class IndexBranch extends IndexNode {
 
   private final @Nullable IndexNode[] children;
 
-  public IndexBranch(Object owner) {
+  private IndexBranch(Object owner) {
     super(owner);
-    this.separators = new byte[CAPACITY][];
-    this.children = new IndexNode[CAPACITY];
+    this.separators = new byte[SLOTS][];
+    this.children = new IndexNode[SLOTS];
+    this.memory = OBJECT_BYTES;
   }
 
   private IndexBranch(Object owner, IndexBranch other) {
-    super(owner);
+    super(owner, other);
     this.separators = other.separators.clone();
     this.children = other.children.clone();
-    this.size = other.size;
-    this.live = other.live;
-    this.revisions = other.revisions;
-    this.weight = other.weight;
-    this.memory = other.memory;
-    this.newest = other.newest;
+  }
+
+  /// A branch above nodes of one level, in key order.
+  ///
+  /// @param previous the node before the first of them; null if there is none
+  static IndexBranch of(Object owner, @Nullable IndexNode previous, List<IndexNode> nodes) {
+    IndexBranch branch = new IndexBranch(owner);
+    IndexNode before = previous;
+    for (IndexNode node : nodes) {
+      branch.insert(branch.size, before == null ? LOWEST : node.separatorAfter(before), node);
+      before = node;
+    }
+    return branch;
   }
 
   /// A new root above a full node, which is split to make room for `key`.
   static IndexBranch above(Object owner, IndexNode full, byte[] key) {
-    IndexBranch branch = new IndexBranch(owner);
-    branch.append(full);
+    IndexBranch branch = of(owner, null, List.of(full));
     branch.split(0, key);
     return branch;
   }
@@ -104,39 +124,20 @@ public final class IndexBranch extends IndexNode {
   }
 
   @Override
-  public boolean ascend(
-      byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor) {
+  public boolean scan(
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      long revision,
+      boolean descending,
+      SlotVisitor visitor) {
     int first = first(from);
     int last = last(to);
-    for (int i = first; i <= last; i++) {
+    for (int n = first; n <= last; n++) {
+      int i = descending ? last - (n - first) : n;
       IndexNode child = child(i);
       if (!child.isEmptyAt(revision)
-          && !child.ascend(i == first ? from : null, i == last ? to : null, revision, visitor)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  @Override
-  public boolean descend(
-      byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor) {
-    int first = first(from);
-    int last = last(to);
-    for (int i = last; i >= first; i--) {
-      IndexNode child = child(i);
-      if (!child.isEmptyAt(revision)
-          && !child.descend(i == first ? from : null, i == last ? to : null, revision, visitor)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  @Override
-  public boolean ascendAll(HistoryVisitor visitor) {
-    for (int i = 0; i < size; i++) {
-      if (!child(i).ascendAll(visitor)) {
+          && !child.scan(
+              i == first ? from : null, i == last ? to : null, revision, descending, visitor)) {
         return false;
       }
     }
@@ -183,7 +184,7 @@ public final class IndexBranch extends IndexNode {
     branch.count(changed);
     if (changed.size == 0) {
       branch.delete(slot);
-    } else if (changed.size < SPARSE) {
+    } else if (changed.isSparse()) {
       branch.mergeWithNeighbour(slot);
     }
     return branch;
@@ -191,29 +192,25 @@ public final class IndexBranch extends IndexNode {
 
   private void mergeWithNeighbour(int slot) {
     int left = slot + 1 < size ? slot : slot - 1;
-    if (left >= 0 && child(left).size + child(left + 1).size <= CAPACITY) {
-      IndexNode merged = child(left).editable(owner);
-      merged.merge(separators[left + 1], child(left + 1));
-      children[left] = merged;
+    if (left >= 0 && child(left).canJoin(child(left + 1))) {
+      replace(left, child(left).join(owner, separators[left + 1], child(left + 1)));
       delete(left + 1);
     }
   }
 
   private void split(int slot, byte[] key) {
-    IndexNode left = child(slot).editable(owner);
-    IndexNode right = left.splitOff(left.splitPoint(key));
-    children[slot] = left;
-    insert(slot + 1, right.separator(0), right);
-    // The sums still contain the slots that moved from the left node to the right one.
-    live -= right.live;
-    revisions -= right.revisions;
-    weight -= right.weight;
-    memory -= right.memory;
+    IndexNode full = child(slot);
+    int at = full.splitPoint(key);
+    IndexNode left = full.slice(owner, 0, at);
+    IndexNode right = full.slice(owner, at, full.size);
+    replace(slot, left);
+    insert(slot + 1, right.separatorAfter(left), right);
   }
 
-  /// Adds a child whose keys are above all others.
-  public void append(IndexNode child) {
-    insert(size, child.separator(0), child);
+  private void replace(int slot, IndexNode child) {
+    uncount(child(slot));
+    children[slot] = child;
+    count(child);
   }
 
   private void insert(int slot, byte[] separator, IndexNode child) {
@@ -222,14 +219,18 @@ public final class IndexBranch extends IndexNode {
     separators[slot] = separator;
     children[slot] = child;
     size++;
+    memory += SEPARATOR_BYTES + separator.length;
     count(child);
   }
 
   /// Removes a slot whose child is empty or was merged into its neighbour.
   private void delete(int slot) {
+    uncount(child(slot));
+    memory -= SEPARATOR_BYTES + separators[slot].length;
     size--;
     System.arraycopy(separators, slot + 1, separators, slot, size - slot);
     System.arraycopy(children, slot + 1, children, slot, size - slot);
+    separators[size] = LOWEST;
     children[size] = null;
   }
 
@@ -254,28 +255,37 @@ public final class IndexBranch extends IndexNode {
   }
 
   @Override
-  IndexBranch splitOff(int at) {
-    IndexBranch right = new IndexBranch(owner);
-    right.append(this, at);
-    for (int i = at; i < size; i++) {
-      uncount(child(i));
-      children[i] = null;
+  IndexBranch slice(Object editor, int from, int to) {
+    IndexBranch slice = new IndexBranch(editor);
+    for (int i = from; i < to; i++) {
+      slice.insert(slice.size, separators[i], child(i));
     }
-    size = at;
-    return right;
+    return slice;
   }
 
   @Override
-  void merge(byte[] separator, IndexNode next) {
-    int seam = size;
-    append((IndexBranch) next, 0);
-    separators[seam] = separator;
+  IndexBranch join(Object editor, byte[] separator, IndexNode next) {
+    IndexBranch joined = new IndexBranch(editor, this);
+    IndexBranch other = (IndexBranch) next;
+    for (int i = 0; i < other.size; i++) {
+      joined.insert(joined.size, i == 0 ? separator : other.separators[i], other.child(i));
+    }
+    return joined;
   }
 
-  private void append(IndexBranch other, int from) {
-    for (int i = from; i < other.size; i++) {
-      insert(size, other.separators[i], other.child(i));
-    }
+  @Override
+  boolean canJoin(IndexNode next) {
+    return size + next.size <= SLOTS;
+  }
+
+  @Override
+  int capacity() {
+    return SLOTS;
+  }
+
+  @Override
+  boolean isFull() {
+    return size == SLOTS;
   }
 
   @Override
@@ -284,7 +294,7 @@ public final class IndexBranch extends IndexNode {
   }
 
   @Override
-  byte[] separator(int i) {
-    return separators[i];
+  byte[] separatorAfter(IndexNode previous) {
+    return separators[0];
   }
 }

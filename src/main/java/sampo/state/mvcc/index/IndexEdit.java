@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// are first changed, and then modified in place.
 public final class IndexEdit {
 
-  private final Object owner = new Object();
+  private Object owner = new Object();
   private IndexNode root;
 
   public IndexEdit(IndexNode root) {
@@ -18,12 +18,18 @@ public final class IndexEdit {
     return root;
   }
 
+  /// The edited index, which later changes do not modify.
+  public IndexNode freeze() {
+    owner = new Object();
+    return root;
+  }
+
   @Nullable
   public KeyHistory get(byte[] key) {
     return root.get(key);
   }
 
-  /// Sets the history of a key. The index keeps a reference to the array, which must not change.
+  /// Sets the history of a key.
   public void put(byte[] key, KeyHistory history) {
     if (root.isFull()) {
       root = IndexBranch.above(owner, root, key);

@@ -1,60 +1,99 @@
 package sampo.state.mvcc.index;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A leaf of the tree, with keys and their histories.
+///
+/// Most keys have no object of their own: their bytes are in one array and their revisions in
+/// another. That takes a third of the memory, and the garbage collector visits leaves instead of
+/// keys. A change replaces these arrays, so copies of a leaf share them.
 public final class IndexLeaf extends IndexNode {
 
-  /// The approximate memory of a key beside its bytes: an array, and its part of the nodes.
-  private static final int KEY_BYTES = 32;
+  /// The maximum number of keys: small, because a new key copies the arrays.
+  static final int SLOTS = 32;
 
-  private final byte[][] keys;
-  private final @Nullable KeyHistory[] histories;
+  /// A leaf whose keys have more bytes is full, which bounds what a change copies. It may still
+  /// have four keys, which outweigh a separator as long as one of them.
+  private static final int MAX_KEY_BYTES = 32 << 10;
 
-  public IndexLeaf(Object owner) {
+  /// This object, and the headers and the padding of its two arrays.
+  private static final int OBJECT_BYTES = 104;
+
+  private static final int LONG_HISTORIES_BYTES = 16 + SLOTS * Integer.BYTES;
+
+  /// See [PackedKeys].
+  private byte[] keys = PackedKeys.EMPTY;
+
+  /// The [ShortHistory] of each key, as [PackedBytes]; empty for a key with a long one.
+  private byte[] shortHistories = PackedBytes.EMPTY;
+
+  /// The other histories, by slot; null if there are none.
+  private @Nullable PackedHistory @Nullable [] longHistories;
+
+  IndexLeaf(Object owner) {
     super(owner);
-    this.keys = new byte[CAPACITY][];
-    this.histories = new KeyHistory[CAPACITY];
+    memory = arrayBytes();
+  }
+
+  /// @param keys sorted [PackedKeys]
+  /// @param histories those of the keys without a short history, in key order
+  IndexLeaf(Object owner, byte[] keys, byte[] shortHistories, List<PackedHistory> histories) {
+    super(owner);
+    this.keys = keys;
+    this.shortHistories = shortHistories;
+    this.size = PackedKeys.size(keys);
+    var next = histories.iterator();
+    for (int i = 0; i < size; i++) {
+      if (PackedBytes.length(shortHistories, i) == 0) {
+        setLong(i, next.next());
+      }
+      count(history(i), 1);
+    }
+    memory += arrayBytes();
   }
 
   private IndexLeaf(Object owner, IndexLeaf other) {
-    super(owner);
-    this.keys = other.keys.clone();
-    this.histories = other.histories.clone();
-    this.size = other.size;
-    this.live = other.live;
-    this.revisions = other.revisions;
-    this.weight = other.weight;
-    this.memory = other.memory;
-    this.newest = other.newest;
+    super(owner, other);
+    this.keys = other.keys;
+    this.shortHistories = other.shortHistories;
+    this.longHistories = other.longHistories == null ? null : other.longHistories.clone();
   }
 
-  private KeyHistory history(int slot) {
-    KeyHistory history = histories[slot];
-    if (history == null) {
-      throw new IllegalStateException("no history in slot " + slot);
-    }
-    return history;
+  /// A copy of the key in a slot.
+  public byte[] key(int slot) {
+    return PackedKeys.get(keys, slot);
+  }
+
+  /// The history of the key in a slot.
+  public KeyHistory history(int slot) {
+    KeyHistory history = longHistory(slot);
+    return history != null
+        ? history
+        : ShortHistory.decode(
+            shortHistories,
+            PackedBytes.start(shortHistories, slot),
+            PackedBytes.start(shortHistories, slot + 1));
+  }
+
+  @Nullable PackedHistory longHistory(int slot) {
+    return longHistories == null ? null : longHistories[slot];
+  }
+
+  byte[] packedKeys() {
+    return keys;
+  }
+
+  byte[] shortHistories() {
+    return shortHistories;
   }
 
   /// The first slot whose key is at or above `key`.
   private int slot(byte[] key) {
-    int low = 0;
-    int high = size;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (Arrays.compareUnsigned(keys[middle], key) < 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
-  }
-
-  private boolean holds(int slot, byte[] key) {
-    return slot < size && Arrays.equals(keys[slot], key);
+    int found = PackedKeys.search(keys, key);
+    return found < 0 ? ~found : found;
   }
 
   private int first(byte @Nullable [] from) {
@@ -66,20 +105,20 @@ public final class IndexLeaf extends IndexNode {
   }
 
   @Override
-  @Nullable
-  public KeyHistory get(byte[] key) {
-    int slot = slot(key);
-    return holds(slot, key) ? histories[slot] : null;
+  public @Nullable KeyHistory get(byte[] key) {
+    int slot = PackedKeys.search(keys, key);
+    return slot < 0 ? null : history(slot);
   }
 
   @Override
   public long count(byte @Nullable [] from, byte @Nullable [] to, long revision) {
-    if (from == null && to == null && isUnchangedSince(revision)) {
-      return live;
+    int first = first(from);
+    int end = end(to);
+    if (isUnchangedSince(revision) && (live == size || end - first == size)) {
+      return Math.clamp(end - first, 0, live);
     }
     long count = 0;
-    int end = end(to);
-    for (int i = first(from); i < end; i++) {
+    for (int i = first; i < end; i++) {
       if (history(i).at(revision) != null) {
         count++;
       }
@@ -101,40 +140,28 @@ public final class IndexLeaf extends IndexNode {
   }
 
   @Override
-  public boolean ascend(
-      byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor) {
-    int end = end(to);
-    for (int i = first(from); i < end; i++) {
-      KeyRevision keyRevision = history(i).at(revision);
-      if (keyRevision != null && !visitor.visit(keys[i], keyRevision)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  @Override
-  public boolean descend(
-      byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor) {
+  public boolean scan(
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      long revision,
+      boolean descending,
+      SlotVisitor visitor) {
     int first = first(from);
-    for (int i = end(to) - 1; i >= first; i--) {
-      KeyRevision keyRevision = history(i).at(revision);
-      if (keyRevision != null && !visitor.visit(keys[i], keyRevision)) {
+    int end = end(to);
+    for (int i = first; i < end; i++) {
+      int slot = descending ? end - 1 - (i - first) : i;
+      KeyRevision keyRevision = history(slot).at(revision);
+      if (keyRevision != null && !visitor.visit(this, slot, keyRevision)) {
         return false;
       }
     }
     return true;
-  }
-
-  @Override
-  public boolean ascendAll(HistoryVisitor visitor) {
-    return ascendCompactable(null, visitor);
   }
 
   @Override
   public boolean ascendCompactable(byte @Nullable [] from, HistoryVisitor visitor) {
     for (int i = first(from); i < size; i++) {
-      if (!visitor.visit(keys[i], history(i))) {
+      if (!visitor.visit(key(i), history(i))) {
         return false;
       }
     }
@@ -144,51 +171,92 @@ public final class IndexLeaf extends IndexNode {
   @Override
   IndexLeaf put(Object editor, byte[] key, KeyHistory history) {
     IndexLeaf leaf = editable(editor);
-    int slot = leaf.slot(key);
-    if (leaf.holds(slot, key)) {
-      leaf.uncount(slot);
-    } else {
-      leaf.open(slot);
-      leaf.keys[slot] = key;
-    }
-    leaf.histories[slot] = history;
-    leaf.count(slot);
+    leaf.set(key, history);
     return leaf;
+  }
+
+  private void set(byte[] key, KeyHistory history) {
+    memory -= arrayBytes();
+    int slot = PackedKeys.search(keys, key);
+    if (slot < 0) {
+      slot = ~slot;
+      keys = PackedKeys.insert(keys, slot, key);
+      replaceShort(slot, slot, history);
+      if (longHistories != null) {
+        System.arraycopy(longHistories, slot, longHistories, slot + 1, size - slot);
+      }
+      size++;
+    } else {
+      KeyHistory before = history(slot);
+      count(before, -1);
+      if (!(before instanceof PackedHistory && history instanceof PackedHistory)) {
+        replaceShort(slot, slot + 1, history);
+      }
+    }
+    setLong(slot, history instanceof PackedHistory packed ? packed : null);
+    count(history, 1);
+    memory += arrayBytes();
+  }
+
+  private void replaceShort(int from, int to, KeyHistory history) {
+    shortHistories =
+        PackedBytes.replace(shortHistories, from, to, List.of(ShortHistory.encode(history)));
+  }
+
+  private void setLong(int slot, @Nullable PackedHistory history) {
+    if (history != null) {
+      longHistories = longHistories == null ? new PackedHistory[SLOTS] : longHistories;
+      longHistories[slot] = history;
+    } else if (longHistories != null) {
+      longHistories[slot] = null;
+      for (PackedHistory other : longHistories) {
+        if (other != null) {
+          return;
+        }
+      }
+      longHistories = null;
+    }
   }
 
   @Override
   IndexLeaf remove(Object editor, byte[] key) {
     IndexLeaf leaf = editable(editor);
-    int slot = leaf.slot(key);
-    leaf.uncount(slot);
-    leaf.size--;
-    System.arraycopy(leaf.keys, slot + 1, leaf.keys, slot, leaf.size - slot);
-    System.arraycopy(leaf.histories, slot + 1, leaf.histories, slot, leaf.size - slot);
-    leaf.histories[leaf.size] = null;
+    leaf.delete(PackedKeys.search(keys, key));
     return leaf;
   }
 
-  private void open(int slot) {
-    System.arraycopy(keys, slot, keys, slot + 1, size - slot);
-    System.arraycopy(histories, slot, histories, slot + 1, size - slot);
-    size++;
+  private void delete(int slot) {
+    memory -= arrayBytes();
+    count(history(slot), -1);
+    keys = PackedKeys.remove(keys, slot);
+    shortHistories = PackedBytes.replace(shortHistories, slot, slot + 1, List.of());
+    size--;
+    if (longHistories != null) {
+      System.arraycopy(longHistories, slot + 1, longHistories, slot, size - slot);
+    }
+    setLong(size, null);
+    memory += arrayBytes();
   }
 
-  private void count(int slot) {
-    KeyHistory history = history(slot);
-    memory += KEY_BYTES + keys[slot].length + history.memory();
-    live += history.live() ? 1 : 0;
-    revisions += history.size();
-    weight += history.weight();
+  private long arrayBytes() {
+    return (long) OBJECT_BYTES
+        + keys.length
+        + shortHistories.length
+        + (longHistories == null ? 0 : LONG_HISTORIES_BYTES);
+  }
+
+  /// Adds a history to the sums (`sign` is 1), or takes it out of them (-1).
+  private void count(KeyHistory history, int sign) {
+    if (history.live()) {
+      live += sign;
+      memory += (long) sign * DELETION_BYTES;
+    }
+    if (history instanceof PackedHistory packed) {
+      memory += sign * packed.memory();
+    }
+    revisions += (long) sign * history.size();
+    weight += sign * history.weight();
     newest = Math.max(newest, history.newestMain());
-  }
-
-  private void uncount(int slot) {
-    KeyHistory history = history(slot);
-    memory -= KEY_BYTES + keys[slot].length + history.memory();
-    live -= history.live() ? 1 : 0;
-    revisions -= history.size();
-    weight -= history.weight();
   }
 
   @Override
@@ -197,43 +265,69 @@ public final class IndexLeaf extends IndexNode {
   }
 
   @Override
-  IndexLeaf splitOff(int at) {
-    IndexLeaf right = new IndexLeaf(owner);
-    right.append(this, at);
-    for (int i = at; i < size; i++) {
-      uncount(i);
-      histories[i] = null;
-    }
-    size = at;
-    return right;
+  IndexLeaf slice(Object editor, int from, int to) {
+    var slots = new Slots();
+    slots.add(this, from, to);
+    return slots.toLeaf(editor);
   }
 
   @Override
-  void merge(byte[] separator, IndexNode next) {
-    append((IndexLeaf) next, 0);
+  IndexLeaf join(Object editor, byte[] separator, IndexNode next) {
+    var slots = new Slots();
+    slots.add(this, 0, size);
+    slots.add((IndexLeaf) next, 0, next.size);
+    return slots.toLeaf(editor);
   }
 
-  private void append(IndexLeaf other, int from) {
-    for (int i = from; i < other.size; i++) {
-      append(other.keys[i], other.history(i));
+  /// The slots of a new leaf, whose keys get a prefix of their own.
+  private static final class Slots {
+    private final List<byte[]> keys = new ArrayList<>();
+    private final List<byte[]> shortHistories = new ArrayList<>();
+    private final List<PackedHistory> longHistories = new ArrayList<>();
+
+    void add(IndexLeaf leaf, int from, int to) {
+      for (int i = from; i < to; i++) {
+        keys.add(leaf.key(i));
+        shortHistories.add(PackedBytes.get(leaf.shortHistories, i));
+        PackedHistory history = leaf.longHistory(i);
+        if (history != null) {
+          longHistories.add(history);
+        }
+      }
+    }
+
+    IndexLeaf toLeaf(Object owner) {
+      return new IndexLeaf(
+          owner, PackedKeys.of(keys), PackedBytes.of(shortHistories), longHistories);
     }
   }
 
-  /// Adds a key that is above all others.
-  public void append(byte[] key, KeyHistory history) {
-    keys[size] = key;
-    histories[size] = history;
-    size++;
-    count(size - 1);
+  @Override
+  int capacity() {
+    return SLOTS;
+  }
+
+  @Override
+  boolean isFull() {
+    return size == SLOTS || (size >= 4 && PackedKeys.unpackedBytes(keys) > MAX_KEY_BYTES);
+  }
+
+  @Override
+  boolean canJoin(IndexNode next) {
+    long bytes = PackedKeys.unpackedBytes(keys) + PackedKeys.unpackedBytes(((IndexLeaf) next).keys);
+    return size + next.size <= SLOTS && bytes <= MAX_KEY_BYTES;
   }
 
   @Override
   boolean isBehind(byte[] key) {
-    return size > 0 && Arrays.compareUnsigned(key, keys[size - 1]) > 0;
+    return slot(key) == size;
   }
 
+  /// The shortest one, so that long keys are not stored twice.
   @Override
-  byte[] separator(int i) {
-    return keys[i];
+  byte[] separatorAfter(IndexNode previous) {
+    byte[] key = key(0);
+    byte[] below = ((IndexLeaf) previous).key(previous.size - 1);
+    return Arrays.copyOf(key, Arrays.mismatch(below, key) + 1);
   }
 }

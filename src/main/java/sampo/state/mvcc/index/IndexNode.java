@@ -14,12 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// The bounds of ranges are nullable; null stands for the end of the key space.
 public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
 
-  /// The maximum number of slots of a node: small, because a write copies whole nodes, but large
-  /// enough for a tree of few levels.
-  public static final int CAPACITY = 64;
-
-  /// A node with fewer slots is merged with a neighbour, if both fit into one node.
-  static final int SPARSE = CAPACITY / 4;
+  /// The memory that [#memory] reserves for each existing key. One request can delete all keys,
+  /// which needs memory for each of them, and must be possible when the index is full.
+  static final int DELETION_BYTES = 24;
 
   /// The edit that created this node and may modify it in place.
   final Object owner;
@@ -35,7 +32,8 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
   /// The size of the rows of these revisions, in bytes.
   public long weight;
 
-  /// The approximate memory of the keys and their histories below, in bytes.
+  /// The approximate memory of the keys and their histories below, in bytes, with the reserve for
+  /// their deletion.
   public long memory;
 
   /// An upper bound of the store revisions below.
@@ -45,16 +43,35 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     this.owner = owner;
   }
 
+  /// A node with the size and the sums of another one.
+  IndexNode(Object owner, IndexNode other) {
+    this.owner = owner;
+    this.size = other.size;
+    this.live = other.live;
+    this.revisions = other.revisions;
+    this.weight = other.weight;
+    this.memory = other.memory;
+    this.newest = other.newest;
+  }
+
   /// The index without keys.
   public static IndexNode empty() {
     return new IndexLeaf(new Object());
   }
 
-  /// Receives keys with their revision at the requested store revision.
+  /// Receives keys with their revision at the requested store revision. Both are new objects.
   @FunctionalInterface
   public interface Visitor {
     /// Returns whether to go on.
     boolean visit(byte[] key, KeyRevision keyRevision);
+  }
+
+  /// Receives keys as slots of leaves, without a copy of their bytes. The slots of an index that no
+  /// edit modifies stay valid.
+  @FunctionalInterface
+  public interface SlotVisitor {
+    /// Returns whether to go on.
+    boolean visit(IndexLeaf leaf, int slot, KeyRevision keyRevision);
   }
 
   /// Receives keys with their whole histories.
@@ -76,21 +93,28 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
   /// Visits the keys in a range that existed at a store revision, in key order.
   ///
   /// @return false if the visitor has stopped the visit
-  public abstract boolean ascend(
-      byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor);
+  public final boolean ascend(
+      byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor) {
+    return scan(from, to, revision, false, (leaf, i, found) -> visitor.visit(leaf.key(i), found));
+  }
 
   /// As [#ascend], but in descending key order.
-  public abstract boolean descend(
-      byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor);
+  public final boolean descend(
+      byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor) {
+    return scan(from, to, revision, true, (leaf, i, found) -> visitor.visit(leaf.key(i), found));
+  }
+
+  /// As [#ascend] or [#descend], for a visitor that needs few of the keys, or needs them later.
+  public abstract boolean scan(
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      long revision,
+      boolean descending,
+      SlotVisitor visitor);
 
   /// Visits the keys from `from` on that may have revisions to remove after a compaction: at least
   /// all keys with more than one revision, and all deleted keys.
   public abstract boolean ascendCompactable(byte @Nullable [] from, HistoryVisitor visitor);
-
-  /// Visits all keys with their histories, in key order.
-  ///
-  /// @return false if the visitor has stopped the visit
-  public abstract boolean ascendAll(HistoryVisitor visitor);
 
   /// Returns this node, or a copy, with the history of `key` set. The node must not be full.
   abstract IndexNode put(Object editor, byte[] key, KeyHistory history);
@@ -101,25 +125,41 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
   /// Returns this node if `editor` owns it, otherwise a copy that `editor` owns.
   abstract IndexNode editable(Object editor);
 
-  /// Moves the slots from `at` on to a new node. This node must be owned by the current edit.
-  abstract IndexNode splitOff(int at);
+  /// A new node with the slots from `from` on and before `to`.
+  abstract IndexNode slice(Object editor, int from, int to);
 
-  /// Appends the slots of the next node, whose keys are all at or above `separator`.
-  abstract void merge(byte[] separator, IndexNode next);
+  /// A new node with the slots of this one and of the next, whose keys are all at or above
+  /// `separator`.
+  abstract IndexNode join(Object editor, byte[] separator, IndexNode next);
+
+  /// Whether the slots of this node and of the next fit into one.
+  abstract boolean canJoin(IndexNode next);
+
+  /// The maximum number of slots.
+  abstract int capacity();
+
+  /// Whether this node must be split before a put. It then has at least two slots.
+  abstract boolean isFull();
 
   /// Whether `key` belongs after the last slot.
   abstract boolean isBehind(byte[] key);
 
-  /// A key that is at or below all keys of slot `i`, and above all keys of the slots before.
-  abstract byte[] separator(int i);
+  /// A key that is at or below all keys of this node, and above all keys of the node before it.
+  abstract byte[] separatorAfter(IndexNode previous);
 
   /// The number of revisions of all keys.
   public final long revisions() {
     return revisions;
   }
 
-  final boolean isFull() {
-    return size == CAPACITY;
+  /// The part of [#memory] that objects take now.
+  public final long retainedMemory() {
+    return memory - (long) live * DELETION_BYTES;
+  }
+
+  /// Whether this node should be merged with a neighbour, if both fit into one node.
+  final boolean isSparse() {
+    return size < capacity() / 4;
   }
 
   /// Whether nothing below was written after a store revision, so that the sums are valid for it.
@@ -136,6 +176,6 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
   /// The slot at which to split a full node to make room for `key`. If keys are inserted in order,
   /// the left node stays almost full.
   final int splitPoint(byte[] key) {
-    return isBehind(key) ? size - size / 8 : size / 2;
+    return isBehind(key) ? size - Math.max(1, size / 8) : size / 2;
   }
 }

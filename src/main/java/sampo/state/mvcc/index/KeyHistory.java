@@ -27,9 +27,6 @@ public sealed interface KeyHistory permits KeyRevision, DeletedKey, PackedHistor
   /// The size of the rows of all revisions, in bytes.
   long weight();
 
-  /// The approximate memory of this history, in bytes.
-  long memory();
-
   /// The revision number `i`, counted from 0. It may be a tombstone.
   KeyRevision get(int i);
 

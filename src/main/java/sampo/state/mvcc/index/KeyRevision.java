@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 public record KeyRevision(int sub, long main, long create, long version, long lease, int bytes)
     implements KeyHistory {
 
-  private static final int OBJECT_BYTES = 56;
-
   /// A revision that has no row.
   public KeyRevision(int sub, long main, long create, long version, long lease) {
     this(sub, main, create, version, lease, 0);
@@ -66,11 +64,6 @@ public record KeyRevision(int sub, long main, long create, long version, long le
   @Override
   public long weight() {
     return bytes;
-  }
-
-  @Override
-  public long memory() {
-    return OBJECT_BYTES;
   }
 
   @Override

@@ -67,7 +67,12 @@ final class PackedHistory implements KeyHistory {
   }
 
   static PackedHistory of(KeyRevision first, KeyRevision second) {
-    int[] revisions = new int[FIRST_CAPACITY * FIELDS];
+    return of(first, second, FIRST_CAPACITY);
+  }
+
+  /// @param capacity the number of revisions to have room for, at least 2
+  static PackedHistory of(KeyRevision first, KeyRevision second, int capacity) {
+    int[] revisions = new int[capacity * FIELDS];
     return new PackedHistory(revisions, NO_LEASES, 0, 0, first.create(), first.version(), 0)
         .append(first)
         .append(second);
@@ -138,8 +143,8 @@ final class PackedHistory implements KeyHistory {
     return weight;
   }
 
-  @Override
-  public long memory() {
+  /// The approximate memory of this history, in bytes.
+  long memory() {
     return OBJECT_BYTES
         + (long) Integer.BYTES * revisions.length
         + (long) Long.BYTES * leases.length;

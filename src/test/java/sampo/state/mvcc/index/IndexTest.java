@@ -1,159 +1,248 @@
 package sampo.state.mvcc.index;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Compares the index with a sorted map, with enough keys to split and merge nodes on three levels.
 class IndexTest {
 
-  private static byte[] key(int i) {
-    return ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
+  /// A family of keys, by number. Two numbers may have the same key.
+  enum Keys {
+    NUMBERS,
+    KUBERNETES,
+    /// The empty key, and keys of extreme bytes that are prefixes of each other.
+    NESTED,
+    /// Short keys among those that are longer than a leaf, with or without a long common prefix.
+    LONG;
+
+    byte[] get(int i) {
+      var random = new Random(i * 0x9e3779b97f4a7c15L);
+      return switch (this) {
+        case NUMBERS -> ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
+        case KUBERNETES ->
+            "/registry/pods/namespace-%04d/deployment-%016x"
+                .formatted(random.nextInt(100), random.nextLong())
+                .getBytes(UTF_8);
+        case NESTED -> fill(new byte[random.nextInt(12)], 0, random);
+        case LONG -> {
+          byte[] key = new byte[random.nextInt(10) == 0 ? random.nextInt(70_000) : 12];
+          Arrays.fill(key, 0, Math.min(key.length, random.nextInt(6)), (byte) random.nextInt(4));
+          yield fill(key, Math.max(0, key.length - 6), random);
+        }
+      };
+    }
+
+    private static byte[] fill(byte[] key, int from, Random random) {
+      byte[] extremes = {0, 0x7f, (byte) 0x80, (byte) 0xff};
+      for (int i = from; i < key.length; i++) {
+        key[i] = extremes[random.nextInt(extremes.length)];
+      }
+      return key;
+    }
   }
 
-  @Property(tries = 12)
-  void agreesWithASortedMap(@ForAll long seed, @ForAll @IntRange(min = 1, max = 15_000) int edits) {
+  private record Entry(ByteBuffer key, KeyRevision keyRevision) {}
+
+  /// The revisions of each key as a plain list.
+  private static final class Model extends TreeMap<byte[], List<KeyRevision>> {
+    private static final long serialVersionUID = 1L;
+
+    Model() {
+      super(Arrays::compareUnsigned);
+    }
+
+    List<Entry> range(byte @Nullable [] from, byte @Nullable [] to, long revision) {
+      List<Entry> found = new ArrayList<>();
+      for (var entry : (from == null ? this : tailMap(from)).entrySet()) {
+        if (to != null && Arrays.compareUnsigned(entry.getKey(), to) >= 0) {
+          break;
+        }
+        entry.getValue().reversed().stream()
+            .filter(one -> one.main() <= revision)
+            .findFirst()
+            .filter(one -> !one.isTombstone())
+            .ifPresent(one -> found.add(new Entry(ByteBuffer.wrap(entry.getKey()), one)));
+      }
+      return found;
+    }
+  }
+
+  @Property(tries = 24)
+  void agreesWithASortedMap(
+      @ForAll long seed, @ForAll Keys family, @ForAll @IntRange(min = 1, max = 15_000) int wanted)
+      throws IOException {
     Random random = new Random(seed);
-    TreeMap<byte[], KeyHistory> map = new TreeMap<>(Arrays::compareUnsigned);
-    IndexNode root = IndexNode.empty();
-    int keys = 1 + random.nextInt(edits);
+    int edits = family == Keys.LONG ? 1 + wanted / 4 : wanted;
+    var keys = IntStream.rangeClosed(0, random.nextInt(edits)).mapToObj(family::get).toList();
+    // Numbers of all lengths, up to those that need 63 bits.
+    long first = 1L << random.nextInt(63);
+    var model = new Model();
+    IndexEdit edit = new IndexEdit(IndexNode.empty());
     boolean shrinking = false;
     for (int done = 0; done < edits; ) {
-      IndexEdit edit = new IndexEdit(root);
-      IndexNode before = root;
-      long countBefore = map.values().stream().filter(KeyHistory::live).count();
-      for (int n = random.nextInt(2_000); n >= 0; n--) {
-        change(random, random.nextInt(keys), ++done, shrinking, map, edit);
+      IndexNode before = edit.freeze();
+      var entriesBefore = model.range(null, null, Long.MAX_VALUE);
+      for (int n = random.nextInt(shrinking ? 6_000 : 2_000); n >= 0; n--) {
+        done += shrinking && n > 0 ? 0 : 1;
+        change(random, keys.get(random.nextInt(keys.size())), first + done, shrinking, model, edit);
       }
-      assertThat(before.count(null, null, Long.MAX_VALUE)).isEqualTo(countBefore);
-      root = edit.root();
+      assertThat(ascending(before, null, null, Long.MAX_VALUE)).isEqualTo(entriesBefore);
+      if (random.nextInt(4) == 0) {
+        edit = new IndexEdit(writtenAndRead(edit.root()));
+      }
       shrinking = random.nextInt(3) == 0;
-      same(random, map, root, keys, done);
+      sameSums(model, edit.root());
+      for (int i = 0; i < 6; i++) {
+        byte[] from = keys.get(random.nextInt(keys.size()));
+        byte[] to = random.nextInt(4) == 0 ? null : family.get(random.nextInt(2 * keys.size()));
+        long revision = first + (random.nextBoolean() ? done : random.nextInt(done + 1));
+        byte[] cut = Arrays.copyOf(from, random.nextInt(from.length + 2));
+        sameRange(model, edit.root(), random.nextBoolean() ? from : cut, to, revision);
+      }
     }
   }
 
   private static void change(
-      Random random,
-      int at,
-      int main,
-      boolean shrinking,
-      TreeMap<byte[], KeyHistory> map,
-      IndexEdit edit) {
-    byte[] key = key(at);
-    KeyHistory old = map.get(key);
-    if (old != null && random.nextInt(shrinking ? 2 : 12) == 0) {
-      KeyHistory rest = shrinking ? null : old.dropOldest(1);
-      if (rest == null) {
-        map.remove(key);
-      } else {
-        map.put(key, rest);
-      }
-      edit.set(key, rest);
+      Random random, byte[] key, long main, boolean shrinking, Model model, IndexEdit edit) {
+    KeyHistory old = edit.get(key);
+    List<KeyRevision> revisions = model.getOrDefault(key, List.of());
+    assertThat(list(old)).isEqualTo(revisions);
+    if (old != null && (shrinking || random.nextInt(12) == 0)) {
+      int count = shrinking ? old.size() : 1;
+      edit.set(key, old.dropOldest(count));
+      model.put(key, new ArrayList<>(revisions.subList(count, revisions.size())));
+      model.remove(key, List.of());
     } else if (!shrinking) {
-      KeyRevision keyRevision =
+      KeyRevision last = old == null ? null : old.newest();
+      int sub = random.nextInt() >>> (1 + random.nextInt(31));
+      int bytes = random.nextInt() >>> (1 + random.nextInt(31));
+      long lease = random.nextBoolean() ? 0 : random.nextLong();
+      KeyRevision next =
           random.nextInt(3) == 0
-              ? KeyRevision.tombstone(main, 0)
-              : new KeyRevision(0, main, main, 1, 0);
-      KeyHistory next = old == null ? keyRevision : old.append(keyRevision);
-      map.put(key, next);
-      edit.put(key, next);
+              ? KeyRevision.tombstone(main, sub, bytes)
+              : last == null
+                  ? new KeyRevision(sub, main, main, 1, lease, bytes)
+                  : new KeyRevision(sub, main, last.create(), last.version() + 1, lease, bytes);
+      edit.put(key, old == null ? next : old.append(next));
+      model.computeIfAbsent(key, _ -> new ArrayList<>()).add(next);
     }
   }
 
-  private static void same(
-      Random random, TreeMap<byte[], KeyHistory> map, IndexNode root, int keys, long newest) {
+  private static List<KeyRevision> list(@Nullable KeyHistory history) {
+    return history == null
+        ? List.of()
+        : IntStream.range(0, history.size()).mapToObj(history::get).toList();
+  }
+
+  private static IndexNode writtenAndRead(IndexNode root) throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    IndexFormat.write(root, new DataOutputStream(bytes));
+    return IndexFormat.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
+  }
+
+  private static List<Entry> ascending(
+      IndexNode root, byte @Nullable [] from, byte @Nullable [] to, long revision) {
+    List<Entry> up = new ArrayList<>();
+    root.ascend(from, to, revision, (key, one) -> up.add(new Entry(ByteBuffer.wrap(key), one)));
+    return up;
+  }
+
+  private static void sameRange(
+      Model model, IndexNode root, byte[] from, byte @Nullable [] to, long revision) {
+    List<Entry> expected = model.range(from, to, revision);
+    assertThat(root.count(from, to, revision)).isEqualTo(expected.size());
+    assertThat(ascending(root, from, to, revision)).isEqualTo(expected);
+    List<Entry> down = new ArrayList<>();
+    root.descend(from, to, revision, (key, one) -> down.add(new Entry(ByteBuffer.wrap(key), one)));
+    assertThat(down.reversed()).isEqualTo(expected);
+    assertThat(list(root.get(from))).isEqualTo(model.getOrDefault(from, List.of()));
+    assertThat(root.bytes(from, null)).isEqualTo(weight(model.tailMap(from).values()));
+  }
+
+  private static long weight(Iterable<List<KeyRevision>> histories) {
+    long weight = 0;
+    for (var history : histories) {
+      weight += history.stream().mapToLong(KeyRevision::bytes).sum();
+    }
+    return weight;
+  }
+
+  private static void sameSums(Model model, IndexNode root) {
+    assertThat(root.live).isEqualTo(model.range(null, null, Long.MAX_VALUE).size());
+    assertThat(root.revisions).isEqualTo(model.values().stream().mapToLong(List::size).sum());
+    assertThat(root.weight).isEqualTo(weight(model.values()));
     checkSums(root);
-    for (int i = 0; i < 6; i++) {
-      byte[] from = key(random.nextInt(keys));
-      byte[] to = key(random.nextInt(keys));
-      boolean endless = random.nextInt(4) == 0;
-      long revision = random.nextBoolean() ? newest : random.nextLong(newest + 1);
-      List<ByteBuffer> expected = new ArrayList<>();
-      map.forEach(
-          (key, history) -> {
-            boolean within =
-                Arrays.compareUnsigned(from, key) <= 0
-                    && (endless || Arrays.compareUnsigned(key, to) < 0);
-            if (within && history.at(revision) != null) {
-              expected.add(ByteBuffer.wrap(key));
-            }
-          });
-      byte[] end = endless ? null : to;
-      assertThat(root.count(from, end, revision)).isEqualTo(expected.size());
-      List<ByteBuffer> up = new ArrayList<>();
-      root.ascend(from, end, revision, (key, _) -> up.add(ByteBuffer.wrap(key)));
-      assertThat(up).isEqualTo(expected);
-      List<ByteBuffer> down = new ArrayList<>();
-      root.descend(from, end, revision, (key, _) -> down.add(ByteBuffer.wrap(key)));
-      Collections.reverse(expected);
-      assertThat(down).isEqualTo(expected);
-      assertThat(root.get(from)).isEqualTo(map.get(from));
-    }
-    Set<KeyHistory> old = new HashSet<>();
-    root.ascendCompactable(null, (_, history) -> old.add(history));
-    assertThat(map.values())
-        .filteredOn(history -> history.size() > 1 || !history.live())
-        .allMatch(old::contains);
-  }
-
-  private static void checkSums(IndexNode node) {
-    long[] sums = new long[2];
-    node.ascend(
+    Set<List<KeyRevision>> compactable = new HashSet<>();
+    root.ascendCompactable(
         null,
-        null,
-        Long.MAX_VALUE,
-        (key, _) -> {
-          sums[0]++;
+        (_, history) -> {
+          compactable.add(list(history));
           return true;
         });
-    assertThat((long) node.live).isEqualTo(sums[0]);
-    if (node instanceof IndexBranch branch) {
-      for (int i = 0; i < branch.size; i++) {
-        checkSums(branch.child(i));
-        sums[1] += branch.child(i).revisions;
+    assertThat(model.values())
+        .filteredOn(history -> history.size() > 1 || history.getLast().isTombstone())
+        .allMatch(compactable::contains);
+  }
+
+  /// The sums that edits have kept equal those of a new node with the same slots.
+  private static void checkSums(IndexNode node) {
+    IndexNode fresh = node.slice(new Object(), 0, node.size);
+    assertThat(List.of(node.live, node.revisions, node.weight))
+        .isEqualTo(List.of(fresh.live, fresh.revisions, fresh.weight));
+    assertThat(node.newest).isGreaterThanOrEqualTo(fresh.newest);
+    switch (node) {
+      case IndexBranch branch -> {
+        assertThat(node.memory).isEqualTo(fresh.memory);
+        IntStream.range(0, branch.size).mapToObj(branch::child).forEach(IndexTest::checkSums);
       }
-      assertThat(node.revisions).isEqualTo(sums[1]);
-    } else {
-      KeyHistory[] all = histories(node);
-      assertThat(node.revisions).isEqualTo(Arrays.stream(all).mapToLong(KeyHistory::size).sum());
+      case IndexLeaf leaf ->
+          assertThat(leaf.memory - leaf.packedKeys().length)
+              .isEqualTo(fresh.memory - ((IndexLeaf) fresh).packedKeys().length);
     }
   }
 
-  private static KeyHistory[] histories(IndexNode leaf) {
-    List<KeyHistory> all = new ArrayList<>();
-    leaf.ascendCompactable(null, (_, history) -> all.add(history));
-    return all.toArray(KeyHistory[]::new);
+  private static IndexNode indexOf(Keys family, int keys) {
+    IndexEdit edit = new IndexEdit(IndexNode.empty());
+    for (int i = 0; i < keys; i++) {
+      edit.put(family.get(i), new KeyRevision(0, i + 1, i + 1, 1, 0, 1100));
+    }
+    return edit.root();
   }
 
   @Test
   void keysInOrderFillTheNodes() {
-    IndexEdit edit = new IndexEdit(IndexNode.empty());
-    for (int i = 0; i < 100_000; i++) {
-      edit.put(key(i), new KeyRevision(0, i + 1, i + 1, 1, 0));
-    }
-    assertThat(leaves(edit.root())).isLessThan(100_000 / (IndexNode.CAPACITY * 3 / 4));
+    assertThat(leaves(indexOf(Keys.NUMBERS, 100_000)))
+        .isLessThan(100_000 / (IndexLeaf.SLOTS * 3 / 4));
+  }
+
+  @Test
+  void aKeyOfKubernetesOf57BytesTakesAtMost72() {
+    assertThat(indexOf(Keys.KUBERNETES, 50_000).memory / 50_000).isLessThanOrEqualTo(72);
   }
 
   private static int leaves(IndexNode node) {
-    if (!(node instanceof IndexBranch branch)) {
-      return 1;
-    }
-    int leaves = 0;
-    for (int i = 0; i < branch.size; i++) {
-      leaves += leaves(branch.child(i));
-    }
-    return leaves;
+    return node instanceof IndexBranch branch
+        ? IntStream.range(0, branch.size).map(i -> leaves(branch.child(i))).sum()
+        : 1;
   }
 }

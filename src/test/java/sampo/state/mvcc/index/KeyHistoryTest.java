@@ -119,7 +119,9 @@ class KeyHistoryTest {
       if (i > 500 && i % 100 == 0) {
         history = Objects.requireNonNull(history.dropOldest(history.dead(i - 400)));
       }
-      assertThat(history.memory()).isLessThanOrEqualTo(150 + 50L * history.size());
+      if (history instanceof PackedHistory packed) {
+        assertThat(packed.memory()).isLessThanOrEqualTo(150 + 50L * history.size());
+      }
     }
   }
 
