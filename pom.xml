@@ -92,6 +92,8 @@
     <caffeine.version>3.3.1</caffeine.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bcrypt.version>0.10.2</bcrypt.version>
+    <aws.version>2.59.7</aws.version>
+    <jagged.version>1.0.0</jagged.version>
     <jose.version>10.10</jose.version>
     <!-- the libraries of the web page; PageFiles names their files -->
     <preact.version>10.28.0</preact.version>
@@ -366,6 +368,59 @@
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
       <version>${jose.version}</version>
+    </dependency>
+    <!--
+      Backups in S3, with the JDK's HTTP client only; sts serves the roles of service accounts.
+      Optional, so that an application which embeds a member keeps its own version of the SDK.
+    -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <version>${aws.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <version>${aws.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <version>${aws.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <!-- encrypted backups, in the format of age -->
+    <dependency>
+      <groupId>com.exceptionfactory.jagged</groupId>
+      <artifactId>jagged-framework</artifactId>
+      <version>${jagged.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.exceptionfactory.jagged</groupId>
+      <artifactId>jagged-x25519</artifactId>
+      <version>${jagged.version}</version>
     </dependency>
     <dependency>
       <groupId>org.yaml</groupId>
@@ -982,6 +1037,15 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <!-- sources and test data -->
+                  <artifact>software.amazon.awssdk:*</artifact>
+                  <excludes>
+                    <exclude>**/VersionInfo.java*</exclude>
+                    <exclude>**/*TestCases.json</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>org.webjars.npm:*</artifact>
                   <includes>
                     <include>**/LICENSE</include>
@@ -1034,6 +1098,10 @@
                 <transformer
                     implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/NOTICE</resource>
+                </transformer>
+                <transformer
+                    implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE.txt</resource>
                 </transformer>
                 <transformer
                     implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">

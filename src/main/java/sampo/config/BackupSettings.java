@@ -5,16 +5,22 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import sampo.destination.Destination;
+import sampo.destination.Encryption;
 import sampo.destination.Location;
 
 /// The backups that a member saves automatically.
 ///
 /// @param location null for none (`--backup-dir`)
+/// @param encryption of new files (`--backup-recipient`)
 /// @param interval the time between two backups (`--backup-interval`)
 /// @param keep the number of backups that stay (`--backup-keep`)
 /// @param continuous whether the changes between backups are archived (`--backup-continuous`)
 public record BackupSettings(
-    @Nullable Location location, Duration interval, int keep, boolean continuous) {
+    @Nullable Location location,
+    Encryption encryption,
+    Duration interval,
+    int keep,
+    boolean continuous) {
 
   /// @throws InvalidSettings if a value is wrong
   public BackupSettings {
@@ -28,7 +34,7 @@ public record BackupSettings(
 
   /// Opens the [#location], which must be set, without accessing it yet.
   public Destination open() {
-    return Objects.requireNonNull(location).open();
+    return Objects.requireNonNull(location).open(encryption);
   }
 
   /// The local directory of the backups; null if there is none.

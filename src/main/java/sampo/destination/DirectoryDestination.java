@@ -161,7 +161,7 @@ final class DirectoryDestination implements Destination {
     }
 
     @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
+    protected void append(byte[] bytes, int offset, int length) throws IOException {
       for (int done = 0; done < length; ) {
         int count =
             out.write(ByteBuffer.wrap(bytes, offset + done, Math.min(length - done, WRITE_BYTES)));
@@ -181,7 +181,7 @@ final class DirectoryDestination implements Destination {
     }
 
     @Override
-    public void commit() throws IOException {
+    protected void complete() throws IOException {
       out.force(true);
       out.close();
       Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
@@ -189,7 +189,7 @@ final class DirectoryDestination implements Destination {
     }
 
     @Override
-    public void close() throws IOException {
+    protected void release() throws IOException {
       try (out) {
         Files.deleteIfExists(part);
       }

@@ -3,13 +3,17 @@ package sampo.destination;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 
 /// A file that one thread is writing to a [Destination]. Nobody sees it before [#commit], and
 /// closing it without a commit discards it.
 public abstract class Upload extends OutputStream {
 
-  Upload() {}
+  /// False after a failed write, which may have lost bytes, and after a commit or a close.
+  private boolean isUsable = true;
+
+  protected Upload() {}
 
   @Override
   public final void write(int value) throws IOException {
@@ -17,7 +21,12 @@ public abstract class Upload extends OutputStream {
   }
 
   @Override
-  public abstract void write(byte[] bytes, int offset, int length) throws IOException;
+  public final void write(byte[] bytes, int offset, int length) throws IOException {
+    Objects.checkFromIndexSize(offset, length, bytes.length);
+    begin();
+    append(bytes, offset, length);
+    isUsable = true;
+  }
 
   /// Syncs the bytes so far, and returns their file, which the caller can verify before the commit.
   /// Empty unless the file is local and unencrypted.
@@ -26,5 +35,28 @@ public abstract class Upload extends OutputStream {
   }
 
   /// Gives the file its name, atomically and durably. After a failure, the complete file may exist.
-  public abstract void commit() throws IOException;
+  public final void commit() throws IOException {
+    begin();
+    complete();
+  }
+
+  @Override
+  public final void close() throws IOException {
+    isUsable = false;
+    release();
+  }
+
+  private void begin() throws IOException {
+    if (!isUsable) {
+      throw new IOException("the upload has failed or ended");
+    }
+    isUsable = false;
+  }
+
+  protected abstract void append(byte[] bytes, int offset, int length) throws IOException;
+
+  protected abstract void complete() throws IOException;
+
+  /// Discards the file, unless it is complete. May be called more than once.
+  protected abstract void release() throws IOException;
 }

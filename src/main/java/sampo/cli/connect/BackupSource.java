@@ -1,9 +1,19 @@
 package sampo.cli.connect;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import sampo.destination.Destination;
+import sampo.destination.Encryption;
 import sampo.destination.Location;
 
 /// The options of a command that reads backups or the archive.
@@ -13,14 +23,52 @@ public final class BackupSource {
   @SuppressWarnings("NullAway.Init") // picocli sets it
   private CommandSpec command;
 
+  @Option(
+      names = "--identity",
+      paramLabel = "FILE",
+      description = "Private keys of age that decrypt the backups; may be repeated.")
+  private List<Path> identities = new ArrayList<>();
+
+  /// Read only once, because a file may be a pipe from a password manager.
+  private @Nullable Encryption keys;
+
   /// Opens a location for reading.
   ///
   /// @param location a directory, or `s3://BUCKET/PREFIX`
   public Destination open(String location) {
     try {
-      return Location.parse(location).open();
+      return Location.parse(location).open(keys());
     } catch (IllegalArgumentException invalid) {
-      throw new ParameterException(command.commandLine(), invalid.getMessage());
+      throw misuse(String.valueOf(invalid.getMessage()));
     }
+  }
+
+  /// The content of a single file or of a pipe: see [Encryption#decrypted].
+  public InputStream decrypted(InputStream stored, String name) throws IOException {
+    return keys().decrypted(stored, name);
+  }
+
+  private Encryption keys() {
+    try {
+      if (keys == null) {
+        keys = Encryption.withIdentities(identities);
+      }
+      return keys;
+    } catch (NoSuchFileException missing) {
+      throw misuse("--identity: " + shown(missing.getFile()) + " does not exist");
+    } catch (AccessDeniedException denied) {
+      throw misuse("--identity: this user may not read " + denied.getFile());
+    } catch (IOException | IllegalArgumentException invalid) {
+      throw misuse("--identity: " + invalid.getMessage());
+    }
+  }
+
+  /// Keeps a key that was given in place of its file out of the output.
+  private static String shown(@Nullable String file) {
+    return file == null || file.contains("AGE-SECRET-KEY-") ? "the file" : file;
+  }
+
+  private ParameterException misuse(String message) {
+    return new ParameterException(command.commandLine(), message);
   }
 }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import sampo.config.BackupSettings;
 import sampo.config.InvalidSettings;
+import sampo.destination.Encryption;
 import sampo.destination.Location;
 
 /// The flags of the backups that a member saves automatically. etcd has none.
@@ -16,8 +17,8 @@ final class BackupFlags {
 
   @Option(
       names = "--backup-dir",
-      paramLabel = "DIR",
-      description = "Directory in which this member saves backups automatically (default: none).")
+      paramLabel = "DIR|s3://BUCKET/PREFIX",
+      description = "Where this member saves backups automatically (default: none).")
   private @Nullable String location;
 
   @Option(
@@ -40,6 +41,12 @@ final class BackupFlags {
       description = "Also archive every committed change in --backup-dir (default: false).")
   private boolean continuous;
 
+  @Option(
+      names = "--backup-recipient",
+      paramLabel = "KEY[,KEY]",
+      description = "Public keys of age to which the files in --backup-dir are encrypted.")
+  private @Nullable String recipients;
+
   /// @throws InvalidSettings if a value is wrong, or has no effect
   BackupSettings settings() {
     if (location == null && (interval != null || keep != null)) {
@@ -49,8 +56,14 @@ final class BackupFlags {
     if (location == null && continuous) {
       throw new InvalidSettings("--backup-continuous needs --backup-dir");
     }
+    if (location == null && recipients != null) {
+      throw new InvalidSettings("--backup-recipient needs --backup-dir");
+    }
     return new BackupSettings(
         location == null ? null : parsed("--backup-dir", location, Location::parse),
+        recipients == null
+            ? Encryption.NONE
+            : parsed("--backup-recipient", recipients, Encryption::to),
         interval == null ? DEFAULT_INTERVAL : interval,
         keep == null ? DEFAULT_KEEP : keep,
         continuous);

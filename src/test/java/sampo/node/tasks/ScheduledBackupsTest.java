@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.config.BackupSettings;
+import sampo.destination.Encryption;
 import sampo.destination.Location;
 import sampo.state.backup.BackupFile;
 import sampo.state.backup.BackupFile.Digest;
@@ -49,7 +50,12 @@ final class ScheduledBackupsTest {
             () -> new EtcdBackup(random.store()),
             Throttle.FULL);
     var settings =
-        new BackupSettings(new Location.Directory(folder.resolve("saved")), INTERVAL, keep, false);
+        new BackupSettings(
+            new Location.Directory(folder.resolve("saved")),
+            Encryption.NONE,
+            INTERVAL,
+            keep,
+            false);
     return new ScheduledBackups(settings, files, member, () -> now);
   }
 
