@@ -90,7 +90,7 @@ final class ImportRulesTest {
           List.of("sampo.tools.verify.leases"),
           List.of("sampo.tools.verify.watches"),
           List.of("sampo.tools.verify"),
-          List.of("sampo.api.ask"),
+          List.of("sampo.api.ask", "sampo.undo"),
           List.of("sampo.history", "sampo.raft"),
           List.of("sampo.destination", "sampo.net", "sampo.remoting"),
           List.of(
@@ -110,6 +110,7 @@ final class ImportRulesTest {
           "sampo.etcd.mvccpb",
           "sampo.etcd.v3electionpb",
           "sampo.etcd.v3lockpb",
+          "sampo.history.wire",
           "sampo.raft.proposal.wire");
 
   /// Packages with public types that only some packages may import.

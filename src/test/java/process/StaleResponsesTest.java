@@ -50,6 +50,7 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.v3electionpb.ElectionGrpc;
 import sampo.etcd.v3lockpb.LockGrpc;
+import sampo.history.wire.HistoryGrpc;
 
 /// Holds a member that has missed a write, and runs without the others, against the table of
 /// `docs/guarantees.md`. It must respond to the requests that may be stale, and to no others.
@@ -107,6 +108,7 @@ final class StaleResponsesTest {
               ClusterGrpc.getServiceDescriptor(),
               MaintenanceGrpc.getServiceDescriptor(),
               LockGrpc.getServiceDescriptor(),
+              HistoryGrpc.getServiceDescriptor(),
               ElectionGrpc.getServiceDescriptor())
           .flatMap(service -> service.getMethods().stream())
           .collect(Collectors.toMap(MethodDescriptor::getBareMethodName, method -> method));

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.memory.ReadBudget;
 import sampo.service.Auth;
+import sampo.service.History;
 import sampo.service.Kv;
 import sampo.service.Leases;
 import sampo.service.Maintenance;
@@ -32,6 +33,7 @@ public record MemberServices(
     Members members,
     Maintenance maintenance,
     Auth auth,
+    History history,
     Interceptor interceptor) {
 
   /// The parts of the member that the services use.
@@ -46,6 +48,7 @@ public record MemberServices(
   /// @param memberList the members of the cluster, in any order
   /// @param memberRules the rules for changes of the members
   /// @param maintenance what operators can read and start
+  /// @param backupLocation where the member saves backups; empty if it saves none
   public record Context(
       MemberContext member,
       RaftRequests raftRequests,
@@ -58,7 +61,8 @@ public record MemberServices(
       Supplier<List<Member>> memberList,
       Members.Rules memberRules,
       Maintenance.Context maintenance,
-      Passwords passwords) {}
+      Passwords passwords,
+      String backupLocation) {}
 
   /// Creates the services of a member.
   public static MemberServices of(Context context) {
@@ -77,6 +81,7 @@ public record MemberServices(
         new Members(member, requests, context.memberList, context.memberRules),
         new Maintenance(member, requests, context.maintenance),
         new Auth(member, requests, context.passwords),
+        new History(member, requests, context.backupLocation),
         new Interceptor(member.insight(), member.permissions()));
   }
 }

@@ -37,6 +37,13 @@ public record BackupSettings(
     return Objects.requireNonNull(location).open(encryption);
   }
 
+  /// The location as another process of this machine can open it; empty if there is none.
+  public String absoluteLocation() {
+    return location instanceof Location.Directory(var path)
+        ? path.toAbsolutePath().toString()
+        : Objects.toString(location, "");
+  }
+
   /// The local directory of the backups; null if there is none.
   public @Nullable Path folder() {
     return location instanceof Location.Directory(var path) ? path : null;

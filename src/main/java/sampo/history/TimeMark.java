@@ -31,6 +31,10 @@ public record TimeMark(long after, long last, long firstMillis, long lastMillis,
     return new TimeMark(after, Math.min(last, revision), firstMillis, lastMillis, user);
   }
 
+  public TimeMark withoutUser() {
+    return new TimeMark(after, last, firstMillis, lastMillis, "");
+  }
+
   /// Four varints and a string. These bytes are on disk, so fields may only be appended.
   public byte[] toBytes() {
     var bytes = new byte[4 * 10 + CodedOutputStream.computeStringSizeNoTag(user)];

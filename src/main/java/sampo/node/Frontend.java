@@ -97,7 +97,7 @@ public final class Frontend {
     var transfers = new LeaderTransfers(member, core.actors().raft()::tell, System::nanoTime);
     var hub = new Hub(parts.state().store(), parts.config().watch(), bulkReads, member.memory());
     var compaction = DiskCompaction.of(parts);
-    var maintenance = maintenance(parts, transfers, compaction);
+    var maintenance = maintenance(parts, member.clusterId(), transfers, compaction);
     var services =
         MemberServices.of(
             new MemberServices.Context(
@@ -113,7 +113,8 @@ public final class Frontend {
                 () -> members(parts),
                 memberRules(parts),
                 maintenance,
-                passwords));
+                passwords,
+                parts.settings().service().backups().absoluteLocation()));
     open.add(services.watches());
     var timeouts = open.add(startTimeouts(core, member, requests, services, quota, transfers));
     observe(parts, hub, timeouts.with("the return of disk space", compaction::tick));
@@ -231,7 +232,10 @@ public final class Frontend {
   }
 
   private static Maintenance.Context maintenance(
-      MemberComponents parts, LeaderTransfers transfers, DiskCompaction compaction) {
+      MemberComponents parts,
+      long clusterId,
+      LeaderTransfers transfers,
+      DiskCompaction compaction) {
     var store = parts.state().store();
     long started = store.appliedIndex();
     var size =
@@ -243,7 +247,7 @@ public final class Frontend {
         parts.state().alarms()::effective,
         () -> problems(parts, started),
         transfers,
-        () -> new EtcdBackup(store),
+        () -> new EtcdBackup(store, clusterId),
         parts.config().file().getDuration("sampo.limits.snapshot-patience"),
         parts.instruments().applied(),
         compaction);

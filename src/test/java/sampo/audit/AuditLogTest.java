@@ -42,6 +42,7 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.v3electionpb.ElectionGrpc;
 import sampo.etcd.v3lockpb.LockGrpc;
+import sampo.history.wire.HistoryGrpc;
 
 /// The audit log says who did what to which key, and no value.
 final class AuditLogTest {
@@ -218,6 +219,7 @@ final class AuditLogTest {
                 MaintenanceGrpc.getServiceDescriptor(),
                 AuthGrpc.getServiceDescriptor(),
                 LockGrpc.getServiceDescriptor(),
+                HistoryGrpc.getServiceDescriptor(),
                 ElectionGrpc.getServiceDescriptor())
             .flatMap(service -> service.getMethods().stream())
             .filter(method -> AuditedRequest.of(emptyRequest(method)) == null)
@@ -225,8 +227,8 @@ final class AuditLogTest {
     // An empty request of Alarm lists the alarms.
     assertThat(unrecorded.sorted().collect(Collectors.joining(" ")))
         .isEqualTo(
-            "Alarm AuthStatus Hash HashKV LeaseKeepAlive LeaseLeases LeaseTimeToLive MemberList"
-                + " RoleGet RoleList Status UserGet UserList");
+            "Alarm AuthStatus FindRevision Hash HashKV LeaseKeepAlive LeaseLeases LeaseTimeToLive"
+                + " MemberList RoleGet RoleList Status TimeMarks UserGet UserList");
   }
 
   private static Message emptyRequest(MethodDescriptor<?, ?> method) {

@@ -153,7 +153,8 @@ public final class TinyMember implements AutoCloseable {
             new Members.Rules(
                 false, 1, _ -> true, _ -> true, () -> 0, new PromotionMetrics(new Metrics())),
             maintenanceContext,
-            new Passwords(new Passwords.Limits(4, 1, 100, 100))));
+            new Passwords(new Passwords.Limits(4, 1, 100, 100)),
+            ""));
   }
 
   private RaftStatus status() {

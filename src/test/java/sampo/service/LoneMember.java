@@ -190,7 +190,8 @@ public final class LoneMember implements AutoCloseable {
                 SNAPSHOT_TIMEOUT,
                 (_, _) -> {},
                 tidied::incrementAndGet),
-            passwords));
+            passwords,
+            ""));
   }
 
   private Quota quota(Quota.Bounds bounds, MemberContext member) {

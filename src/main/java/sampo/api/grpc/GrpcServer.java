@@ -40,6 +40,7 @@ import sampo.api.grpc.services.AuthService;
 import sampo.api.grpc.services.ClusterService;
 import sampo.api.grpc.services.ElectionService;
 import sampo.api.grpc.services.HealthService;
+import sampo.api.grpc.services.HistoryService;
 import sampo.api.grpc.services.KvService;
 import sampo.api.grpc.services.LeaseService;
 import sampo.api.grpc.services.LockService;
@@ -155,6 +156,7 @@ public final class GrpcServer implements AutoCloseable {
         ElectionService.create(services.elections(), context),
         ClusterService.create(services.members(), context),
         MaintenanceService.create(services.maintenance(), context),
+        HistoryService.create(services.history(), context),
         AuthService.create(services.auth(), context));
   }
 

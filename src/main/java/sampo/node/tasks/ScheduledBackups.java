@@ -100,7 +100,7 @@ public final class ScheduledBackups {
             () -> turn(context.memberId(), members.get()),
             current,
             () -> parts.state().alarms().effective().stream().anyMatch(isAbout(context.memberId())),
-            () -> new EtcdBackup(parts.state().store()),
+            () -> new EtcdBackup(parts.state().store(), context.clusterId()),
             Throttle.of(config.file().getDouble("sampo.integrity.walk-share")));
     return new ScheduledBackups(settings, folder, member, InstantSource.system());
   }

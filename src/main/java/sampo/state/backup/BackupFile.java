@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Set;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.Backend;
 
@@ -101,6 +102,16 @@ public abstract sealed class BackupFile implements Closeable permits EtcdFile, R
   ///
   /// @param throttle slows it down
   public abstract Content verify(Throttle throttle) throws IOException;
+
+  /// What a backup says about its cluster.
+  ///
+  /// @param clusterId 0 in backups of etcd, and of Sampo up to 0.2
+  /// @param memberIds the members, which only backups of etcd name
+  public record Origin(long clusterId, Set<Long> memberIds) {}
+
+  public Origin origin() throws IOException {
+    return new Origin(0, Set.of());
+  }
 
   /// The SHA-256 of the backup, which identifies it.
   public abstract byte[] digest() throws IOException;

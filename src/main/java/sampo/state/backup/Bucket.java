@@ -22,6 +22,7 @@ record Bucket(String name, String table) {
 
   static final Bucket KEY = new Bucket("key", "");
   static final Bucket META = new Bucket("meta", "");
+  static final Bucket CLUSTER = new Bucket("cluster", "");
   static final Bucket LEASE = new Bucket("lease", LeaseTable.TABLE);
   static final Bucket AUTH = new Bucket("auth", "auth");
   static final Bucket USERS = new Bucket("authUsers", "authUsers");
@@ -44,6 +45,10 @@ record Bucket(String name, String table) {
 
   static final byte[] AUTH_ENABLED = ascii("authEnabled");
   static final byte[] AUTH_REVISION = ascii("authRevision");
+
+  /// The row of [#CLUSTER] with the id of a cluster of Sampo, in 8 bytes. etcd ignores it.
+  static final byte[] CLUSTER_ID = ascii("sampoClusterId");
+
   static final byte[] CONF_STATE = ascii("confState");
   static final byte[] FINISHED_COMPACTION = ascii("finishedCompactRev");
   static final byte[] SCHEDULED_COMPACTION = ascii("scheduledCompactRev");

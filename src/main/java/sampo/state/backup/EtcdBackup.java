@@ -1,5 +1,6 @@
 package sampo.state.backup;
 
+import com.google.common.primitives.Longs;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
@@ -29,6 +30,7 @@ public final class EtcdBackup implements AutoCloseable {
       "{\"voters\":[1],\"auto_leave\":false}".getBytes(StandardCharsets.US_ASCII);
 
   private final StoreImage image;
+  private final byte[] clusterId;
   private final MessageDigest digest = BackupFile.sha256();
   private final Deque<byte[]> ready = new ArrayDeque<>();
   private final BoltWriter file;
@@ -44,6 +46,12 @@ public final class EtcdBackup implements AutoCloseable {
 
   /// Begins a backup of the current state of a store.
   public EtcdBackup(Store store) {
+    this(store, 0);
+  }
+
+  /// @param clusterId names the cluster in the file; 0 for none
+  public EtcdBackup(Store store, long clusterId) {
+    this.clusterId = clusterId == 0 ? NOTHING : Longs.toByteArray(clusterId);
     this.image = store.image();
     try {
       Map<String, Size> sizes = sizes();
@@ -68,6 +76,9 @@ public final class EtcdBackup implements AutoCloseable {
             .plus(Bucket.CONF_STATE, ANY_MEMBERS)
             .plus(Bucket.FINISHED_COMPACTION, last)
             .plus(Bucket.SCHEDULED_COMPACTION, last));
+    if (clusterId.length > 0) {
+      sizes.put(Bucket.CLUSTER.name(), Size.EMPTY.plus(Bucket.CLUSTER_ID, clusterId));
+    }
     for (Bucket table : Bucket.TABLES) {
       var size = new Size[] {Size.EMPTY};
       image.seekTable(table.table());
@@ -153,6 +164,9 @@ public final class EtcdBackup implements AutoCloseable {
     if (from == Bucket.META) {
       writeMeta();
       return false;
+    }
+    if (from.equals(Bucket.CLUSTER) && clusterId.length > 0) {
+      file.row(Bucket.CLUSTER_ID, clusterId);
     }
     return !from.table().isEmpty()
         && image.visit(

@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,25 @@ final class EtcdFile extends BackupFile {
     } catch (BoltException damage) {
       throw explain(damage);
     }
+  }
+
+  @Override
+  public Origin origin() throws IOException {
+    long clusterId = 0;
+    var memberIds = new HashSet<Long>();
+    try {
+      for (var row = bolt.rows(Bucket.CLUSTER.name()); row.next(); ) {
+        if (Arrays.equals(row.key(), Bucket.CLUSTER_ID) && row.value().length == Long.BYTES) {
+          clusterId = ByteBuffer.wrap(row.value()).getLong();
+        }
+      }
+      for (var row = bolt.rows("members"); row.next(); ) {
+        memberIds.add(Long.parseUnsignedLong(new String(row.key(), StandardCharsets.UTF_8), 16));
+      }
+    } catch (BoltException | NumberFormatException corrupt) {
+      throw damaged(String.valueOf(corrupt.getMessage()));
+    }
+    return new Origin(clusterId, memberIds);
   }
 
   // -- the digest

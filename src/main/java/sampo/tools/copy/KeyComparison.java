@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.KeyRange;
+import sampo.etcd.PageBounds;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
 

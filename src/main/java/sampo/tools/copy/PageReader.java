@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.KeyRange;
+import sampo.etcd.PageBounds;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;

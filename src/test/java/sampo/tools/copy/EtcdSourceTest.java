@@ -21,6 +21,7 @@ import process.fixture.EtcdCluster;
 import process.fixture.Member;
 import sampo.etcd.EtcdError;
 import sampo.etcd.KeyRange;
+import sampo.etcd.PageBounds;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;

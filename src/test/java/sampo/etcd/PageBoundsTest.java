@@ -1,4 +1,4 @@
-package sampo.tools.copy;
+package sampo.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import process.fixture.Bytes;
-import sampo.etcd.KeyRange;
 
 /// The work of a scan grows with the number of keys, whatever they look like.
 final class PageBoundsTest {

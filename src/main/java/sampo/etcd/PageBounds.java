@@ -1,10 +1,9 @@
-package sampo.tools.copy;
+package sampo.etcd;
 
 import com.google.protobuf.ByteString;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
-import sampo.etcd.KeyRange;
 
 /// Chooses the end of the range of each page of a scan.
 ///
@@ -12,7 +11,7 @@ import sampo.etcd.KeyRange;
 /// writes wait meanwhile. Pages that all extend to the last key would take quadratic time. So a
 /// range covers only the next two prefixes of some length. A full page shows the length at which a
 /// prefix has about a page of keys, and a short page shortens it.
-final class PageBounds {
+public final class PageBounds {
 
   /// A range of so many pages, or so many keys, is not worth dividing.
   private static final int FEW_PAGES = 3;
@@ -30,12 +29,12 @@ final class PageBounds {
   private long remaining;
 
   /// @param end the end of the scan, as `range_end`
-  PageBounds(ByteString end) {
+  public PageBounds(ByteString end) {
     this.end = end;
   }
 
   /// The `range_end` of the page that starts at a key.
-  ByteString endOfPage(ByteString from, long limit) {
+  public ByteString endOfPage(ByteString from, long limit) {
     if (prefixBits == 0 || remaining <= Math.max(FEW_KEYS, FEW_PAGES * limit)) {
       return end;
     }
@@ -54,7 +53,7 @@ final class PageBounds {
   /// Learns from a page.
   ///
   /// @param count the number of all keys in its range
-  void update(
+  public void update(
       ByteString from, ByteString endOfPage, long limit, List<ByteString> keys, long count) {
     remaining = (endOfPage.equals(end) ? count : remaining) - keys.size();
     emptyPages = keys.isEmpty() ? emptyPages + 1 : 0;

@@ -1,0 +1,25 @@
+package sampo.undo;
+
+/// What an undo does with a key that differs from its past state.
+public enum Action {
+  /// The key is gone, and is written again.
+  RESTORE,
+  /// The key has another value or lease, and gets the past ones.
+  REVERT,
+  /// The key did not exist, and is deleted.
+  REMOVE,
+  /// The key has another value or lease, and stays.
+  KEEP_CHANGED,
+  /// The key did not exist, and stays.
+  KEEP_NEWER,
+  /// The key is skipped, because its past lease has ended.
+  LEASE_ENDED,
+  /// The key is skipped, because somebody has written it after the plan was made.
+  CONFLICT,
+  /// The key is skipped, because the cluster rejects a transaction of its size.
+  TOO_LARGE;
+
+  public boolean writes() {
+    return this == RESTORE || this == REVERT || this == REMOVE;
+  }
+}
