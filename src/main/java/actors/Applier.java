@@ -28,6 +28,7 @@ import sampo.state.apply.LaterRelease;
 import sampo.state.apply.RefusedEntries;
 import sampo.state.apply.StateMachine;
 import sampo.state.mvcc.Batch;
+import sampo.state.mvcc.LateReads;
 import sampo.state.mvcc.ResponseLost;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.View;
@@ -39,7 +40,8 @@ import sampo.storage.BackendException;
 /// 2. The applier applies them in atomic batches, in the order of the log.
 /// 3. It writes the batch to the store, together with the index of the last entry.
 /// 4. It completes the requests whose proposals were applied. Because the batch is in the store by
-///    then, a client can read its own write.
+///    then, a client can read its own write. Large ranges of a response are read by other threads
+///    ([LateReads]).
 /// 5. It sends [Raft.Applied] to the Raft actor, and serves the reads that waited for these
 ///    entries.
 ///
@@ -293,9 +295,14 @@ public final class Applier extends ExtensibleBehavior<Message> {
   private @Nullable MessageLite apply(Batch batch, Proposal proposal) {
     // The response to a write that may be sent again is recorded on all members.
     batch.respond(proposal.hasWrite() || answers.areAwaited(proposal));
+    batch.deferLargeReads(proposal.hasWrite());
     try {
       var answer = machine.apply(batch, proposal);
-      answers.add(proposal, answer);
+      if (batch.hasLateReads()) {
+        answers.add(proposal, batch.lateReads(answer));
+      } else {
+        answers.add(proposal, answer);
+      }
       if (proposal.hasCompaction()) {
         compactLater();
       }
@@ -382,6 +389,12 @@ public final class Applier extends ExtensibleBehavior<Message> {
     }
 
     void add(Proposal proposal, com.google.protobuf.Message response) {
+      if (replies.isAwaited(proposal)) {
+        completions.add(() -> replies.complete(proposal, response));
+      }
+    }
+
+    void add(Proposal proposal, LateReads response) {
       if (replies.isAwaited(proposal)) {
         completions.add(() -> replies.complete(proposal, response));
       }

@@ -282,7 +282,7 @@ record Weather(
         usual.maxTxnOps(),
         usual.maxPending(),
         usual.maxQueuedBytes(),
-        usual.maxApplyLag(),
+        usual.minProposalWindow(),
         usual.inlineReadKeys(),
         usual.requestTimeout(),
         settings.electionTimeout());

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -48,19 +47,18 @@ public final class FairQueue<T> {
     long cost;
 
     @Override
-    public boolean isEmpty() {
-      return items.isEmpty();
+    public long cost() {
+      return cost;
     }
   }
 
   private final class User implements Shares.Work {
     final Shares<Flow, Connection> connections = new Shares<>(Connection::new);
-    int size;
     long cost;
 
     @Override
-    public boolean isEmpty() {
-      return size == 0;
+    public long cost() {
+      return cost;
     }
   }
 
@@ -160,13 +158,17 @@ public final class FairQueue<T> {
   /// Removes the newest item of the flow with the most waiting cost, of the user with the most;
   /// null if nothing waits. Takes time in proportion to the number of flows.
   public @Nullable Waiting<T> rejectHeaviest() {
-    if (size == 0) {
+    User heaviest = null;
+    for (var level : levels) {
+      var user = level.users.heaviest();
+      if (user != null && (heaviest == null || user.cost >= heaviest.cost)) {
+        heaviest = user;
+      }
+    }
+    if (heaviest == null) {
       return null;
     }
-    var users = levels.reversed().stream().flatMap(level -> level.users.all().stream()).toList();
-    var user = Collections.max(users, comparingLong(one -> one.cost));
-    var heaviest = Collections.max(user.connections.all(), comparingLong(one -> one.cost));
-    var newest = heaviest.items.getLast();
+    var newest = requireNonNull(heaviest.connections.heaviest()).items.getLast();
     count(newest, -1).items.removeLast();
     dropped++;
     return newest;
@@ -177,12 +179,11 @@ public final class FairQueue<T> {
   /// @return false if it has left the queue already
   @SuppressWarnings("ReferenceEquality") // equal items may wait twice
   public boolean remove(Waiting<T> waiting) {
-    var level = levels.get(waiting.priority().ordinal());
-    if (level.size == 0) {
+    var connection = find(waiting.flow(), waiting.priority());
+    if (connection == null) {
       return false;
     }
-    var items = level.users.of(waiting.flow().user()).connections.of(waiting.flow()).items;
-    for (var each = items.iterator(); each.hasNext(); ) {
+    for (var each = connection.items.iterator(); each.hasNext(); ) {
       if (each.next() == waiting) {
         each.remove();
         count(waiting, -1);
@@ -190,6 +191,17 @@ public final class FairQueue<T> {
       }
     }
     return false;
+  }
+
+  /// Whether a flow has items in a class.
+  public boolean hasItems(Flow flow, Priority priority) {
+    var connection = find(flow, priority);
+    return connection != null && !connection.isEmpty();
+  }
+
+  private @Nullable Connection find(Flow flow, Priority priority) {
+    var user = levels.get(priority.ordinal()).users.find(flow.user());
+    return user == null ? null : user.connections.find(flow);
   }
 
   /// Removes and returns all items that match. Takes time in proportion to the number of items.
@@ -257,7 +269,6 @@ public final class FairQueue<T> {
     var connection = user.connections.of(waiting.flow());
     size += sign;
     level.size += sign;
-    user.size += sign;
     cost += sign * waiting.cost();
     user.cost += sign * waiting.cost();
     connection.cost += sign * waiting.cost();

@@ -1,7 +1,7 @@
 package sampo.fairness;
 
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -18,7 +18,12 @@ final class Shares<K, V extends Shares.Work> {
 
   /// Waiting work.
   interface Work {
-    boolean isEmpty();
+    /// The sum of the costs, each of which is positive.
+    long cost();
+
+    default boolean isEmpty() {
+      return cost() == 0;
+    }
   }
 
   private final class Share implements Comparable<Share> {
@@ -39,7 +44,7 @@ final class Shares<K, V extends Shares.Work> {
   }
 
   private final Supplier<V> newWork;
-  private final Map<K, Share> byKey = new HashMap<>();
+  private final Map<K, Share> byKey = new LinkedHashMap<>();
   private final TreeSet<Share> byTag = new TreeSet<>();
   private long virtualTime;
   private long arrivals;
@@ -61,6 +66,23 @@ final class Shares<K, V extends Shares.Work> {
       byTag.add(share);
     }
     return share;
+  }
+
+  /// The work of a key; null if the key is unknown.
+  @Nullable V find(K key) {
+    var share = byKey.get(key);
+    return share == null ? null : share.work;
+  }
+
+  /// The work with the greatest cost; null if there is none.
+  @Nullable V heaviest() {
+    V heaviest = null;
+    for (var share : byKey.values()) {
+      if (share.work.cost() > (heaviest == null ? 0 : heaviest.cost())) {
+        heaviest = share.work;
+      }
+    }
+    return heaviest;
   }
 
   /// The work that is next; null if there is none.
@@ -96,7 +118,9 @@ final class Shares<K, V extends Shares.Work> {
   }
 
   void clear() {
-    byKey.clear();
-    byTag.clear();
+    if (!byKey.isEmpty()) {
+      byKey.clear();
+      byTag.clear();
+    }
   }
 }

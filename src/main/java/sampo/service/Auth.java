@@ -2,6 +2,7 @@ package sampo.service;
 
 import com.google.protobuf.Message;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -140,18 +141,28 @@ public final class Auth {
   /// TOO_MANY_REQUESTS, or as proposals do.
   public CompletableFuture<AuthenticateResponse> authenticate(
       AuthenticateRequest request, Caller caller) {
-    return authenticate(request, MAX_ATTEMPTS);
+    var ended = new AtomicBoolean();
+    var flow = caller.flow(member.permissions());
+    var response =
+        authenticate(
+            request,
+            user -> passwords.isRight(user, request.getPassword(), flow, ended::get),
+            MAX_ATTEMPTS);
+    var _ = response.whenComplete((_, _) -> ended.set(true));
+    return response;
   }
 
   private CompletableFuture<AuthenticateResponse> authenticate(
-      AuthenticateRequest request, int attempts) {
+      AuthenticateRequest request,
+      Function<@Nullable User, CompletableFuture<Boolean>> isRight,
+      int attempts) {
     return raftRequests
         .read(new DeferredRead<>(() -> member.permissions().state(), Runnable::run))
-        .thenCompose(state -> authenticate(request, state))
+        .thenCompose(state -> authenticate(request, isRight, state))
         .exceptionallyCompose(
             failure ->
                 attempts > 1 && isOutdated(failure)
-                    ? authenticate(request, attempts - 1)
+                    ? authenticate(request, isRight, attempts - 1)
                     : CompletableFuture.failedFuture(Failures.cause(failure)));
   }
 
@@ -161,7 +172,9 @@ public final class Auth {
   }
 
   private CompletableFuture<AuthenticateResponse> authenticate(
-      AuthenticateRequest request, AuthState state) {
+      AuthenticateRequest request,
+      Function<@Nullable User, CompletableFuture<Boolean>> isRight,
+      AuthState state) {
     if (!state.enabled()) {
       throw EtcdError.AUTH_NOT_ENABLED.exception();
     }
@@ -169,9 +182,7 @@ public final class Auth {
     if (user != null && user.getOptions().getNoPassword()) {
       throw EtcdError.NO_PASSWORD_USER.exception();
     }
-    return passwords
-        .isRight(user, request.getPassword())
-        .thenCompose(right -> token(right ? user : null, state));
+    return isRight.apply(user).thenCompose(right -> token(right ? user : null, state));
   }
 
   private CompletableFuture<AuthenticateResponse> token(@Nullable User user, AuthState state) {
@@ -249,7 +260,9 @@ public final class Auth {
       Function<String, CompletableFuture<R>> propose) {
     return needed
         ? raftRequests.admit(
-            caller, AccessCheck::requireRoot, _ -> passwords.hash(password).thenCompose(propose))
+            caller,
+            AccessCheck::requireRoot,
+            _ -> passwords.hash(password, caller.flow(member.permissions())).thenCompose(propose))
         : propose.apply("");
   }
 

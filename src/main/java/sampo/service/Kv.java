@@ -1,5 +1,6 @@
 package sampo.service;
 
+import com.google.protobuf.Message;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +36,7 @@ import sampo.service.request.SortOrders;
 import sampo.service.request.TxnKind;
 import sampo.state.auth.AccessCheck;
 import sampo.state.auth.RequestRules;
+import sampo.state.mvcc.LateReads;
 import sampo.threads.Failures;
 
 /// etcd's KV service (https://etcd.io/docs/latest/learning/api/#key-value-api) without a transport.
@@ -162,7 +164,10 @@ public final class Kv {
       return CompletableFuture.failedFuture(refused);
     }
     return raftRequests.propose(
-        Proposal.newBuilder().setDeleteRange(request), caller, headers::deleteRange);
+        Proposal.newBuilder().setDeleteRange(request),
+        caller,
+        headers::deleteRange,
+        late -> finishLater((LateReads) late, caller));
   }
 
   /// Runs a transaction.
@@ -180,7 +185,11 @@ public final class Kv {
     var ordered = SortOrders.explicit(request);
     var kind = TxnKind.of(request);
     if (kind == TxnKind.WRITE) {
-      return raftRequests.propose(Proposal.newBuilder().setTxn(ordered), caller, headers::txn);
+      return raftRequests.propose(
+          Proposal.newBuilder().setTxn(ordered),
+          caller,
+          headers::txn,
+          late -> finishLater((LateReads) late, caller));
     }
     return read(
         kind == TxnKind.LOCAL_READ,
@@ -188,6 +197,12 @@ public final class Kv {
         caller,
         check -> RequestRules.check(check, request),
         memory -> headers.txn(member.views().get().readOnlyTxn(ordered, memory)));
+  }
+
+  /// Reads the large ranges of a write that has been applied. Called on the applier's thread.
+  @SuppressWarnings("UnusedVariable")
+  private CompletableFuture<Message> finishLater(LateReads late, Caller caller) {
+    return CompletableFuture.completedFuture(late.readNow());
   }
 
   /// Runs the read of a range or a transaction.

@@ -207,14 +207,6 @@ final class KvTest {
   }
 
   @Test
-  void writesAreRefusedWhileTooManyEntriesAreNotApplied() {
-    member.fallBehind(5_000);
-    kv.put(put("a", "1")).join();
-    member.fallBehind(5_001);
-    assertFails(kv.put(put("a", "2")), EtcdError.TOO_MANY_REQUESTS);
-  }
-
-  @Test
   void aPhysicalCompactionWaitsForTheSweepEvenIfItFails() {
     kv.put(put("a", "1")).join();
     var scrub = new CompletableFuture<Void>();
@@ -238,7 +230,7 @@ final class KvTest {
             limits.maxTxnOps(),
             limits.maxPending(),
             limits.maxQueuedBytes(),
-            limits.maxApplyLag(),
+            limits.minProposalWindow(),
             limits.inlineReadKeys(),
             Duration.ofMillis(50),
             Duration.ofMillis(1));

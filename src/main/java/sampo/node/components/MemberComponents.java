@@ -88,7 +88,8 @@ public record MemberComponents(
   private static PendingReplies replies(NodeConfig config, LeaderHistory leaderHistory) {
     return new PendingReplies(
         new RequestIds(config.settings().memberId().value(), new SecureRandom().nextLong()),
-        config.limits().maxPending(),
+        // The queue decides who is rejected, so those that arrive need a place first.
+        config.limits().maxPending() + 1024,
         config.limits().requestTimeout(),
         leaderHistory,
         System::nanoTime);

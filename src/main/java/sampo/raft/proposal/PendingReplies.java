@@ -93,6 +93,15 @@ public final class PendingReplies {
     }
   }
 
+  /// As [#complete(ProposalOrBuilder, Message)], with a response whose large ranges are not read
+  /// yet.
+  public void complete(ProposalOrBuilder proposal, PartialResponse response) {
+    var reply = find(proposal);
+    if (reply != null && waiting.remove(reply)) {
+      reply.answer(response);
+    }
+  }
+
   /// Fails the request that has proposed this, if it is pending here.
   public void fail(ProposalOrBuilder proposal, EtcdException error) {
     var reply = find(proposal);
@@ -114,6 +123,15 @@ public final class PendingReplies {
     if (waiting.remove(reply)) {
       reply.completeExceptionally(error);
     }
+  }
+
+  /// Removes a request that its client has cancelled before it was proposed.
+  void forget(PendingReply<?> reply) {
+    var _ = waiting.remove(reply);
+  }
+
+  LongSupplier clock() {
+    return nanoTime;
   }
 
   private @Nullable PendingReply<?> find(ProposalOrBuilder proposal) {

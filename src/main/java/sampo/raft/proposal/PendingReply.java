@@ -2,10 +2,11 @@ package sampo.raft.proposal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import sampo.etcd.EtcdError;
+import sampo.fairness.FairQueue;
 import sampo.raft.proposal.wire.Proposal.RequestCase;
 
 /// The reply to a proposal, which is complete once this member has applied the proposal.
@@ -13,21 +14,27 @@ import sampo.raft.proposal.wire.Proposal.RequestCase;
 /// @param <R> the response
 public final class PendingReply<R> extends Pending<R> {
 
-  /// The value of `counted` once the request is no longer pending.
-  private static final int LEFT = -1;
-
-  @SuppressWarnings("rawtypes") // the class of a generic type is raw
-  private static final AtomicIntegerFieldUpdater<PendingReply> COUNTED =
-      AtomicIntegerFieldUpdater.newUpdater(PendingReply.class, "counted");
-
   private final RequestCase kind;
   private final Function<Message, R> finish;
-  private ByteString encoded = ByteString.EMPTY;
-  private @Nullable AtomicLong account;
+  private @Nullable Function<PartialResponse, CompletableFuture<Message>> completer;
+  private volatile @Nullable ProposalQueue queue;
+  private volatile boolean hasLeft;
 
-  /// The bytes that `account` has of this request. Read through [#COUNTED].
-  @SuppressWarnings("UnusedVariable")
-  private volatile int counted;
+  // The lock of the queue guards these fields.
+
+  private ByteString encoded = ByteString.EMPTY;
+
+  /// The bytes that the queue counts for this request; negative if it does not count it.
+  int bytes = -1;
+
+  /// Its place among the proposals that wait for the window; null if it does not wait.
+  FairQueue.@Nullable Waiting<PendingReply<?>> waiting;
+
+  /// Its position in the [ProposalWindow]; 0 if it has none.
+  long position;
+
+  /// Its cost if it has bypassed the window; otherwise 0.
+  long bypassCost;
 
   PendingReply(RequestCase kind, Function<Message, R> finish) {
     this.kind = kind;
@@ -39,9 +46,24 @@ public final class PendingReply<R> extends Pending<R> {
     return kind;
   }
 
+  /// Sets what completes a [PartialResponse]. It is called on the applier's thread, and must leave
+  /// the work to another. To be called before the request is submitted.
+  public void completeWith(
+      @Nullable Function<PartialResponse, CompletableFuture<Message>> completer) {
+    this.completer = completer;
+  }
+
   /// Keeps the encoded request while it waits for the Raft actor.
-  void keep(ByteString request) {
+  ///
+  /// @return false if the request is no longer pending; otherwise the queue is told when it leaves
+  boolean enter(ProposalQueue into, ByteString request) {
+    queue = into;
+    if (hasLeft) {
+      return false;
+    }
     encoded = request;
+    bytes = request.size();
+    return true;
   }
 
   /// Returns the encoded request and forgets it, so that it can be garbage collected.
@@ -51,21 +73,42 @@ public final class PendingReply<R> extends Pending<R> {
     return request;
   }
 
-  /// Counts the request in an account until it is no longer pending.
-  void count(int bytes, AtomicLong in) {
-    account = in;
-    in.addAndGet(bytes);
-    if (!COUNTED.compareAndSet(this, 0, bytes)) {
-      in.addAndGet(-bytes);
+  @Override
+  void left() {
+    hasLeft = true;
+    var in = queue;
+    if (in != null) {
+      in.left(this);
     }
   }
 
-  @Override
-  void left() {
-    int bytes = COUNTED.getAndSet(this, LEFT);
-    if (bytes > 0 && account != null) {
-      account.addAndGet(-bytes);
+  /// Completes the reply once the rest of its response is read. The write has taken effect, so the
+  /// only failure is RESPONSE_LOST, after which no client retries.
+  @SuppressWarnings("CatchingUnchecked") // the client must get any failure
+  void answer(PartialResponse partial) {
+    if (isDone()) {
+      return;
     }
+    CompletableFuture<Message> whole;
+    try {
+      whole =
+          completer == null
+              ? CompletableFuture.completedFuture(partial.readNow())
+              : completer.apply(partial);
+    } catch (RuntimeException broken) {
+      whole = CompletableFuture.failedFuture(broken);
+    }
+    var reading = whole;
+    var _ = whenComplete((_, _) -> reading.cancel(false));
+    var _ =
+        reading.whenComplete(
+            (response, failure) -> {
+              if (failure == null) {
+                answer(response);
+              } else {
+                completeExceptionally(EtcdError.RESPONSE_LOST.exception());
+              }
+            });
   }
 
   /// Completes the reply. A failure goes to the client, and not to the thread that applies

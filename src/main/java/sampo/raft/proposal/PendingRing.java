@@ -1,5 +1,6 @@
 package sampo.raft.proposal;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -14,11 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// @param <W> the type of the requests
 final class PendingRing<W extends Pending<?>> {
 
-  /// The number of slots that are tried before the ring counts as full.
-  private static final int TRIES = 64;
-
   private final AtomicReferenceArray<@Nullable W> slots;
   private final int mask;
+  private final AtomicInteger size = new AtomicInteger();
 
   /// Whether a request has entered since the last [#sweep] began.
   private volatile boolean entered;
@@ -28,16 +27,20 @@ final class PendingRing<W extends Pending<?>> {
 
   /// A ring for at least `capacity` requests.
   PendingRing(int capacity) {
-    int size = Integer.highestOneBit(Math.max(1, capacity - 1)) << 1;
-    slots = new AtomicReferenceArray<>(size);
-    mask = size - 1;
+    slots = new AtomicReferenceArray<>(Integer.highestOneBit(Math.max(1, capacity - 1)) << 1);
+    mask = slots.length() - 1;
   }
 
   /// Gives a request a number and a slot.
   ///
   /// @return false if the ring is full
   boolean enter(W request, LongSupplier numbers, long nowNanos) {
-    for (int i = 0; i < TRIES; i++) {
+    if (size.incrementAndGet() > slots.length()) {
+      size.decrementAndGet();
+      return false;
+    }
+    // A slot is free. The numbers may have to pass many requests that have been delayed.
+    while (true) {
       long number = numbers.getAsLong();
       request.begin(number, nowNanos);
       if (slots.compareAndSet(slot(number), null, request)) {
@@ -47,7 +50,6 @@ final class PendingRing<W extends Pending<?>> {
         return true;
       }
     }
-    return false;
   }
 
   /// The request with this number; null if it is not pending.
@@ -63,6 +65,7 @@ final class PendingRing<W extends Pending<?>> {
     if (found != request || !slots.compareAndSet(slot, found, null)) {
       return false;
     }
+    size.decrementAndGet();
     request.left();
     return true;
   }
@@ -90,6 +93,7 @@ final class PendingRing<W extends Pending<?>> {
       if (request.sinceNanos() - nanos > 0) {
         others = true;
       } else if (slots.compareAndSet(slot, request, null)) {
+        size.decrementAndGet();
         request.left();
         taken.accept(request);
       }
@@ -97,15 +101,9 @@ final class PendingRing<W extends Pending<?>> {
     return others;
   }
 
-  /// The number of pending requests. It counts slot by slot.
+  /// The number of pending requests.
   int size() {
-    int size = 0;
-    for (int slot = 0; slot <= mask; slot++) {
-      if (slots.get(slot) != null) {
-        size++;
-      }
-    }
-    return size;
+    return size.get();
   }
 
   private int slot(long number) {

@@ -1,6 +1,7 @@
 package sampo.service.request;
 
 import actors.Raft;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -8,10 +9,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
+import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fairness.Backlog;
+import sampo.fairness.Flow;
 import sampo.raft.WriteId;
 import sampo.raft.proposal.DeferredRead;
+import sampo.raft.proposal.PartialResponse;
 import sampo.raft.proposal.PendingReplies;
 import sampo.raft.proposal.ProposalBatch;
+import sampo.raft.proposal.ProposalCost;
 import sampo.raft.proposal.ProposalGate;
 import sampo.raft.proposal.ProposalQueue;
 import sampo.raft.proposal.ReadBatch;
@@ -33,7 +39,7 @@ import sampo.state.auth.RequestRules;
 /// 2. The quota is checked ([SpaceCheck]).
 /// 3. The request gets an identity and a [sampo.raft.proposal.PendingReply], and passes the
 ///    [ProposalGate].
-/// 4. It waits in the [ProposalQueue] until the Raft actor takes it.
+/// 4. It waits in the [ProposalQueue] for its turn, and until the Raft actor takes it.
 /// 5. The applier of this member completes the reply once the entry is applied here.
 public final class RaftRequests {
 
@@ -81,8 +87,13 @@ public final class RaftRequests {
     var limits = member.limits();
     // The messages refer to the queues, and the queues to the messages.
     var propose = new Raft.Propose(this::takeProposals);
-    proposals =
-        new ProposalQueue(limits.maxPending(), limits.maxQueuedBytes(), () -> raft.accept(propose));
+    var bounds =
+        new ProposalQueue.Limits(
+            limits.maxPending(),
+            limits.maxQueuedBytes(),
+            limits.minProposalWindow(),
+            limits.electionTimeout());
+    proposals = new ProposalQueue(bounds, pending, () -> raft.accept(propose));
     var read = new Raft.Read(this::takeReads);
     reads =
         new ReadQueue(
@@ -96,22 +107,41 @@ public final class RaftRequests {
   /// [#propose(Proposal.Builder, Function)].
   public <R> CompletableFuture<R> propose(
       Proposal.Builder request, Caller caller, Function<Message, R> finish) {
+    return propose(request, caller, finish, null);
+  }
+
+  /// As [#propose(Proposal.Builder, Caller, Function)], for a write whose response may be large.
+  ///
+  /// @param completer see [sampo.raft.proposal.PendingReply#completeWith]; null to read on the
+  ///   applier's thread
+  public <R> CompletableFuture<R> propose(
+      Proposal.Builder request,
+      Caller caller,
+      Function<Message, R> finish,
+      @Nullable Function<PartialResponse, CompletableFuture<Message>> completer) {
     if (caller.write() != null) {
       request.setWrite(encode(caller.write()));
     }
+    var sender = new Sender<>(caller.flow(member.permissions()), finish, completer);
     if (Permissions.isInside(caller)) {
-      return propose(request, finish);
+      return propose(request, sender);
     }
     var state = member.permissions().state();
     if (!state.enabled()) {
-      return propose(request.setAuthRevision(state.revision()), finish);
+      return propose(request.setAuthRevision(state.revision()), sender);
     }
     var asked = request.build();
     return admit(
         caller,
         check -> RequestRules.check(check, asked, LeaseKeys.NONE),
-        check -> propose(signed(asked, check), finish));
+        check -> propose(signed(asked, check), sender));
   }
+
+  /// Who proposes, and how the response is made.
+  private record Sender<R>(
+      Flow flow,
+      Function<Message, R> finish,
+      @Nullable Function<PartialResponse, CompletableFuture<Message>> completer) {}
 
   private static sampo.raft.proposal.wire.WriteId encode(WriteId write) {
     return sampo.raft.proposal.wire.WriteId.newBuilder()
@@ -176,22 +206,27 @@ public final class RaftRequests {
   /// @param request the proposal without its id
   /// @param finish turns the response of the store into that for the client
   public <R> CompletableFuture<R> propose(Proposal.Builder request, Function<Message, R> finish) {
+    return propose(request, new Sender<>(Flow.LOCAL, finish, null));
+  }
+
+  private <R> CompletableFuture<R> propose(Proposal.Builder request, Sender<R> sender) {
     var refused = spaceCheck.refuse(this, request);
     return refused == null
-        ? admitted(request, finish)
+        ? admitted(request, sender)
         : refused.thenCompose(error -> CompletableFuture.failedFuture(error.exception()));
   }
 
-  private <R> CompletableFuture<R> admitted(Proposal.Builder request, Function<Message, R> finish) {
+  private <R> CompletableFuture<R> admitted(Proposal.Builder request, Sender<R> sender) {
     try {
-      refuseIfBehind();
-      var reply = pending.register(request, finish);
+      var reply = pending.register(request, sender.finish());
+      reply.completeWith(sender.completer());
       try {
         var encoded = ProposalGate.admit(request.build());
         if (encoded.size() > member.limits().maxRequestBytes()) {
           throw EtcdError.REQUEST_TOO_LARGE.exception();
         }
-        proposals.submit(encoded, reply);
+        var cost = ProposalCost.of(request, encoded.size(), this::countKeys);
+        proposals.submit(encoded, reply, sender.flow(), cost);
       } catch (EtcdException refused) {
         pending.withdraw(reply, refused);
       }
@@ -199,6 +234,16 @@ public final class RaftRequests {
     } catch (EtcdException refused) {
       return CompletableFuture.failedFuture(refused);
     }
+  }
+
+  private long countKeys(ByteString key, ByteString rangeEnd) {
+    var count = RangeRequest.newBuilder().setKey(key).setRangeEnd(rangeEnd).setCountOnly(true);
+    return member.views().get().range(count.build()).getCount();
+  }
+
+  /// The clients whose proposals wait.
+  public Backlog backlog() {
+    return proposals.backlog();
   }
 
   /// Runs a read once its read index is applied here. Fails with TIMEOUT, TOO_MANY_REQUESTS or
@@ -221,6 +266,7 @@ public final class RaftRequests {
   /// Fails the requests that have timed out. Must be called a few times a second.
   public void sweep() {
     pending.sweep();
+    proposals.sweep();
     reads.sweep();
   }
 
@@ -241,13 +287,5 @@ public final class RaftRequests {
 
   private ReadBatch takeReads() {
     return reads.take();
-  }
-
-  /// Back-pressure as in etcd: refuses requests while too many committed entries are not applied.
-  private void refuseIfBehind() {
-    var status = member.status().get();
-    if (status.commitIndex() - status.lastApplied() > member.limits().maxApplyLag()) {
-      throw EtcdError.TOO_MANY_REQUESTS.exception();
-    }
   }
 }

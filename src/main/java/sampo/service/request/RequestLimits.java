@@ -9,8 +9,7 @@ import java.time.Duration;
 /// @param maxTxnOps the most operations, and the most compares, of a transaction (`--max-txn-ops`)
 /// @param maxPending the most proposals, and the most linearizable reads, that are in flight
 /// @param maxQueuedBytes the most bytes of encoded proposals that wait for the Raft actor
-/// @param maxApplyLag the most committed entries that are not applied yet; above it, proposals are
-///   refused
+/// @param minProposalWindow the cost of proposals that may always be in flight, in bytes
 /// @param inlineReadKeys the largest limit of a range that is read on the thread of the connection
 /// @param requestTimeout the timeout of writes and linearizable reads
 /// @param electionTimeout the minimum election timeout of the cluster
@@ -19,7 +18,7 @@ public record RequestLimits(
     int maxTxnOps,
     int maxPending,
     long maxQueuedBytes,
-    long maxApplyLag,
+    long minProposalWindow,
     int inlineReadKeys,
     Duration requestTimeout,
     Duration electionTimeout) {
@@ -33,7 +32,7 @@ public record RequestLimits(
         maxTxnOps,
         limits.getInt("max-pending"),
         Math.max(limits.getBytes("max-queued-bytes"), maxRequestBytes),
-        limits.getLong("max-apply-lag"),
+        limits.getBytes("min-proposal-window"),
         limits.getInt("inline-read-keys"),
         requestTimeout(electionTimeout),
         electionTimeout);
@@ -44,7 +43,7 @@ public record RequestLimits(
         || maxTxnOps < 1
         || maxPending < 1
         || maxQueuedBytes < maxRequestBytes
-        || maxApplyLag < 1
+        || minProposalWindow < 1
         || inlineReadKeys < 0
         || !requestTimeout.isPositive()
         || !electionTimeout.isPositive()) {
@@ -56,7 +55,7 @@ public record RequestLimits(
   public static RequestLimits defaults() {
     var election = Duration.ofSeconds(1);
     return new RequestLimits(
-        3 << 19, 128, 50_000, 256L << 20, 5_000, 100, requestTimeout(election), election);
+        3 << 19, 128, 50_000, 256L << 20, 512 << 10, 100, requestTimeout(election), election);
   }
 
   /// Returns etcd's request timeout: five seconds for the disk and two election timeouts.

@@ -199,7 +199,8 @@ public final class WriterTable {
   }
 
   private void record(Batch batch, Writer writer, WriteId id, MessageLite response) {
-    boolean fits = response.getSerializedSize() <= MAX_RESPONSE_BYTES;
+    // A response with late reads has hundreds of key-values.
+    boolean fits = !batch.hasLateReads() && response.getSerializedSize() <= MAX_RESPONSE_BYTES;
     record(batch, writer, id, fits ? response.toByteString() : TOO_LARGE);
   }
 

@@ -11,21 +11,26 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.authpb.User;
+import sampo.fairness.Backlog;
+import sampo.fairness.FairQueue;
+import sampo.fairness.Flow;
+import sampo.fairness.Priority;
 import sampo.threads.Threads;
 
 /// Hashes and checks passwords with bcrypt. Since bcrypt is slow by design, this happens on
-/// separate threads.
+/// separate threads, which the clients share equally.
 ///
 /// After a successful check, the password is cached as an HMAC, so that a client that authenticates
 /// often needs bcrypt only once. The key of the HMAC is random and never leaves this process. A
@@ -39,8 +44,8 @@ public final class Passwords implements AutoCloseable {
   /// @param cost the cost of bcrypt, 4 to 31 (etcd's `--bcrypt-cost`); each increment doubles the
   ///   work
   /// @param threads the number of threads that hash passwords
-  /// @param maxWaiting the most passwords that may wait for a thread; further ones fail with
-  ///   TOO_MANY_REQUESTS
+  /// @param maxWaiting the most passwords that may wait for a thread; beyond that, those of the
+  ///   client with the most fail with TOO_MANY_REQUESTS
   /// @param remembered the number of users whose password is cached; 0 turns the cache off
   public record Limits(int cost, int threads, int maxWaiting, int remembered) {
     public Limits {
@@ -69,6 +74,10 @@ public final class Passwords implements AutoCloseable {
   private final BCrypt.Version version = BCrypt.Version.VERSION_2A;
   private final Limits limits;
   private final ThreadPoolExecutor threads;
+
+  /// Completing a future runs its work.
+  private final FairQueue<CompletableFuture<@Nullable Void>> waiting = new FairQueue<>(_ -> {});
+
   private final SecretKeySpec key;
   private final Cache<String, Right> right;
 
@@ -80,7 +89,7 @@ public final class Passwords implements AutoCloseable {
             limits.threads(),
             10,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(limits.maxWaiting()),
+            new LinkedBlockingQueue<>(),
             Threads.numbered("passwords"));
     threads.allowCoreThreadTimeOut(true);
     var secret = new byte[32];
@@ -93,12 +102,14 @@ public final class Passwords implements AutoCloseable {
   /// Computes the bcrypt hash of a password in base64, as it is written to the log.
   ///
   /// Fails with PASSWORD_TOO_LONG (more than 72 bytes in UTF-8) or TOO_MANY_REQUESTS.
-  public CompletableFuture<String> hash(String password) {
+  public CompletableFuture<String> hash(String password, Flow flow) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     if (bytes.length > MAX_BYTES) {
       return CompletableFuture.failedFuture(EtcdError.PASSWORD_TOO_LONG.exception());
     }
     return later(
+        flow,
+        () -> false,
         () -> {
           var hasher = BCrypt.with(version, LongPasswordStrategies.none());
           return Base64.getEncoder().encodeToString(hasher.hash(limits.cost(), bytes));
@@ -108,7 +119,10 @@ public final class Passwords implements AutoCloseable {
   /// Returns whether a user has this password; false if the user is null.
   ///
   /// Fails with TOO_MANY_REQUESTS.
-  public CompletableFuture<Boolean> isRight(@Nullable User user, String password) {
+  ///
+  /// @param isAbandoned whether the client no longer waits, so that the check is dropped
+  public CompletableFuture<Boolean> isRight(
+      @Nullable User user, String password, Flow flow, BooleanSupplier isAbandoned) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     ByteString own = user == null ? ByteString.EMPTY : user.getPassword();
     ByteString hash = own.isEmpty() ? unknownUserHash() : own;
@@ -119,6 +133,8 @@ public final class Passwords implements AutoCloseable {
       return CompletableFuture.completedFuture(true);
     }
     return later(
+        flow,
+        isAbandoned,
         () -> {
           boolean matches = matches(bytes, hash) && !own.isEmpty();
           if (matches) {
@@ -148,12 +164,48 @@ public final class Passwords implements AutoCloseable {
     }
   }
 
-  private <T> CompletableFuture<T> later(Supplier<T> work) {
+  private <T> CompletableFuture<T> later(Flow flow, BooleanSupplier isAbandoned, Supplier<T> work) {
+    var turn = new CompletableFuture<@Nullable Void>();
+    var result =
+        turn.thenApply(
+            _ -> {
+              if (isAbandoned.getAsBoolean()) {
+                throw EtcdError.TIMEOUT.exception();
+              }
+              return work.get();
+            });
+    FairQueue.Waiting<CompletableFuture<@Nullable Void>> rejected;
+    synchronized (waiting) {
+      waiting.add(turn, flow, Priority.BULK, 1, System.nanoTime(), FairQueue.NO_TIMEOUT);
+      rejected = waiting.size() > limits.maxWaiting() ? waiting.rejectHeaviest() : null;
+    }
+    if (rejected != null) {
+      rejected.item().completeExceptionally(EtcdError.TOO_MANY_REQUESTS.exception());
+      return result;
+    }
     try {
-      return CompletableFuture.supplyAsync(work, threads);
-    } catch (RejectedExecutionException full) {
-      var error = threads.isShutdown() ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS;
-      return CompletableFuture.failedFuture(error.exception());
+      threads.execute(this::runNext);
+    } catch (RejectedExecutionException stopped) {
+      turn.completeExceptionally(EtcdError.STOPPED.exception());
+    }
+    return result;
+  }
+
+  /// Runs the work whose turn it is. The threads have one such task for each that waits.
+  private void runNext() {
+    FairQueue.Waiting<CompletableFuture<@Nullable Void>> next;
+    synchronized (waiting) {
+      next = waiting.poll(System.nanoTime());
+    }
+    if (next != null) {
+      next.item().complete(null);
+    }
+  }
+
+  /// The clients whose passwords wait for a thread.
+  public Backlog backlog() {
+    synchronized (waiting) {
+      return waiting.backlog(System.nanoTime());
     }
   }
 

@@ -51,6 +51,8 @@ public final class Batch {
   private OpenMark time;
   private final List<Runnable> undo = new ArrayList<>();
   private boolean responding = true;
+  private LateReads.@Nullable Allowance allowance;
+  private final List<LateReads.Range> late = new ArrayList<>();
   private long responseBytes;
   private @Nullable Throwable responseFailure;
 
@@ -66,6 +68,41 @@ public final class Batch {
   /// they contain no pairs.
   public void respond(boolean awaited) {
     responding = awaited;
+  }
+
+  /// Lets the next proposal leave its large ranges to [#lateReads].
+  ///
+  /// @param recorded whether all members record its response unless that has more than 1 KiB
+  public void deferLargeReads(boolean recorded) {
+    deferBeyond(new LateReads.Allowance(recorded));
+  }
+
+  void deferBeyond(LateReads.Allowance inline) {
+    allowance = inline;
+    late.clear();
+  }
+
+  /// Whether the response to the last proposal lacks ranges.
+  public boolean hasLateReads() {
+    return !late.isEmpty();
+  }
+
+  /// The response to the last proposal with the ranges that it lacks, to be read after [#commit].
+  public LateReads lateReads(Message response) {
+    return new LateReads(response, List.copyOf(late));
+  }
+
+  /// The state for a range that is left for later; null if it is read now.
+  private @Nullable ReadState defer(RangeRequest range) {
+    try {
+      return responding && allowance != null && allowance.defers(writer, range)
+          ? writer.freeze(store)
+          : null;
+    } catch (RuntimeException | AssertionError bug) {
+      // Other members do not ask, so the proposal must take effect here too.
+      responseFailure = bug;
+      return null;
+    }
   }
 
   /// The size of the pairs in the responses so far, in bytes.
@@ -273,17 +310,22 @@ public final class Batch {
     ResponseOp.Builder response = ResponseOp.newBuilder();
     return switch (operation.getRequestCase()) {
       case REQUEST_RANGE ->
-          response
-              .setResponseRange(
-                  read(
-                      RangeResponse.getDefaultInstance(),
-                      () -> RangeRead.run(writer, operation.getRequestRange())))
-              .build();
+          response.setResponseRange(runRange(operation.getRequestRange())).build();
       case REQUEST_PUT -> response.setResponsePut(runPut(operation.getRequestPut())).build();
       case REQUEST_DELETE_RANGE ->
           response.setResponseDeleteRange(runDelete(operation.getRequestDeleteRange())).build();
       case REQUEST_TXN, REQUEST_NOT_SET -> response.build();
     };
+  }
+
+  private RangeResponse runRange(RangeRequest request) {
+    var state = defer(request);
+    if (state == null) {
+      return read(RangeResponse.getDefaultInstance(), () -> RangeRead.run(writer, request));
+    }
+    var placeholder = RangeResponse.newBuilder().build();
+    late.add(new LateReads.Range(placeholder, state, request));
+    return placeholder;
   }
 
   private PutResponse runPut(PutRequest request) {
@@ -313,17 +355,22 @@ public final class Batch {
   private DeleteRangeResponse runDelete(DeleteRangeRequest request) {
     KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
     DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
-    if (request.getPrevKv()) {
-      RangeRequest previous =
-          RangeRequest.newBuilder()
-              .setKey(request.getKey())
-              .setRangeEnd(request.getRangeEnd())
-              .build();
+    var previous =
+        RangeRequest.newBuilder()
+            .setKey(request.getKey())
+            .setRangeEnd(request.getRangeEnd())
+            .build();
+    var before = request.getPrevKv() ? defer(previous) : null;
+    if (request.getPrevKv() && before == null) {
       response.addAllPrevKvs(
           read(RangeResponse.getDefaultInstance(), () -> RangeRead.run(writer, previous))
               .getKvsList());
     }
-    int deleted = writer.delete(range);
-    return response.setDeleted(deleted).setHeader(RangeRead.header(writer.revision())).build();
+    response.setDeleted(writer.delete(range));
+    var deleted = response.setHeader(RangeRead.header(writer.revision())).build();
+    if (before != null) {
+      late.add(new LateReads.Range(deleted, before, previous));
+    }
+    return deleted;
   }
 }

@@ -23,7 +23,7 @@ final class Writer implements ReadState {
 
   private final CommittedState base;
   private final LeaseCheck leases;
-  private final IndexEdit index;
+  private IndexEdit index;
   private final List<Change> changes = new ArrayList<>();
 
   private long revisionBefore;
@@ -86,6 +86,14 @@ final class Writer implements ReadState {
     if (from != to) {
       leases.moved(key, from, to);
     }
+  }
+
+  /// The keys as they are now, for a read after the batch has been committed.
+  ReadState freeze(Store store) {
+    var root = index.root();
+    // A new edit copies the nodes that it changes.
+    index = new IndexEdit(root);
+    return new CommittedState(store, root, new StoreHead(revision(), compactRevision, 0, 0));
   }
 
   /// All changes of the batch, in the order of their revisions.

@@ -75,8 +75,6 @@ final class GrpcServerTest {
         () -> kv.put(put("a", "1").toBuilder().setLease(1).build()),
         Status.Code.NOT_FOUND,
         "etcdserver: requested lease not found");
-    member.fallBehind(10_000);
-    assertFails(() -> kv.put(put("a", "1")), Status.Code.UNKNOWN, "etcdserver: too many requests");
   }
 
   @Test

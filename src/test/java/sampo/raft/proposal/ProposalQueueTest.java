@@ -1,44 +1,108 @@
 package sampo.raft.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import sampo.etcd.EtcdError;
-import sampo.raft.proposal.wire.Proposal.RequestCase;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.etcdserverpb.PutResponse;
+import sampo.fairness.Backlog;
+import sampo.fairness.Flow;
+import sampo.fairness.Priority;
+import sampo.raft.proposal.wire.Proposal;
 
 final class ProposalQueueTest {
 
-  private final AtomicInteger wakes = new AtomicInteger();
-  private final ProposalQueue queue = new ProposalQueue(4, 100, wakes::incrementAndGet);
+  private static final Flow HEAVY = new Flow("", "heavy");
+  private static final Flow MODEST = new Flow("", "modest");
+  private static final ProposalCost SMALL = new ProposalCost(Priority.SMALL, 1);
+  private static final ProposalCost BULK = new ProposalCost(Priority.BULK, 100);
+  private static final int WINDOW = 8;
+  private static final long SECOND = 1_000_000_000;
+
+  private final AtomicLong nanos = new AtomicLong();
+  private final Semaphore wakes = new Semaphore(0);
+  private final PendingReplies replies =
+      new PendingReplies(
+          new RequestIds(1, 1), 1 << 16, Duration.ofSeconds(7), TimeoutCause.UNKNOWN, nanos::get);
+  private ProposalQueue queue = queue(100, 1 << 20, WINDOW);
+
+  private ProposalQueue queue(int maxCount, long maxBytes, long window) {
+    var limits = new ProposalQueue.Limits(maxCount, maxBytes, window, Duration.ofSeconds(1));
+    return new ProposalQueue(limits, replies, wakes::release);
+  }
+
+  private CompletableFuture<?> submit(String key, Flow flow, ProposalCost cost) {
+    var proposal =
+        Proposal.newBuilder().setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)));
+    var reply = replies.register(proposal, Function.identity());
+    queue.submit(proposal.build().toByteString(), reply, flow, cost);
+    return reply;
+  }
+
+  private CompletableFuture<?> submit(String key) {
+    return submit(key, HEAVY, SMALL);
+  }
+
+  private List<? extends CompletableFuture<?>> flood(int count) {
+    return IntStream.range(0, count).mapToObj(i -> submit("h" + i)).toList();
+  }
+
+  private static Proposal parse(ByteString encoded) {
+    try {
+      return Proposal.parseFrom(encoded);
+    } catch (IOException impossible) {
+      throw new AssertionError(impossible);
+    }
+  }
+
+  private List<Proposal> take() {
+    return queue.take().awaited().stream().map(ProposalQueueTest::parse).toList();
+  }
+
+  private static List<String> keys(List<Proposal> proposals) {
+    return proposals.stream().map(one -> one.getPut().getKey().toStringUtf8()).toList();
+  }
+
+  private void apply(Proposal proposal) {
+    replies.applying(proposal, 1, nanos.get());
+    replies.complete(proposal, PutResponse.getDefaultInstance());
+  }
 
   @Test
-  void whatNobodyWaitsForIsNotProposed() {
-    var given = new PendingReply<>(RequestCase.PUT, Function.identity());
-    queue.submit(bytes("x".repeat(90)), given);
-    submit("b");
-    given.cancel(false);
-    assertThat(queue.take().awaited()).containsExactly(bytes("b"));
+  void whatNobodyWaitsForIsNotProposedAndFreesItsPlace() {
+    submit("a", HEAVY, BULK).cancel(false);
+    submit("b", HEAVY, BULK).cancel(false);
+    submit("c", HEAVY, BULK);
+    var taken = new ArrayList<Proposal>();
+    while (wakes.tryAcquire()) {
+      taken.addAll(take());
+    }
+    assertThat(keys(taken)).containsExactly("c");
+    assertThat(replies.size()).isEqualTo(1);
   }
 
   @Test
   void aBatchIsOverOnceNobodyWaitsForAnyOfIt() {
-    var a = new PendingReply<>(RequestCase.PUT, Function.identity());
-    var b = new PendingReply<>(RequestCase.PUT, Function.identity());
-    queue.submit(bytes("a"), a);
-    queue.submit(bytes("b"), b);
+    var a = submit("a");
+    var b = submit("b");
     var batch = queue.take();
     b.cancel(false);
     assertThat(batch.isOver()).isFalse();
-    assertThat(batch.awaited()).containsExactly(bytes("a"));
+    assertThat(batch.awaited()).hasSize(1);
     a.cancel(false);
     assertThat(batch.isOver()).isTrue();
     assertThat(batch.awaited()).isEmpty();
@@ -46,95 +110,149 @@ final class ProposalQueueTest {
 
   @Test
   void onlyTheFirstProposalSinceTheLastTakeWakes() {
-    submit("a");
-    submit("b");
-    assertThat(wakes).hasValue(1);
-    assertThat(queue.take().awaited()).containsExactly(bytes("a"), bytes("b"));
+    flood(2);
+    assertThat(wakes.drainPermits()).isEqualTo(1);
+    assertThat(keys(take())).containsExactly("h0", "h1");
     submit("c");
-    assertThat(wakes).hasValue(2);
-    assertThat(queue.take().awaited()).containsExactly(bytes("c"));
-    assertThat(queue.take().awaited()).isEmpty();
+    assertThat(wakes.drainPermits()).isEqualTo(1);
+    assertThat(keys(take())).containsExactly("c");
+    assertThat(take()).isEmpty();
   }
 
   @Test
-  void theCountIsBounded() {
-    List.of("a", "b", "c", "d").forEach(text -> submit(text));
-    assertThatThrownBy(() -> submit("e")).hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
-    assertThat(queue.take().awaited()).hasSize(4);
-    submit("e");
-    assertThat(queue.take().awaited()).containsExactly(bytes("e"));
+  void aModestClientWaitsOnlyForWhatIsInFlight() {
+    IntStream.range(0, 50).forEach(i -> submit("big" + i, HEAVY, BULK));
+    var inFlight = take();
+    assertThat(keys(inFlight)).containsExactly("big0");
+    submit("modest", MODEST, SMALL);
+    submit("small, on the same connection", HEAVY, SMALL);
+    assertThat(keys(take())).containsExactly("modest", "small, on the same connection");
+    nanos.addAndGet(5);
+    assertThat(queue.backlog().delays())
+        .containsExactly(new Backlog.Delay(HEAVY, Priority.BULK, 49, 4900, 5));
+    wakes.drainPermits();
+    apply(inFlight.getFirst());
+    assertThat(wakes.drainPermits()).isEqualTo(1);
+    assertThat(keys(take())).containsExactly("big1");
   }
 
   @Test
-  void theBytesAreBoundedUntilTheClientsAreAnswered() {
-    var first = new PendingReply<>(RequestCase.PUT, Function.identity());
-    queue.submit(bytes("x".repeat(60)), first);
-    var refused = new PendingReply<>(RequestCase.PUT, Function.identity());
-    assertThatThrownBy(() -> queue.submit(bytes("x".repeat(41)), refused))
-        .hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
-    refused.left();
-    submit("x".repeat(40));
-    queue.take();
-    assertThatThrownBy(() -> submit("x")).hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
-    first.left();
-    submit("x".repeat(59));
-    assertThat(queue.bytes()).isEqualTo(100);
+  void manyConnectionsCannotBypassTheWindowWithoutBound() {
+    IntStream.range(0, 90).forEach(i -> submit("k", new Flow("", i), SMALL));
+    assertThat(take()).hasSize(WINDOW + WINDOW / 4);
+  }
+
+  @Test
+  void theHeaviestClientIsRejectedWhenTooManyWait() {
+    var heavy = flood(101);
+    assertThat(heavy.get(100).exceptionNow()).hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
+    assertThat(submit("modest", MODEST, SMALL)).isNotDone();
+    assertThat(heavy.get(99)).isCompletedExceptionally();
+    assertThat(heavy.get(98)).isNotDone();
+  }
+
+  @Test
+  void theBytesAreBoundedUntilTheClientsHaveResponses() {
+    queue = queue(100, 1000, WINDOW);
+    submit("x".repeat(600));
+    var inFlight = take();
+    assertThat(submit("x".repeat(600))).isCompletedExceptionally();
+    inFlight.forEach(this::apply);
+    assertThat(queue.bytes()).isZero();
+    assertThat(submit("x".repeat(600))).isNotDone();
+  }
+
+  @Test
+  void requestsThatTimeOutLeaveNothingBehind() {
+    flood(100);
+    nanos.addAndGet(8 * SECOND);
+    replies.sweep();
+    assertThat(queue.bytes()).isZero();
+    assertThat(queue.backlog().delays()).isEmpty();
+    submit("next", HEAVY, BULK);
+    assertThat(keys(take())).containsExactly("next");
   }
 
   /// A request may time out before it is in the queue.
   @Test
   void aRequestThatIsNoLongerPendingDoesNotCount() {
-    var late = new PendingReply<>(RequestCase.PUT, Function.identity());
-    late.left();
-    queue.submit(bytes("x"), late);
-    late.left();
+    var late = replies.register(Proposal.newBuilder(), Function.identity());
+    replies.withdraw(late, EtcdError.TIMEOUT.exception());
+    queue.submit(ByteString.copyFromUtf8("x"), late, HEAVY, SMALL);
     assertThat(queue.bytes()).isZero();
   }
 
   @Test
-  void nothingIsLostOrSleptOverAmongThreads() throws InterruptedException {
-    int each = 20_000;
-    var bell = new Semaphore(0);
-    var shared = new ProposalQueue(1 << 16, 1 << 30, bell::release);
-    var start = new CountDownLatch(1);
-    var threads = new ArrayList<Thread>();
-    for (String name : List.of("a", "b", "c")) {
-      threads.add(Thread.ofVirtual().start(() -> submit(shared, start, name, each)));
+  void lostProposalsDoNotBlockTheWindowUntilTheirTimeout() {
+    IntStream.range(0, 3).forEach(i -> submit("big" + i, HEAVY, BULK));
+    assertThat(keys(take())).containsExactly("big0");
+    queue.sweep();
+    assertThat(take()).isEmpty();
+    nanos.addAndGet(SECOND);
+    queue.sweep();
+    assertThat(keys(take())).containsExactly("big1");
+    submit("later", MODEST, SMALL);
+    take().forEach(this::apply);
+    assertThat(keys(take())).containsExactly("big2");
+  }
+
+  /// A cluster in virtual time, which serves one proposal after the other and adds a round trip.
+  /// One client keeps 5,000 requests in flight.
+  @ParameterizedTest
+  @CsvSource({"60, 1", "60, 20", "60, 100", "10, 5", "60, 1000"})
+  void theWindowKeepsTheThroughputAndBoundsTheLatency(long serviceMicros, long roundTripMillis) {
+    record Sent(Proposal proposal, long at, long appliedAt) {}
+    long service = serviceMicros * 1000;
+    long roundTrip = roundTripMillis * 1_000_000;
+    queue = queue(10_000, 1 << 20, 128);
+    flood(5_000);
+    var inFlight = new ArrayDeque<Sent>();
+    long busyUntil = 0;
+    long halfTime = 0;
+    long worst = 0;
+    for (int done = 0; done < 60_000; done++) {
+      for (var one : wakes.drainPermits() > 0 ? take() : List.<Proposal>of()) {
+        busyUntil = Math.max(busyUntil, nanos.get()) + service;
+        inFlight.add(new Sent(one, nanos.get(), busyUntil + roundTrip));
+      }
+      var next = inFlight.remove();
+      nanos.set(next.appliedAt());
+      apply(next.proposal());
+      submit("k");
+      halfTime = done == 30_000 ? nanos.get() : halfTime;
+      worst = done > 30_000 ? Math.max(worst, next.appliedAt() - next.at()) : 0;
     }
-    start.countDown();
-    var seen = new HashSet<ByteString>();
-    while (seen.size() < 3 * each) {
-      bell.acquire();
-      for (var proposal : shared.take().awaited()) {
-        assertThat(seen.add(proposal)).isTrue();
+    long withoutWindow = 30_000 * Math.max(service, roundTrip / 5_000);
+    assertThat(nanos.get() - halfTime).isLessThan(withoutWindow * 12 / 10);
+    assertThat(worst).isLessThan(4 * Math.max(roundTrip, 128 * service));
+  }
+
+  @Test
+  void nothingIsLostReorderedOrSleptOverAmongThreads() throws InterruptedException {
+    int each = 10_000;
+    queue = queue(1 << 16, 1 << 30, WINDOW);
+    var threads = new ArrayList<Thread>();
+    for (int client = 0; client < 3; client++) {
+      var flow = new Flow("", client);
+      var prefix = client + " ";
+      threads.add(
+          Thread.ofVirtual()
+              .start(() -> IntStream.range(0, each).forEach(i -> submit(prefix + i, flow, SMALL))));
+    }
+    int[] seen = new int[3];
+    for (int all = 0; all < 3 * each; ) {
+      wakes.acquire();
+      for (var proposal : take()) {
+        var key = proposal.getPut().getKey().toStringUtf8();
+        int client = key.charAt(0) - '0';
+        assertThat(key).isEqualTo(client + " " + seen[client]++);
+        apply(proposal);
+        all++;
       }
     }
     for (var thread : threads) {
       thread.join();
     }
-    assertThat(shared.take().awaited()).isEmpty();
-  }
-
-  private static void submit(ProposalQueue queue, CountDownLatch start, String name, int count) {
-    try {
-      start.await();
-    } catch (InterruptedException stopped) {
-      return;
-    }
-    for (int i = 0; i < count; i++) {
-      submit(queue, name + i);
-    }
-  }
-
-  private void submit(String text) {
-    submit(queue, text);
-  }
-
-  private static void submit(ProposalQueue queue, String text) {
-    queue.submit(bytes(text), new PendingReply<>(RequestCase.PUT, Function.identity()));
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
+    assertThat(queue.bytes()).isZero();
   }
 }
