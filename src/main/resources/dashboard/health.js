@@ -26,13 +26,25 @@ async function findings(members) {
   return [...seen.values()].sort((x, y) => ORDER.indexOf(x.severity) - ORDER.indexOf(y.severity));
 }
 
-// The growth of the last ten minutes, as long as it lasts.
-function forecast(history, left) {
-  const points = (history?.series?.bytesInUse ?? []).slice(-60);
-  if (points.length < 7) return "The member has not run long enough for a forecast.";
-  const growth = (points.at(-1) - points[0]) / ((points.length - 1) * history.stepSeconds);
-  const seconds = left / growth;
-  return growth <= 0 || seconds > 365 * 86400
+// A limit at which writes are rejected, with the growth of the last ten minutes and the seconds until it is reached.
+function limit(history, series, used, most, what) {
+  const points = (history?.series?.[series] ?? []).slice(-60);
+  const growth = points.length < 7 ? NaN : (points.at(-1) - points[0]) / ((points.length - 1) * history.stepSeconds);
+  const seconds = used >= most ? 0 : growth > 0 ? (most - used) / growth : Infinity;
+  return { used, most, what, growth, share: used / most, seconds: seconds > 365 * 86400 ? Infinity : seconds };
+}
+
+// The limit that is reached first; without growth, the fuller one.
+function nearerLimit(history, store) {
+  const quota = limit(history, "bytesInUse", store.bytesInUse, store.quota, "");
+  const index = limit(history, "indexBytes", store.indexBytes, store.indexLimit ?? Infinity, " by the index of the keys");
+  return (index.seconds === quota.seconds ? index.share > quota.share : index.seconds < quota.seconds) ? index : quota;
+}
+
+function forecast({ growth, seconds }) {
+  if (seconds === 0) return "It is full: writes that add data are rejected.";
+  if (Number.isNaN(growth)) return "The member has not run long enough for a forecast.";
+  return seconds === Infinity
     ? "It does not grow now."
     : `At the growth of the last minutes (${size(growth * 3600)} an hour), it is full in ${duration(seconds)}.`;
 }
@@ -44,6 +56,7 @@ export function Health({ polled }) {
   const found = usePolled(() => findings(members), key, 10000);
   const history = usePolled(() => api("history"), "history", 10000);
   const store = self?.report;
+  const near = store && nearerLimit(history.data, store);
   const chart = (label, format, series) => history.data && div(p({ class: "note" }, label),
     view(Chart, { label, format, lines: [{ name: "value", series, history: history.data }] }));
   return div(
@@ -58,12 +71,13 @@ export function Health({ polled }) {
       ],
     }) : view(Pending, { of: found, what: "the findings" })),
     store && view(Section, { title: "Space" },
-      p({ class: "big" }, strong(size(store.bytesInUse)), ` of ${size(store.quota)} are in use`,
-        span({ class: "note" }, ` ${(100 * store.bytesInUse / store.quota).toFixed(1)} %`)),
-      view(Bar, { share: store.bytesInUse / store.quota, tone: "long" }),
-      p(forecast(history.data, store.quota - store.bytesInUse)),
-      p({ class: "note" }, `Files: ${size(store.bytesOnDisk)}. The index of the keys needs `
-        + `${size(store.indexBytes)} of memory.`)),
+      p({ class: "big" }, strong(size(near.used)), ` of ${size(near.most)} are in use${near.what}`,
+        span({ class: "note" }, ` ${(100 * near.share).toFixed(1)} %`)),
+      view(Bar, { share: Math.min(1, near.share), tone: "long" }),
+      p(forecast(near)),
+      p({ class: "note" }, `Data: ${size(store.bytesInUse)} of ${size(store.quota)}. Files: ${size(store.bytesOnDisk)}. `
+        + `The index of the keys needs ${size(store.indexBytes)} of memory`
+        + (store.indexLimit ? `, and may take ${size(store.indexLimit)}.` : "."))),
     history.data && view(Section, { title: "Last hour", note: `of ${self?.name ?? "this member"}` }, div({ class: "charts" },
       chart("Data in use", size, "bytesInUse"), chart("Keys", count, "keys"),
       chart("Memory of the process", size, "heapBytes"))));

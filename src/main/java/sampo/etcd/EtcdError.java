@@ -54,6 +54,11 @@ public enum EtcdError {
       Code.RESOURCE_EXHAUSTED,
       "etcdserver: a transaction or deletion may read at most 32 MiB and 10,000,000 keys: compare"
           + " and return fewer keys, or omit prev_kv"),
+  /// A deletion of more keys than a member beyond its memory limit can apply (no constant in etcd).
+  DELETES_TOO_MUCH(
+      Code.RESOURCE_EXHAUSTED,
+      "etcdserver: the member has too little memory to delete so many keys at once: delete smaller"
+          + " ranges, and compact after each"),
   /// A request for one more user, role, permission or alarm (no constant in etcd).
   TOO_MUCH_AUTH_OR_ALARMS(
       Code.RESOURCE_EXHAUSTED,

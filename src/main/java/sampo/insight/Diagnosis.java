@@ -7,6 +7,7 @@ import static sampo.insight.Finding.Severity.warning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /// The rules by which a member finds out what is wrong with it. Each method judges one thing, and
 /// adds a [Finding] if it is not as it should be.
@@ -130,20 +131,55 @@ public final class Diagnosis {
   /// @param quota the most that they may be
   /// @param perSecond by how much they grow
   public void space(long used, long quota, double perSecond) {
-    var left = Duration.ofSeconds((long) Math.min(1e9, (quota - used) / Math.max(perSecond, 1e-3)));
-    if (used > quota * ALMOST || left.compareTo(DAY) < 0) {
+    var fill = new Fill(used, quota, perSecond);
+    if (fill.isHigh()) {
       add(
           "space",
-          used > quota * LIMIT || left.compareTo(Duration.ofHours(1)) < 0 ? critical : warning,
-          "The store has %,d of %,d MB%s. Writes are refused when it is full. Delete keys or raise"
-                  .formatted(
-                      used >> 20,
-                      quota >> 20,
-                      left.compareTo(DAY) < 0
-                          ? " and at its present growth is full in " + text(left)
-                          : "")
+          fill.severity(),
+          "The store has %s. Writes are refused when it is full. Delete keys or raise"
+                  .formatted(fill.describe())
               + " --quota-backend-bytes.",
           "sampo del --prefix PREFIX");
+    }
+  }
+
+  /// @param used the memory of the index of keys
+  /// @param limit the most that it may be
+  /// @param perSecond by how much it grows
+  /// @param need says how much memory a member needs for an index of some bytes
+  public void index(long used, long limit, double perSecond, LongFunction<String> need) {
+    var fill = new Fill(used, limit, perSecond);
+    if (fill.isHigh()) {
+      long wanted = used >= limit ? used : 2 * limit;
+      add(
+          "index-memory",
+          fill.severity(),
+          ("The index of keys has %s. Writes are rejected when it is full, whatever the quota is."
+                  + " Delete keys and compact, or give the index room for %,d MB; %s.")
+              .formatted(fill.describe(), wanted >> 20, need.apply(wanted)),
+          "sampo compaction REVISION");
+    }
+  }
+
+  /// Bytes that grow towards a limit.
+  private record Fill(long used, long limit, double perSecond) {
+
+    Duration left() {
+      return Duration.ofSeconds((long) Math.min(1e9, (limit - used) / Math.max(perSecond, 1e-3)));
+    }
+
+    boolean isHigh() {
+      return used > limit * ALMOST || left().compareTo(DAY) < 0;
+    }
+
+    Finding.Severity severity() {
+      return used > limit * LIMIT || left().compareTo(Duration.ofHours(1)) < 0 ? critical : warning;
+    }
+
+    String describe() {
+      boolean isSoon = used < limit && left().compareTo(DAY) < 0;
+      return "%,d of %,d MB".formatted(used >> 20, limit >> 20)
+          + (isSoon ? " and at its present growth is full in " + text(left()) : "");
     }
   }
 

@@ -15,7 +15,7 @@ import sampo.config.InvalidSettings;
 ///
 /// 1. Each [Part] of the heap has a fixed limit.
 /// 2. The rest is for the index of keys and for clients ([ClientMemory]). The index may take most
-///    of it before writes are refused, and clients what the index leaves.
+///    of it before writes are refused, and clients what the index leaves, but never nothing.
 /// 3. Outside of the heap, requests that arrive and responses that are sent have parts of the
 ///    direct memory.
 ///
@@ -66,6 +66,9 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
 
   /// The part of the shared memory that is left for clients when the index is full.
   private static final double MIN_FOR_CLIENTS = 0.25;
+
+  /// The most memory that clients keep when the index is beyond its limit.
+  private static final long FLOOR_FOR_CLIENTS = 32L << 20;
 
   // -- shares of the direct memory
 
@@ -157,6 +160,19 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
     return Math.min(config.getLong(INDEX), (long) (shared() * (1 - MIN_FOR_CLIENTS)));
   }
 
+  /// The most bytes that the objects of the index can take at all. The index exceeds [#indexLimit]
+  /// after a restore, or with a smaller heap than before. The member then rejects writes, so the
+  /// index can use the memory of their queues.
+  public long indexCeiling() {
+    long caches = limit(Part.VALUE_CACHE) + limit(Part.EVENT_LOG);
+    return (long) (heap * (1 - COLLECTOR)) - PROGRAM_BYTES - caches - floorForClients();
+  }
+
+  /// The heap of clients however large the index is, so that they can read, delete and compact.
+  private long floorForClients() {
+    return Math.min(FLOOR_FOR_CLIENTS, (long) (shared() * MIN_FOR_CLIENTS));
+  }
+
   /// The most bytes of large requests at a time. The leader holds those of all members, and the
   /// queue of proposals has room for others besides. More than [#MAX_REQUEST_BYTES] would not make
   /// the disk faster, but let the requests wait there until they time out.
@@ -177,9 +193,10 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
     long limit = requestLimit(largest);
     int unfinished = (int) (direct * DIRECT_FOR_UNFINISHED_REQUESTS / UNFINISHED_REQUEST_BYTES);
     long heapShare = shared();
+    long floor = floorForClients();
     long directShare = (long) (direct * DIRECT_FOR_CLIENTS);
     long responses = config.getLong(LARGE_READS);
-    LongSupplier all = () -> Math.min(Math.max(0, heapShare - index.getAsLong()), directShare);
+    LongSupplier all = () -> Math.min(Math.max(floor, heapShare - index.getAsLong()), directShare);
     return new ClientMemory(
         all, responses, new RequestMemory(new MemoryBudget(() -> limit), unfinished, timeout));
   }

@@ -4,6 +4,7 @@
 /// | class | what it decides |
 /// |---|---|
 /// | [sampo.memory.MemoryPlan] | how the heap and the direct memory are divided |
+/// | [sampo.memory.HeapNeed] | the heap and the machine that an index needs |
 /// | [sampo.memory.ClientMemory] | the account of all clients; ends the most wasteful connection |
 /// | [sampo.memory.MemoryBudget] | one limit: memory is taken at once, or claimed and waited for |
 /// | [sampo.memory.RequestMemory] | requests that arrive in several parts |

@@ -51,6 +51,7 @@ class EtcdErrorTest {
   private static final Set<EtcdError> OWN =
       Set.of(
           EtcdError.READS_TOO_MUCH,
+          EtcdError.DELETES_TOO_MUCH,
           EtcdError.TOO_MUCH_AUTH_OR_ALARMS,
           EtcdError.RESPONSE_LOST,
           EtcdError.WRITE_FORGOTTEN,

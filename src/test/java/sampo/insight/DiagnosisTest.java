@@ -22,6 +22,7 @@ final class DiagnosisTest {
     found.lag(10);
     found.disk(Duration.ofMillis(4), Duration.ofMillis(300), true);
     found.space(1 << 20, 2L << 30, 100);
+    found.index(1 << 20, 160 << 20, 100, Long::toString);
     found.freeDisk(10L << 30, 256 << 20);
     found.memory(100, 1000, 2000);
     found.files(100, 65_536);
@@ -63,6 +64,14 @@ final class DiagnosisTest {
   void theGrowthTellsWhenTheStoreIsFull() {
     found.space(1L << 30, 2L << 30, 100_000);
     assertThat(found.findings().getFirst().text()).contains("is full in 2 hours");
+  }
+
+  @Test
+  void theIndexIsNamedIfItIsFullBeforeTheStore() {
+    found.space(12 << 20, 2L << 30, 10_000);
+    found.index(20 << 20, 160 << 20, 10_000, bytes -> "it needs " + (bytes >> 20));
+    assertThat(ids()).containsExactly("index-memory");
+    assertThat(found.findings().getFirst().text()).contains("full in 4 hours", "it needs 320");
   }
 
   @Test

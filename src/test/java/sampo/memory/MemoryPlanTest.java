@@ -68,6 +68,24 @@ final class MemoryPlanTest {
     assertThat(clients(plan, 0).calls().claimLimit()).isGreaterThan(1L << 30);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {96, 512, 4096})
+  void clientsKeepMemoryBesideAnIndexOfAnySize(int heap) {
+    var plan = plan(heap);
+    var clients = clients(plan, Long.MAX_VALUE);
+    assertThat(clients.maxConnections()).isGreaterThan(100);
+    assertThat(plan.indexCeiling()).isGreaterThan(2 * plan.indexLimit());
+    assertThat(plan.indexCeiling() + clients.limit()).isLessThan(plan.heap() * 4 / 5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 40, 160, 700, 8000})
+  void theAdvisedHeapHasRoomForTheIndex(int mebibytes) {
+    var need = new HeapNeed((long) mebibytes << 20);
+    double limit = plan((int) need.heapMib()).indexLimit();
+    assertThat(need.indexBytes() / limit).isBetween(0.4, 0.81);
+  }
+
   @Test
   void aHeapThatIsTooSmallIsRefused() {
     assertThatThrownBy(() -> plan(64))

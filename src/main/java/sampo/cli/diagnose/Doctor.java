@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import sampo.cli.connect.ClientOptions;
+import sampo.cli.connect.MemberReports;
 import sampo.cli.output.Answer;
 import sampo.cli.output.Table;
 import sampo.cli.output.Tabular;

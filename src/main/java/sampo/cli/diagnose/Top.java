@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
+import sampo.cli.connect.MemberReports;
 import sampo.cli.output.Answer;
 import sampo.cli.output.OutputFormat;
 import sampo.cli.process.CommandFailed;

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import sampo.cli.connect.MemberReports;
 import sampo.insight.Health;
 import sampo.insight.History;
 import sampo.insight.Load;

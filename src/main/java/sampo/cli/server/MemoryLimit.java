@@ -2,6 +2,7 @@ package sampo.cli.server;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import sampo.memory.HeapNeed;
 
 /// Compares the heap with the memory that this process may use, in MiB. `ops/sampo` finds out how
 /// much that is, and chooses the heap. Linux ends a process that uses more, without a word.
@@ -12,9 +13,6 @@ public final class MemoryLimit {
 
   /// The heap of a member where there is enough memory.
   private static final long USUAL_HEAP = 512;
-
-  /// The memory of a member for classes, compiled code, the garbage collector and buffers.
-  private static final long BESIDE_HEAP = 240;
 
   private MemoryLimit() {}
 
@@ -38,13 +36,13 @@ public final class MemoryLimit {
     if (memory == 0) {
       return null;
     }
-    if (heap + BESIDE_HEAP > memory) {
+    if (heap + HeapNeed.BESIDE_HEAP_MIB > memory) {
       return ("this process may use %d MiB of memory, and is killed if it needs more. With a heap"
               + " of %d MiB (SAMPO_HEAP) it may need %d MiB: %s")
           .formatted(
               memory,
               heap,
-              heap + BESIDE_HEAP,
+              heap + HeapNeed.BESIDE_HEAP_MIB,
               chosen == null ? "raise the limit" : "raise the limit, or set a smaller SAMPO_HEAP");
     }
     return chosen == null && heap < USUAL_HEAP

@@ -70,6 +70,7 @@ public final class ImportCommand implements Callable<Integer> {
     requireReachable(options.connect());
     var progress = ProgressBar.onTerminal();
     try (var copy = Copy.begin(from, to, merge, new Report(progress))) {
+      MemoryWarning.beforeImport(copy.indexBytes(), options, spec.commandLine().getErr());
       copy.copy();
       boolean isCurrent = copy.awaitEqual();
       if (!once) {

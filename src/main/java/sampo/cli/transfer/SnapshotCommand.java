@@ -203,6 +203,8 @@ public final class SnapshotCommand {
         if (bump > most) {
           throw new InvalidSettings("--bump-revision can be at most " + most + " for this backup");
         }
+        progress.ifPresent(ProgressBar::clear);
+        MemoryWarning.beforeRestore(content.indexBytes(), spec.commandLine().getErr());
         progress.ifPresent(bar -> bar.say("step 2 of 2: writing the data directory"));
         directory.fill(backup, content, backup.digest(), bump, members);
       } catch (FileSystemException e) {

@@ -13,7 +13,9 @@ import sampo.metrics.Metrics;
 import sampo.raft.MemberId;
 import sampo.raft.proposal.PendingReplies;
 import sampo.raft.proposal.RequestIds;
+import sampo.raft.proposal.wire.ProposalOrBuilder;
 import sampo.service.request.BulkReads;
+import sampo.service.request.DeletionCost;
 import sampo.service.request.LeaderHistory;
 import sampo.service.request.MemberContext;
 import sampo.service.request.Quota;
@@ -156,13 +158,21 @@ public record MemberComponents(
     return state.store().view().indexBytes() + state.leases().memory();
   }
 
+  /// Deletions of a few thousand keys always pass: only they can make the index smaller.
+  private boolean canApply(ProposalOrBuilder request) {
+    var view = state.store().view();
+    long used = view.retainedIndexBytes() + state.leases().memory();
+    return DeletionCost.of(view, request)
+        <= Math.max(1 << 20, config.memory().indexCeiling() - used);
+  }
+
   /// The quota of the store, which also refuses writes when the disk is almost full.
   public Quota quota(MemberContext member) {
     return new Quota(
         member,
         config.quotaBounds(),
         () -> state.store().view().liveBytes(),
-        new Quota.IndexMemory(this::indexBytes, config.memory().indexLimit()),
+        new Quota.IndexMemory(this::indexBytes, config.memory().indexLimit(), this::canApply),
         disk.guard()::admits,
         new Quota.Alarms(state.alarms()::raised, state.alarms()::foundByMembers),
         id -> leaderHistory.isConnected(new MemberId(id)),

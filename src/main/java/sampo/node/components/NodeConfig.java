@@ -250,7 +250,7 @@ public final class NodeConfig {
   }
 
   StoreLimits store() {
-    return StoreLimits.of(file);
+    return StoreLimits.of(memory);
   }
 
   IndexCheckpoint indexCheckpoint() {

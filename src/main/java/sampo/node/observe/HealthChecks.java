@@ -21,6 +21,7 @@ import sampo.insight.Diagnosis;
 import sampo.insight.Health;
 import sampo.insight.History;
 import sampo.insight.Insight;
+import sampo.memory.HeapNeed;
 import sampo.node.components.MemberComponents;
 import sampo.state.watch.Hub;
 
@@ -125,6 +126,11 @@ final class HealthChecks {
         parts.state().store().view().liveBytes(),
         parts.config().quota(),
         history.growthPerSecond("bytesInUse"));
+    found.index(
+        parts.indexBytes(),
+        parts.config().memory().indexLimit(),
+        history.growthPerSecond("indexBytes"),
+        bytes -> new HeapNeed(bytes).advice());
     growth(found);
     process(found);
     certificates(found);

@@ -62,6 +62,7 @@ public final class MemberInsight {
     series.put("p99Micros", () -> insight.p99Micros(ALL));
     series.put("diskSyncP99Micros", insight.journal()::takeP99Micros);
     series.put("bytesInUse", () -> store.view().liveBytes());
+    series.put("indexBytes", parts::indexBytes);
     series.put("keys", () -> count(parts, KeyRange.ZERO_BYTE, KeyRange.ZERO_BYTE));
     series.put("watchers", hub::watchers);
     series.put("watchLag", hub::maxBacklog);

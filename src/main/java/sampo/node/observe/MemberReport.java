@@ -99,6 +99,7 @@ public final class MemberReport implements AutoCloseable {
     json.addProperty("bytesOnDisk", parts.state().files().size());
     json.addProperty("quota", parts.config().quota());
     json.addProperty("indexBytes", parts.indexBytes());
+    json.addProperty("indexLimit", parts.config().memory().indexLimit());
     json.addProperty("heapBytes", heap.getUsed());
     json.addProperty("heapLimit", heap.getMax());
   }

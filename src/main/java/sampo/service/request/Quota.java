@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,6 +16,7 @@ import sampo.etcd.etcdserverpb.AlarmMember;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.AlarmRequest.AlarmAction;
 import sampo.etcd.etcdserverpb.AlarmType;
+import sampo.memory.HeapNeed;
 import sampo.raft.proposal.SpaceCost;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.raft.proposal.wire.ProposalOrBuilder;
@@ -53,7 +55,13 @@ public final class Quota implements RaftRequests.SpaceCheck {
   ///
   /// @param used the current bytes
   /// @param limit the most bytes
-  public record IndexMemory(LongSupplier used, long limit) {
+  /// @param canApply whether the heap has room for the deletions of a request ([DeletionCost])
+  public record IndexMemory(LongSupplier used, long limit, Predicate<ProposalOrBuilder> canApply) {
+
+    /// An index that always has room for deletions.
+    public IndexMemory(LongSupplier used, long limit) {
+      this(used, limit, _ -> true);
+    }
 
     /// No limit.
     public static final IndexMemory UNLIMITED = new IndexMemory(() -> 0, Long.MAX_VALUE);
@@ -92,6 +100,8 @@ public final class Quota implements RaftRequests.SpaceCheck {
   /// not fit into a store that is below the low-water mark.
   private long lastFull;
 
+  private boolean hasWarned;
+
   /// @param used the current bytes of live data
   /// @param disk whether the disk of this member has room for a number of bytes
   /// @param connected whether this member hears from the one with an id
@@ -117,11 +127,14 @@ public final class Quota implements RaftRequests.SpaceCheck {
   }
 
   /// Refuses a write with NO_SPACE if it would exceed the limit, once the alarm has been applied;
-  /// and if the disk of this member has no room for it. Requests that add no data are never
-  /// refused.
+  /// and if the disk of this member has no room for it. Requests that add no data pass, except for
+  /// a deletion that would exhaust the heap.
   @Override
   public @Nullable CompletableFuture<EtcdError> refuse(
       RaftRequests raftRequests, ProposalOrBuilder request) {
+    if (index.isFull() && !index.canApply.test(request)) {
+      return CompletableFuture.completedFuture(EtcdError.DELETES_TOO_MUCH);
+    }
     long cost = SpaceCost.of(request);
     if (cost == 0) {
       return null;
@@ -141,6 +154,7 @@ public final class Quota implements RaftRequests.SpaceCheck {
   /// Raises the alarm if the store or its index has become too large, and removes it if there is
   /// room again. Does nothing while no leader is known. Must be called regularly.
   public synchronized void tick(RaftRequests raftRequests) {
+    warnOfFullIndex();
     if (!member.hasLeader() || (inFlight != null && !inFlight.isDone())) {
       return;
     }
@@ -158,6 +172,22 @@ public final class Quota implements RaftRequests.SpaceCheck {
     }
   }
 
+  /// Warns once each time that the index becomes full, also if the alarm is on already.
+  private void warnOfFullIndex() {
+    if (!hasWarned && index.isFull()) {
+      hasWarned = true;
+      var need = new HeapNeed(index.used.getAsLong());
+      LOGGER.warn(
+          "the index of keys and revisions takes {} MiB, which is all that it may have of the"
+              + " heap: writes are refused (NOSPACE) until old revisions are compacted; a larger"
+              + " heap (SAMPO_HEAP) holds more. The limit is {} MiB (sampo.store.index-memory); {}",
+          need.indexBytes() >> 20,
+          index.limit >> 20,
+          need.advice());
+    }
+    hasWarned &= !index.isLow();
+  }
+
   /// Only the member itself knows whether its index has room.
   private boolean mayRemove(AlarmMember alarm) {
     return alarm.getMemberID() == member.memberId()
@@ -166,19 +196,13 @@ public final class Quota implements RaftRequests.SpaceCheck {
 
   private synchronized CompletableFuture<?> raise(RaftRequests raftRequests) {
     lastFull = clock.getAsLong();
+    warnOfFullIndex();
     var ownAlarm =
         AlarmMember.newBuilder().setMemberID(member.memberId()).setAlarm(AlarmType.NOSPACE).build();
     if (alarms.raised().get().contains(ownAlarm)) {
       return CompletableFuture.completedFuture(ownAlarm);
     }
     if (inFlight == null || inFlight.isDone()) {
-      if (index.isFull()) {
-        LOGGER.warn(
-            "the index of keys and revisions takes {} MiB, which is all that it may have of the"
-                + " heap: writes are refused (NOSPACE) until old revisions are compacted; a larger"
-                + " heap (SAMPO_HEAP) holds more",
-            index.used.getAsLong() >> 20);
-      }
       inFlight = propose(raftRequests, AlarmAction.ACTIVATE, ownAlarm);
     }
     return inFlight;

@@ -47,8 +47,15 @@ public abstract sealed class BackupFile implements Closeable permits EtcdFile, R
   /// @param rows the number of rows
   /// @param rowBytes the size of the rows
   /// @param bytes the size of the file
+  /// @param indexBytes an estimate of the memory of its keys, revisions and leases in a member
   public record Content(
-      Status status, long revision, long compactRevision, long rows, long rowBytes, long bytes) {}
+      Status status,
+      long revision,
+      long compactRevision,
+      long rows,
+      long rowBytes,
+      long bytes,
+      long indexBytes) {}
 
   /// Opens a backup, with the system's directory for temporary files.
   public static BackupFile open(Path file, Digest digest) throws IOException {

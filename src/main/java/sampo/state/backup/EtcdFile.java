@@ -21,8 +21,10 @@ import sampo.bolt.BoltFile;
 import sampo.etcd.authpb.Role;
 import sampo.etcd.authpb.User;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.RestoredRows;
 import sampo.state.mvcc.Throttle;
+import sampo.state.mvcc.index.IndexEstimate;
 import sampo.storage.Backend;
 
 /// A backup that etcd or Sampo has made, or the database of an etcd.
@@ -74,7 +76,13 @@ final class EtcdFile extends BackupFile {
               bolt.bytes(),
               reading.version);
       return new Content(
-          status, reading.revision, reading.compacted, reading.rows, reading.rowBytes, file.size());
+          status,
+          reading.revision,
+          reading.compacted,
+          reading.rows,
+          reading.rowBytes,
+          file.size(),
+          reading.index.bytes() + reading.leaseBytes);
     } catch (BoltException damage) {
       throw explain(damage);
     }
@@ -168,6 +176,8 @@ final class EtcdFile extends BackupFile {
     private final Throttle throttle;
     final CRC32C hash = new CRC32C();
     private final LiveKeys keys = new LiveKeys(0, 1);
+    final IndexEstimate index = new IndexEstimate();
+    long leaseBytes;
     String version = "";
     long rows;
     long rowBytes;
@@ -266,12 +276,16 @@ final class EtcdFile extends BackupFile {
       }
       if (into != null) {
         into.revision(key, row.value());
+      } else {
+        index.add(pair.getKey().toByteArray());
+        leaseBytes += pair.getLease() == 0 ? 0 : LeaseTable.memoryOf(pair.getKey());
       }
     }
 
     private void readLease(BoltCursor row) throws IOException {
       try {
         var lease = Bucket.lease(row.value());
+        leaseBytes += LeaseTable.LEASE_BYTES;
         if (into != null && lease != null) {
           into.row(Bucket.LEASE.table(), lease.rowKey(), lease.row());
         }

@@ -21,6 +21,9 @@ final class ReleasedFile extends BackupFile {
   /// The tables that are only valid in the old cluster.
   private static final Set<String> OLD_CLUSTER = Set.of(MemberTable.TABLE, AlarmMachine.TABLE);
 
+  /// The memory in the index of a row with a key of a usual length.
+  private static final long INDEX_BYTES_OF_ROW = 80;
+
   private final FileChannel file;
   private final Backup backup;
 
@@ -44,7 +47,8 @@ final class ReleasedFile extends BackupFile {
         found.compactRevision(),
         found.rows(),
         found.bytes(),
-        found.bytes());
+        found.bytes(),
+        found.rows() * INDEX_BYTES_OF_ROW);
   }
 
   @Override

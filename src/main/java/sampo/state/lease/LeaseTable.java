@@ -29,7 +29,7 @@ public final class LeaseTable implements LeaseCheck {
   public static final String TABLE = "leases";
 
   /// The approximate memory of a lease with its deadline and the set of its keys.
-  private static final int LEASE_BYTES = 400;
+  public static final int LEASE_BYTES = 400;
 
   /// The approximate memory of a key of a lease, beside its bytes.
   private static final int KEY_BYTES = 80;
@@ -211,6 +211,11 @@ public final class LeaseTable implements LeaseCheck {
   /// The lease with an id; null if there is none.
   public @Nullable Lease get(long id) {
     return leases.get(id);
+  }
+
+  /// The approximate memory that a key takes in its lease, in bytes.
+  public static long memoryOf(ByteString key) {
+    return (long) KEY_BYTES + key.size();
   }
 
   /// The approximate memory of all leases and the names of their keys, in bytes.

@@ -3,7 +3,6 @@ package sampo.state.mvcc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
-import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
@@ -15,7 +14,7 @@ final class EventScan implements Backend.Visitor {
   private final long last;
   private final EventHistory.Bounds bounds;
   private final List<RevisionEvents> revisions = new ArrayList<>();
-  private final List<Event> events = new ArrayList<>();
+  private ScannedEvents events = new ScannedEvents(0);
 
   /// The revision of the events in `events`.
   private long current;
@@ -45,9 +44,10 @@ final class EventScan implements Backend.Visitor {
       }
       expect(current == 0 ? from : current + 1, RowKey.main(row));
       current = RowKey.main(row);
+      events = new ScannedEvents(current);
     }
     KeyValue pair = parse(value);
-    events.add(
+    events.append(
         RowKey.isTombstone(row)
             ? RevisionEvents.deletion(pair.getKey(), current)
             : RevisionEvents.put(pair));
@@ -58,7 +58,7 @@ final class EventScan implements Backend.Visitor {
     if (!events.isEmpty()) {
       RevisionEvents revisionEvents = RevisionEvents.of(current, events);
       revisions.add(revisionEvents);
-      events.clear();
+      events = new ScannedEvents(current);
       bytes += revisionEvents.bytes();
       full = revisions.size() >= bounds.revisions() || bytes >= bounds.bytes();
     }

@@ -26,7 +26,7 @@ import sampo.state.mvcc.index.IndexNode;
 public final class IndexCheckpoint {
 
   /// Releases up to 0.2.0 have other formats. They ignore this one, as this release ignores theirs.
-  private static final int FORMAT = 0x53_49_43_33;
+  private static final int FORMAT = 0x53_49_43_34;
 
   private static final int BUFFER_BYTES = 256 << 10;
 
@@ -126,7 +126,6 @@ public final class IndexCheckpoint {
       out.writeLong(state.revision());
       out.writeLong(state.compactRevision());
       out.writeLong(state.index().retainedMemory());
-      out.writeLong(state.index().memory);
       IndexFormat.write(state.index(), out);
       out.flush();
       out.writeLong(checked.getChecksum().getValue());
@@ -136,8 +135,9 @@ public final class IndexCheckpoint {
     return state.index().revisions();
   }
 
-  /// The content of the file; null if it is missing, corrupt or of another format.
-  @Nullable Content read() {
+  /// The content of the file; null if it is missing, corrupt or of another format, or if its index
+  /// takes more than `maxBytes` of memory.
+  @Nullable Content read(long maxBytes) {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       if (!isIntact(channel)) {
         return null;
@@ -145,8 +145,9 @@ public final class IndexCheckpoint {
       var in = from(channel, Integer.BYTES);
       long revision = in.readLong();
       long compactRevision = in.readLong();
-      in.readLong();
-      in.readLong();
+      if (in.readLong() > maxBytes) {
+        return null;
+      }
       var read = new Content(revision, compactRevision, IndexFormat.read(in));
       size = read.index().revisions();
       writtenRevision = revision;

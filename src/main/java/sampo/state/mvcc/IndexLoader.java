@@ -5,8 +5,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import sampo.config.InvalidSettings;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.memory.HeapNeed;
 import sampo.state.mvcc.index.IndexEdit;
+import sampo.state.mvcc.index.IndexEstimate;
 import sampo.state.mvcc.index.IndexNode;
 import sampo.state.mvcc.index.KeyHistory;
 import sampo.state.mvcc.index.KeyRevision;
@@ -16,7 +19,8 @@ import sampo.storage.Backend;
 ///
 /// It also verifies that no row is missing, for example after a crash of the machine: each revision
 /// that cannot have been removed by a compaction must have its first row, and no revision may be
-/// above that of the store.
+/// above that of the store. If the index outgrows the heap, it fails with [InvalidSettings], which
+/// names the memory that all rows need.
 final class IndexLoader implements Backend.Visitor {
 
   private static final int KEY = tag(KeyValue.KEY_FIELD_NUMBER, true);
@@ -34,7 +38,13 @@ final class IndexLoader implements Backend.Visitor {
 
   private @Nullable Damaged damage;
 
-  private IndexLoader(StoreHead head, IndexNode known, long newest) {
+  private final long maxBytes;
+
+  /// The rows that were read after the index had reached [#maxBytes]; null until then.
+  private @Nullable IndexEstimate excess;
+
+  private IndexLoader(StoreHead head, IndexNode known, long newest, long maxBytes) {
+    this.maxBytes = maxBytes;
     this.head = head;
     this.index = new IndexEdit(known);
     this.newest = newest;
@@ -44,8 +54,10 @@ final class IndexLoader implements Backend.Visitor {
   /// @param durable the head of the last synced write; the rows of later compactions are not
   ///   deleted yet
   /// @throws Damaged if rows are missing or unreadable
-  static IndexNode load(Backend backend, StoreHead head, StoreHead durable) throws Damaged {
-    return new IndexLoader(head, IndexNode.empty(), Math.max(1, durable.compactRevision()))
+  static IndexNode load(Backend backend, StoreHead head, StoreHead durable, long maxBytes)
+      throws Damaged {
+    return new IndexLoader(
+            head, IndexNode.empty(), Math.max(1, durable.compactRevision()), maxBytes)
         .load(backend, RowKey.FIRST_REVISION);
   }
 
@@ -54,9 +66,10 @@ final class IndexLoader implements Backend.Visitor {
   /// @param checkpoint a checkpoint of these rows: not newer than them, and with the same compact
   ///   revision
   /// @throws Damaged if rows are missing or unreadable
-  static IndexNode load(Backend backend, StoreHead head, IndexCheckpoint.Content checkpoint)
+  static IndexNode load(
+      Backend backend, StoreHead head, IndexCheckpoint.Content checkpoint, long maxBytes)
       throws Damaged {
-    return new IndexLoader(head, checkpoint.index(), checkpoint.revision())
+    return new IndexLoader(head, checkpoint.index(), checkpoint.revision(), maxBytes)
         .load(backend, RowKey.of(checkpoint.revision() + 1));
   }
 
@@ -67,6 +80,12 @@ final class IndexLoader implements Backend.Visitor {
     }
     if (newest != head.revision()) {
       throw damaged("revision " + (newest + 1) + " is missing");
+    }
+    if (excess != null) {
+      var need = new HeapNeed(index.root().memory + excess.bytes());
+      throw new InvalidSettings(
+          "the index of keys and revisions takes about %d MiB, which this heap cannot hold; %s"
+              .formatted(need.indexBytes() >> 20, need.advice()));
     }
     return index.root();
   }
@@ -144,9 +163,19 @@ final class IndexLoader implements Backend.Visitor {
     if (tombstone != (version == 0)) {
       throw new InvalidProtocolBufferException("version " + version);
     }
-    var next = new KeyRevision(sub, main, create, version, lease, bytes);
+    add(key, new KeyRevision(sub, main, create, version, lease, bytes));
+  }
+
+  private void add(byte[] key, KeyRevision next) throws Damaged {
+    if (excess != null) {
+      excess.add(key);
+      return;
+    }
     KeyHistory known = index.get(key);
     index.put(key, known == null ? next : append(known, next));
+    if (index.root().retainedMemory() > maxBytes) {
+      excess = new IndexEstimate();
+    }
   }
 
   private static Damaged damaged(String what) {

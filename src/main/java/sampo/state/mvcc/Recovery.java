@@ -24,17 +24,19 @@ record Recovery(IndexNode index, StoreHead head, StoreHead durable) {
   private static final int ROWS_PER_WRITE = 10_000;
 
   /// @param checkpoint the checkpoint of the index; null if there is none
+  /// @param maxBytes the most memory of the index
+  /// @throws sampo.config.InvalidSettings if the index needs more
   /// @throws BackendException if rows of the last synced batch are missing
-  static Recovery of(Backend backend, IndexCheckpoint.@Nullable Content checkpoint) {
+  static Recovery of(Backend backend, IndexCheckpoint.@Nullable Content checkpoint, long maxBytes) {
     StoreHead durable = readHead(backend, RowKey.DURABLE);
     StoreHead last = readHead(backend, RowKey.HEAD);
     try {
       if (checkpoint != null && fits(checkpoint, durable, last)) {
-        return new Recovery(IndexLoader.load(backend, last, checkpoint), last, durable);
+        return new Recovery(IndexLoader.load(backend, last, checkpoint, maxBytes), last, durable);
       }
-      return new Recovery(IndexLoader.load(backend, last, durable), last, durable);
+      return new Recovery(IndexLoader.load(backend, last, durable, maxBytes), last, durable);
     } catch (IndexLoader.Damaged _) {
-      return rolledBack(backend, durable);
+      return rolledBack(backend, durable, maxBytes);
     }
   }
 
@@ -47,11 +49,11 @@ record Recovery(IndexNode index, StoreHead head, StoreHead durable) {
         && checkpoint.compactRevision() == last.compactRevision();
   }
 
-  private static Recovery rolledBack(Backend backend, StoreHead durable) {
+  private static Recovery rolledBack(Backend backend, StoreHead durable, long maxBytes) {
     while (removeAfter(backend, durable.revision()) == ROWS_PER_WRITE) {}
     backend.write(sink -> sink.put(RowKey.HEAD, durable.toBytes()), true);
     try {
-      return new Recovery(IndexLoader.load(backend, durable, durable), durable, durable);
+      return new Recovery(IndexLoader.load(backend, durable, durable, maxBytes), durable, durable);
     } catch (IndexLoader.Damaged e) {
       throw new BackendException(String.valueOf(e.getMessage()), IoFailure.DAMAGED);
     }

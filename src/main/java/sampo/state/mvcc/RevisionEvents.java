@@ -22,7 +22,8 @@ public record RevisionEvents(long revision, List<Event> events, long bytes) {
   private static final long OVERHEAD_BYTES = 200;
 
   public RevisionEvents {
-    events = events instanceof Events ? events : List.copyOf(events);
+    boolean isLazy = events instanceof Events || events instanceof ScannedEvents;
+    events = isLazy && events.size() > MANY ? events : List.copyOf(events);
   }
 
   static RevisionEvents of(long revision, List<Event> events) {

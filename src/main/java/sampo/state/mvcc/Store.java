@@ -45,7 +45,7 @@ public final class Store implements AutoCloseable {
     this.backend = backend;
     this.values = new ValueCache(backend, limits.valueCacheBytes());
     this.leases = leases;
-    Recovery recovery = Recovery.of(backend, checkpoint);
+    Recovery recovery = Recovery.of(backend, checkpoint, limits.indexBytes());
     this.durable = recovery.durable();
     this.view = new View(this, new CommittedState(this, recovery.index(), recovery.head()));
     this.events = new EventLog(limits.eventLogBytes(), view.revision());
@@ -71,7 +71,7 @@ public final class Store implements AutoCloseable {
   /// @throws BackendException if the rows are damaged or of another version
   public static Store open(
       Backend backend, StoreLimits limits, LeaseCheck leases, IndexCheckpoint checkpoint) {
-    return new Store(backend, limits, leases, checkpoint.read());
+    return new Store(backend, limits, leases, checkpoint.read(limits.indexBytes()));
   }
 
   /// The index of the last Raft entry that is applied to the store; 0 in a new store.

@@ -1,13 +1,19 @@
 package sampo.state.mvcc;
 
-import com.typesafe.config.Config;
+import sampo.memory.MemoryPlan;
 
-/// Memory limits of the store. They do not include the index of keys, which is always in memory as
-/// a whole.
+/// Memory limits of the store.
 ///
 /// @param valueCacheBytes the size of the cache of key-value pairs; 0 for no cache
 /// @param eventLogBytes the size of the [EventLog]; 0 to keep no events
-public record StoreLimits(long valueCacheBytes, long eventLogBytes) {
+/// @param indexBytes the most memory of an index with which the store opens; the index is always in
+///   memory as a whole
+public record StoreLimits(long valueCacheBytes, long eventLogBytes, long indexBytes) {
+
+  /// The limits of a store that opens with any index.
+  public StoreLimits(long valueCacheBytes, long eventLogBytes) {
+    this(valueCacheBytes, eventLogBytes, Long.MAX_VALUE);
+  }
 
   public StoreLimits {
     if (valueCacheBytes < 0 || eventLogBytes < 0) {
@@ -16,10 +22,11 @@ public record StoreLimits(long valueCacheBytes, long eventLogBytes) {
     }
   }
 
-  /// @param config the configuration of the whole application, with sizes in bytes
-  public static StoreLimits of(Config config) {
+  public static StoreLimits of(MemoryPlan plan) {
     return new StoreLimits(
-        config.getBytes("sampo.store.value-cache"), config.getBytes("sampo.watch.log-memory"));
+        plan.limit(MemoryPlan.Part.VALUE_CACHE),
+        plan.limit(MemoryPlan.Part.EVENT_LOG),
+        plan.indexCeiling());
   }
 
   /// The defaults of `application.conf`.

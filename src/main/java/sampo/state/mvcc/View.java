@@ -75,6 +75,11 @@ public final class View {
     return store.times();
   }
 
+  /// The part of [#indexBytes] that objects take now, without the reserve for deletions.
+  public long retainedIndexBytes() {
+    return state.index().retainedMemory();
+  }
+
   CommittedState state() {
     return state;
   }

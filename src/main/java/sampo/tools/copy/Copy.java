@@ -140,6 +140,12 @@ public final class Copy implements AutoCloseable {
     }
   }
 
+  /// An estimate of the memory that the copy takes in the index of each member of the target; 0 if
+  /// the source has too few keys to matter.
+  public long indexBytes() {
+    return SourceSize.indexBytes(source);
+  }
+
   /// Copies everything.
   public void copy() {
     copyAccounts();

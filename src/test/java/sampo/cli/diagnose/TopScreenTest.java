@@ -17,6 +17,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sampo.cli.connect.MemberReports;
 
 /// The screen of a busy cluster fits a terminal. `wc -L` measures it, with the widths of the C
 /// library.

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.mvccpb.Event;
 import sampo.storage.MemoryBackend;
 
@@ -58,6 +59,24 @@ final class EventLogTest {
         .containsExactly("a", "b");
     assertThat(deleted).allMatch(event -> event.getType() == Event.EventType.DELETE);
     assertThat(deleted).allMatch(event -> event.getKv().getModRevision() == 5);
+  }
+
+  @Test
+  void logAndDiskHaveTheSameEventsOfALargeDeletionBetweenPuts() {
+    var store = store(1 << 20);
+    for (int i = 0; i < 1500; i++) {
+      put(store, "k" + i, "");
+    }
+    var txn = TxnRequest.newBuilder();
+    txn.addSuccessBuilder().getRequestPutBuilder().setKey(utf8("a"));
+    txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(utf8("k")).setRangeEnd(utf8("l"));
+    txn.addSuccessBuilder().getRequestPutBuilder().setKey(utf8("z"));
+    var batch = store.begin();
+    batch.txn(txn.build());
+    batch.commit(++index, 1);
+    var scanned = store.readEvents(1502, 1502, ALL);
+    assertThat(scanned).isEqualTo(store.events().read(1502, 1502, ALL));
+    assertThat(((EventHistory.Window) scanned).revisions().getFirst().events()).hasSize(1502);
   }
 
   @Test

@@ -89,7 +89,7 @@ class IndexCheckpointTest {
     write(300);
     checkpoint();
     write(200);
-    assertThat(new IndexCheckpoint(file, 1).read()).isNotNull();
+    assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE)).isNotNull();
     assertSameAsFromRows(reopened());
   }
 
@@ -153,10 +153,10 @@ class IndexCheckpointTest {
       byte[] damaged = bytes.clone();
       damaged[at] ^= 0x10;
       Files.write(file, damaged);
-      assertThat(new IndexCheckpoint(file, 1).read()).as("byte %d", at).isNull();
+      assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE)).as("byte %d", at).isNull();
     }
     Files.write(file, Arrays.copyOf(bytes, bytes.length / 2));
-    assertThat(new IndexCheckpoint(file, 1).read()).isNull();
+    assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE)).isNull();
     assertSameAsFromRows(reopened());
   }
 
@@ -166,10 +166,10 @@ class IndexCheckpointTest {
     write(300);
     checkpoint();
     byte[] bytes = Files.readAllBytes(file);
-    int lengthOfFirstKey = Integer.BYTES + 4 * Long.BYTES + 1;
+    int lengthOfFirstKey = Integer.BYTES + 3 * Long.BYTES + 1;
     ByteBuffer.wrap(bytes).putInt(lengthOfFirstKey, Integer.MAX_VALUE);
     Files.write(file, bytes);
-    assertThat(new IndexCheckpoint(file, 1).read()).isNull();
+    assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE)).isNull();
   }
 
   /// The file has the key "old" in the format of release 0.2.0.

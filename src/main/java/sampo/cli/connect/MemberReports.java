@@ -1,4 +1,4 @@
-package sampo.cli.diagnose;
+package sampo.cli.connect;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
@@ -21,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
-import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.process.CommandFailed;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
@@ -33,7 +31,7 @@ import sampo.tools.probe.Login;
 
 /// Reads what all members of a cluster say about themselves, at `/dashboard/api` of their client
 /// URLs.
-final class MemberReports implements AutoCloseable {
+public final class MemberReports implements AutoCloseable {
 
   private static final Gson JSON = new Gson();
   private static final String HTTPS = "https://";
@@ -50,13 +48,13 @@ final class MemberReports implements AutoCloseable {
   ///
   /// @param answers by the names of the reports
   /// @param clockMillis by how much its clock is ahead of that of this machine
-  record Answer(String endpoint, Map<String, JsonObject> answers, long clockMillis) {
+  public record Answer(String endpoint, Map<String, JsonObject> answers, long clockMillis) {
 
-    JsonObject report(String name) {
+    public JsonObject report(String name) {
       return answers.getOrDefault(name, new JsonObject());
     }
 
-    <T> T as(String report, Class<T> type) {
+    public <T> T as(String report, Class<T> type) {
       return JSON.fromJson(report(report), type);
     }
   }
@@ -64,7 +62,7 @@ final class MemberReports implements AutoCloseable {
   /// The answers of a cluster.
   ///
   /// @param silent why the other members have not answered, by their names
-  record Answers(List<Answer> members, Map<String, String> silent) {}
+  public record Answers(List<Answer> members, Map<String, String> silent) {}
 
   /// A member has refused or not understood a request.
   private static final class Refused extends RuntimeException {
@@ -75,7 +73,7 @@ final class MemberReports implements AutoCloseable {
     }
   }
 
-  MemberReports(ClientOptions options) {
+  public MemberReports(ClientOptions options) {
     this.options = options;
     var dial = options.dial();
     this.login = dial.login();
@@ -94,7 +92,7 @@ final class MemberReports implements AutoCloseable {
   /// cluster says that the others are.
   ///
   /// @throws NoMemberResponds if no member can be reached
-  Answers ask(String... reports) {
+  public Answers ask(String... reports) {
     var list = MemberListRequest.newBuilder().setLinearizable(false).build();
     List<Member> members;
     try {
@@ -208,7 +206,7 @@ final class MemberReports implements AutoCloseable {
   }
 
   /// The reason why all members have refused; null if one has answered.
-  static @Nullable String refusal(Answers answers) {
+  public static @Nullable String refusal(Answers answers) {
     return answers.members().isEmpty() ? String.join("; ", answers.silent().values()) : null;
   }
 
