@@ -19,6 +19,7 @@ import sampo.api.http.HttpConnections;
 import sampo.api.http.HttpPorts;
 import sampo.config.HttpSettings;
 import sampo.config.HttpUrl;
+import sampo.config.ThreadCount;
 import sampo.memory.ClientMemory;
 import sampo.metrics.GrpcMetrics;
 import sampo.metrics.SlowCalls;
@@ -115,7 +116,7 @@ final class ClientPorts implements AutoCloseable {
     var connections = parts.settings().service().connections();
     return new Port(
         sockets(parts),
-        parts.config().file().getInt("sampo.limits.connection-threads"),
+        ThreadCount.CONNECTIONS.in(parts.config().file()),
         parts.config().limits().maxMessageBytes(),
         (int) Math.min(connections.maxConcurrentStreams(), Integer.MAX_VALUE),
         connections.minPingInterval(),

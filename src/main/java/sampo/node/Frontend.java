@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import sampo.api.EventLoops;
 import sampo.api.MemberServices;
 import sampo.api.pekko.AskServer;
+import sampo.config.ThreadCount;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.memory.ReadBudget;
@@ -89,7 +90,7 @@ public final class Frontend {
     var parts = core.parts();
     var file = parts.config().file();
     var passwords = open.add(startPasswords(parts));
-    var bulkReads = Threads.pool("bulk-reads", file.getInt("sampo.limits.bulk-read-threads"));
+    var bulkReads = Threads.pool("bulk-reads", ThreadCount.BULK_READS.in(file));
     open.add(bulkReads::shutdown);
     var member = parts.context(bulkReads);
     var quota = parts.quota(member);

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.jspecify.annotations.Nullable;
 import sampo.config.HttpUrl;
 import sampo.config.Settings;
+import sampo.config.ThreadCount;
 import sampo.metrics.Metrics;
 import sampo.remoting.peerport.PeerTls;
 import sampo.tls.LiveTls;
@@ -49,7 +50,8 @@ public final class Certificates implements AutoCloseable {
     var hosts = urls.stream().map(HttpUrl::host).distinct().toList();
     var tls = config.file().getConfig("sampo.tls");
     var options =
-        new LiveTls.Options(tls.getDuration("look-interval"), tls.getInt("handshake-threads"));
+        new LiveTls.Options(
+            tls.getDuration("look-interval"), ThreadCount.HANDSHAKES.in(config.file()));
     return LiveTls.open(side, settings, folder, hosts, options);
   }
 

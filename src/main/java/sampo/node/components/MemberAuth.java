@@ -7,6 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.AuthSettings;
 import sampo.config.InvalidSettings;
+import sampo.config.ThreadCount;
 import sampo.service.request.Permissions;
 import sampo.state.auth.AuthStore;
 import sampo.state.auth.JwtSettings;
@@ -59,7 +60,7 @@ public record MemberAuth(AuthStore store, Permissions permissions) {
       return new Passwords(
           new Passwords.Limits(
               settings.bcryptCost(),
-              file.getInt("sampo.auth.password-threads"),
+              ThreadCount.PASSWORDS.in(file),
               file.getInt("sampo.auth.max-waiting-passwords"),
               file.getInt("sampo.auth.remembered-passwords")));
     } catch (IllegalArgumentException outOfBounds) {
