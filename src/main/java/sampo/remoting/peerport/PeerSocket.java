@@ -26,6 +26,8 @@ final class PeerSocket extends SimpleChannelInboundHandler<ByteBuf> {
 
   private static final int READ_AHEAD = 64 << 10;
 
+  private static final int LARGE_FRAME = 16 << 10;
+
   private final Channel channel;
   private @Nullable ActorRef stream;
   private ByteString unread = ByteString.emptyByteString();
@@ -67,12 +69,21 @@ final class PeerSocket extends SimpleChannelInboundHandler<ByteBuf> {
   void write(Tcp.Write write, ActorRef writer) {
     var _ =
         channel
-            .writeAndFlush(Unpooled.wrappedBuffer(write.data().toArrayUnsafe()))
+            .writeAndFlush(wrap(write.data()))
             .addListener(
                 written ->
                     writer.tell(
                         written.isSuccess() ? write.ack() : failure(written.cause()),
                         ActorRef.noSender()));
+  }
+
+  /// Remoting writes a frame as two arrays, its length and its content. Joining them would copy a
+  /// large content once more.
+  private static ByteBuf wrap(ByteString frame) {
+    return frame.length() < LARGE_FRAME
+        ? Unpooled.wrappedBuffer(frame.toArrayUnsafe())
+        : Unpooled.wrappedBuffer(
+            frame.take(Integer.BYTES).toArrayUnsafe(), frame.drop(Integer.BYTES).toArrayUnsafe());
   }
 
   /// Closes both directions, also for a `ConfirmedClose`: remoting uses only one of them, and must

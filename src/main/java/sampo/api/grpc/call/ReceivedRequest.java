@@ -7,6 +7,7 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.Status;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -43,11 +44,17 @@ record ReceivedRequest<Q extends Message>(
     public ReceivedRequest<Q> parse(InputStream stream) {
       try {
         int bytes = stream.available();
-        return new ReceivedRequest<>(
-            bytes > maxBytes ? null : stream.readNBytes(bytes), bytes, this);
+        return new ReceivedRequest<>(bytes > maxBytes ? null : read(stream, bytes), bytes, this);
       } catch (IOException broken) {
         throw new UncheckedIOException(broken);
       }
+    }
+
+    /// Copies the bytes once. `readNBytes(int)` would collect them in chunks first.
+    private static byte[] read(InputStream stream, int length) throws IOException {
+      var bytes = new byte[length];
+      new DataInputStream(stream).readFully(bytes);
+      return bytes;
     }
   }
 
