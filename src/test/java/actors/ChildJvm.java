@@ -12,7 +12,7 @@ public final class ChildJvm {
   /// The command that runs a main class.
   ///
   /// @param before words before the command, such as a tracer; may be empty
-  static ProcessBuilder of(List<String> before, Class<?> main, String... arguments) {
+  public static ProcessBuilder of(List<String> before, Class<?> main, String... arguments) {
     var words = new ArrayList<>(before);
     words.addAll(
         List.of(

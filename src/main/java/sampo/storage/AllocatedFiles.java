@@ -2,22 +2,15 @@ package sampo.storage;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /// Makes the native LevelDB report a full disk instead of ending the process.
 ///
@@ -26,24 +19,7 @@ import java.util.stream.Stream;
 /// the library gets another `ftruncate`, which also allocates the space and fails if it cannot.
 /// LevelDB returns that failure to its caller. Before it fails, it takes what it needs of the
 /// [DiskReserve].
-///
-/// The library calls `ftruncate` through an entry in its table of imported functions. This class
-/// finds the entry in the ELF file and replaces the address in it. It is for Linux on x86-64, the
-/// only platform of Linux with a native library.
 final class AllocatedFiles {
-
-  /// Offsets and constants of the ELF-64 format (https://refspecs.linuxfoundation.org/elf).
-  private static final int PROGRAM_HEADERS = 32;
-
-  private static final int PROGRAM_HEADER_COUNT = 56;
-  private static final int PROGRAM_HEADER_BYTES = 56;
-  private static final int TYPE_DYNAMIC = 2;
-  private static final int TAG_PLT_BYTES = 2;
-  private static final int TAG_STRINGS = 5;
-  private static final int TAG_SYMBOLS = 6;
-  private static final int TAG_PLT = 23;
-  private static final int RELOCATION_BYTES = 24;
-  private static final int SYMBOL_BYTES = 24;
 
   private static final Linker LINKER = Linker.nativeLinker();
 
@@ -71,33 +47,20 @@ final class AllocatedFiles {
   /// Replaces the function in a library that this process has loaded.
   ///
   /// @throws IOException if the library has another format than expected
-  @SuppressWarnings("restricted")
-  static void install(Path library) throws IOException {
-    try {
-      MethodHandle resize =
-          MethodHandles.lookup()
-              .findStatic(
-                  AllocatedFiles.class,
-                  "resize",
-                  MethodType.methodType(int.class, int.class, long.class));
-      var type = FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG);
-      long entry = loadedAt(library) + entryOf("ftruncate", library);
-      MemorySegment.ofAddress(entry)
-          .reinterpret(ADDRESS.byteSize())
-          .set(ADDRESS, 0, LINKER.upcallStub(resize, type, Arena.global()));
-      DiskReserve.serveLevelDb();
-    } catch (ReflectiveOperationException missing) {
-      throw new LinkageError("resize", missing);
-    }
+  static void install(LibraryImports library) throws IOException {
+    library.replace("ftruncate", MethodHandles.lookup(), "resize");
+    DiskReserve.serveLevelDb();
   }
 
   /// Sets the length of a file, and allocates its space. LevelDB calls this; an exception would end
   /// the process.
   ///
   /// @return 0, or -1 with the reason in `errno`
-  @SuppressWarnings("UnusedMethod") // called by the library
-  private static int resize(int descriptor, long length) {
+  @SuppressWarnings("unused") // called by the library
+  private static int resize(long file, long length, long unused) {
+    int descriptor = (int) file;
     try {
+      int before = PrefilledPages.lengthOf(descriptor);
       int failure = allocate(descriptor, length);
       while (NO_SPACE.contains(failure) && DiskReserve.releaseStep()) {
         failure = allocate(descriptor, length);
@@ -106,6 +69,7 @@ final class AllocatedFiles {
         failure = -FTRUNCATE.call(descriptor, length);
       }
       if (failure == 0) {
+        PrefilledPages.prepare(descriptor, before, length);
         return 0;
       }
       setErrno(failure);
@@ -145,63 +109,5 @@ final class AllocatedFiles {
         (MemorySegment)
             LINKER.downcallHandle(function, FunctionDescriptor.of(ADDRESS)).invokeExact();
     errno.reinterpret(JAVA_INT.byteSize()).set(JAVA_INT, 0, value);
-  }
-
-  /// The address at which the library begins in the memory of this process.
-  private static long loadedAt(Path library) throws IOException {
-    String file = library.toRealPath().toString();
-    try (Stream<String> maps = Files.lines(Path.of("/proc/self/maps"))) {
-      return maps.filter(map -> map.endsWith(" " + file))
-          .mapToLong(map -> Long.parseUnsignedLong(map.substring(0, map.indexOf('-')), 16))
-          .min()
-          .orElseThrow(() -> new IOException(file + " is not loaded"));
-    }
-  }
-
-  /// The place of the entry for an imported function, from the beginning of the library. The tables
-  /// that are read here have the same place in the file as in memory.
-  private static long entryOf(String function, Path library) throws IOException {
-    var elf = ByteBuffer.wrap(Files.readAllBytes(library)).order(ByteOrder.LITTLE_ENDIAN);
-    int dynamic = dynamicSection(elf);
-    int strings = value(elf, dynamic, TAG_STRINGS);
-    int symbols = value(elf, dynamic, TAG_SYMBOLS);
-    int first = value(elf, dynamic, TAG_PLT);
-    int end = first + value(elf, dynamic, TAG_PLT_BYTES);
-    for (int at = first; at < end; at += RELOCATION_BYTES) {
-      int symbol = elf.getInt(at + Long.BYTES + Integer.BYTES);
-      int name = strings + elf.getInt(symbols + symbol * SYMBOL_BYTES);
-      if (isAt(elf, name, function)) {
-        return elf.getLong(at);
-      }
-    }
-    throw new IOException(library + " does not import " + function);
-  }
-
-  private static int dynamicSection(ByteBuffer elf) throws IOException {
-    int at = Math.toIntExact(elf.getLong(PROGRAM_HEADERS));
-    for (int i = elf.getShort(PROGRAM_HEADER_COUNT); i > 0; i--) {
-      if (elf.getInt(at) == TYPE_DYNAMIC) {
-        return Math.toIntExact(elf.getLong(at + Long.BYTES));
-      }
-      at += PROGRAM_HEADER_BYTES;
-    }
-    throw new IOException("no dynamic section");
-  }
-
-  private static int value(ByteBuffer elf, int dynamic, int tag) {
-    int at = dynamic;
-    while (elf.getLong(at) != tag) {
-      at += 2 * Long.BYTES;
-    }
-    return Math.toIntExact(elf.getLong(at + Long.BYTES));
-  }
-
-  private static boolean isAt(ByteBuffer elf, int at, String name) {
-    for (int i = 0; i < name.length(); i++) {
-      if (elf.get(at + i) != name.charAt(i)) {
-        return false;
-      }
-    }
-    return elf.get(at + name.length()) == 0;
   }
 }

@@ -1,5 +1,6 @@
 package sampo.storage;
 
+import com.google.protobuf.MessageLite;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,11 @@ public interface Backend extends AutoCloseable {
   interface Sink {
     /// Sets the value of `key`.
     void put(byte[] key, byte[] value);
+
+    /// Sets the value of `key` to an encoded message. A backend may save a copy this way.
+    default void put(byte[] key, MessageLite value) {
+      put(key, value.toByteArray());
+    }
 
     /// Deletes `key`, if it exists.
     void delete(byte[] key);

@@ -1,5 +1,7 @@
 package sampo.storage;
 
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.impl.DbConstants;
@@ -22,10 +24,23 @@ public final class JavaLevelDb {
 
   /// As [#open(Path)].
   ///
-  /// @param openTables the maximum number of open tables, each of which is mapped into memory
+  /// @param openTables the maximum number of open tables, each of which needs a descriptor
   public static Backend open(Path directory, int openTables) {
     return LevelDb.open(
-        Iq80DBFactory.factory, directory, DbOptions.of(openTables), JavaLevelDb::compact);
+        (files, options) -> withLimit(new DbImpl(options, files), files, openTables),
+        directory,
+        DbOptions.of(openTables),
+        JavaLevelDb::compact);
+  }
+
+  private static DB withLimit(DbImpl db, File directory, int openTables) throws IOException {
+    try {
+      OpenTables.install(db, directory, openTables);
+      return db;
+    } catch (IOException | RuntimeException failed) {
+      db.close();
+      throw failed;
+    }
   }
 
   /// Opens or creates the database of a volume of a [RecordLog].
@@ -33,7 +48,10 @@ public final class JavaLevelDb {
   /// @param volumeBytes the approximate size to which it grows
   public static Backend openVolume(Path directory, long volumeBytes) {
     return LevelDb.open(
-        Iq80DBFactory.factory, directory, DbOptions.ofVolume(volumeBytes), JavaLevelDb::compact);
+        Iq80DBFactory.factory::open,
+        directory,
+        DbOptions.ofVolume(volumeBytes),
+        JavaLevelDb::compact);
   }
 
   /// Compacts a range level by level, as the native library does. The Java implementation has no

@@ -1,13 +1,11 @@
 package sampo.storage;
 
+import com.google.protobuf.MessageLite;
+import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
@@ -17,7 +15,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBException;
-import org.iq80.leveldb.DBFactory;
 import org.iq80.leveldb.DBIterator;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.Range;
@@ -38,6 +35,11 @@ final class LevelDb implements Backend {
   /// file at that very moment, so after this many failures the file is really missing.
   private static final int MAX_ATTEMPTS = 10;
 
+  /// Opens or creates a database with one of the implementations.
+  interface Factory {
+    DB open(File directory, Options options) throws IOException;
+  }
+
   /// Compacts the rows between two keys. The two implementations of LevelDB do it in different
   /// ways.
   interface Compactor {
@@ -47,6 +49,7 @@ final class LevelDb implements Backend {
   private final Path directory;
   private final DB db;
   private final Compactor compactor;
+  private final UnsyncedLogs logs;
   private final StampedLock closing = new StampedLock();
   private final Set<DbCursor> cursors = ConcurrentHashMap.newKeySet();
   private volatile Consumer<BackendException> failures = _ -> {};
@@ -55,19 +58,32 @@ final class LevelDb implements Backend {
   /// Whether the last write was not synced.
   private boolean hasUnsynced;
 
+  /// The size of all writes since the database was opened. In a volume of a [RecordLog], which has
+  /// one log, that is about the length of the log.
+  private long writtenBytes;
+
   LevelDb(Path directory, DB db, Compactor compactor) {
     this.directory = directory;
     this.db = db;
     this.compactor = compactor;
+    this.logs = new UnsyncedLogs(directory);
   }
 
-  static LevelDb open(DBFactory factory, Path directory, Options options, Compactor compactor) {
+  static LevelDb open(Factory factory, Path directory, Options options, Compactor compactor) {
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new BackendException(directory + " is not a directory");
     }
     try {
-      Files.createDirectories(directory);
-      return new LevelDb(directory, factory.open(directory.toFile(), options), compactor);
+      Directories.create(directory);
+      DB db = factory.open(directory.toFile(), options);
+      try {
+        // LevelDB has created a new log, and does not sync its entry.
+        Directories.sync(directory);
+      } catch (IOException e) {
+        db.close();
+        throw e;
+      }
+      return new LevelDb(directory, db, compactor);
     } catch (IOException | RuntimeException e) {
       throw BackendException.of(directory, e);
     }
@@ -143,10 +159,18 @@ final class LevelDb implements Backend {
   public void write(Rows rows, boolean sync) {
     long stamp = enter();
     try (WriteBatch batch = db.createWriteBatch()) {
-      rows.into(new BatchSink(batch));
-      db.write(batch, new WriteOptions().sync(sync));
+      var sink = new BatchSink(batch);
+      rows.into(sink);
+      writtenBytes += sink.bytes;
+      var options = new WriteOptions().sync(sync);
+      if (sink.bytes < PrefilledPages.UNIT_BYTES) {
+        db.write(batch, options);
+      } else {
+        PrefilledPages.during(sync ? writtenBytes : Long.MAX_VALUE, () -> db.write(batch, options));
+      }
       if (sync && hasUnsynced) {
-        forceLogs();
+        // LevelDB in Java ignores a write without changes.
+        logs.sync(sink.bytes > 0);
       }
       hasUnsynced = !sync;
     } catch (IOException | DBException e) {
@@ -156,29 +180,35 @@ final class LevelDb implements Backend {
     }
   }
 
-  /// Syncs all log files. A synced write of LevelDB syncs only the current log file. The rows of
-  /// the previous one may not be in a table file yet.
-  private void forceLogs() throws IOException {
-    try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.log")) {
-      for (Path log : logs) {
-        try (FileChannel file = FileChannel.open(log, StandardOpenOption.WRITE)) {
-          file.force(true);
-        } catch (NoSuchFileException _) {
-          // The log was deleted because its rows are in a table file now.
-        }
-      }
-    }
-  }
+  private static final class BatchSink implements Sink {
+    private final WriteBatch batch;
 
-  private record BatchSink(WriteBatch batch) implements Sink {
+    /// The size of the keys and values so far.
+    private long bytes;
+
+    BatchSink(WriteBatch batch) {
+      this.batch = batch;
+    }
+
     @Override
     public void put(byte[] key, byte[] value) {
-      batch.put(key, RowChecksum.seal(key, value));
+      putSealed(key, RowChecksum.seal(key, value));
+    }
+
+    @Override
+    public void put(byte[] key, MessageLite value) {
+      putSealed(key, RowChecksum.seal(key, value));
+    }
+
+    private void putSealed(byte[] key, byte[] sealed) {
+      batch.put(key, sealed);
+      bytes += key.length + sealed.length;
     }
 
     @Override
     public void delete(byte[] key) {
       batch.delete(key);
+      bytes += key.length;
     }
   }
 

@@ -22,7 +22,7 @@ public final class NativeLevelDb {
   /// @param openTables the maximum number of open tables, each of which is mapped into memory
   public static Backend open(Path directory, int openTables) {
     return LevelDb.open(
-        JniDBFactory.factory, directory, DbOptions.of(openTables), DB::compactRange);
+        JniDBFactory.factory::open, directory, DbOptions.of(openTables), DB::compactRange);
   }
 
   /// Opens or creates the database of a volume of a [RecordLog].
@@ -30,6 +30,6 @@ public final class NativeLevelDb {
   /// @param volumeBytes the approximate size to which it grows
   public static Backend openVolume(Path directory, long volumeBytes) {
     return LevelDb.open(
-        JniDBFactory.factory, directory, DbOptions.ofVolume(volumeBytes), DB::compactRange);
+        JniDBFactory.factory::open, directory, DbOptions.ofVolume(volumeBytes), DB::compactRange);
   }
 }

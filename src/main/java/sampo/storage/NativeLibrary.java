@@ -81,7 +81,9 @@ public final class NativeLibrary {
   private static void loadFile(Path file) throws IOException {
     System.load(file.toAbsolutePath().toString());
     if (Library.getOperatingSystem().equals("linux")) {
-      AllocatedFiles.install(file);
+      var imports = new LibraryImports(file);
+      AllocatedFiles.install(imports);
+      BlockChecksum.install(imports);
     }
   }
 }

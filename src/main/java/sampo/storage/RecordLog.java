@@ -3,7 +3,6 @@ package sampo.storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +46,8 @@ public final class RecordLog implements AutoCloseable {
     boolean visit(NumberedRecord record);
   }
 
-  /// Opens or creates the database of a volume, such as [NativeLevelDb#openVolume].
+  /// Opens or creates the database of a volume, such as [NativeLevelDb#openVolume], and makes its
+  /// directory and files durable.
   @FunctionalInterface
   public interface Opener {
     Backend open(Path folder, long volumeBytes);
@@ -97,6 +97,8 @@ public final class RecordLog implements AutoCloseable {
     } else {
       this.written = volumes.lastEntry().getValue();
       this.writtenBytes = sizeOf(written.folder);
+      // The process that has created this volume may have ended before it has synced the entry.
+      Directories.sync(directory);
     }
     this.rows = written.open();
     try {
@@ -143,7 +145,7 @@ public final class RecordLog implements AutoCloseable {
   /// @throws BackendException if the files are in use by another process, damaged, or not of a log
   public static RecordLog open(Path directory, Opener opener, long volumeBytes, boolean syncs) {
     try {
-      Files.createDirectories(directory);
+      Directories.create(directory);
       if (Files.exists(directory.resolve(ROOT))) {
         throw new BackendException(
             directory + " has the layout of an earlier build of Sampo, which was not released");
@@ -230,16 +232,8 @@ public final class RecordLog implements AutoCloseable {
   private Volume create(long first) throws IOException {
     var volume = new Volume(directory.resolve("%019d".formatted(first)));
     var _ = volume.open();
-    sync(volume.folder);
-    sync(directory);
     volumes.put(first, volume);
     return volume;
-  }
-
-  private static void sync(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder)) {
-      channel.force(true);
-    }
   }
 
   /// Passes the records from the number `from` on to a visitor, in order.
@@ -277,7 +271,7 @@ public final class RecordLog implements AutoCloseable {
         Path obsolete = directory.resolve(oldest.folder.getFileName() + DELETED);
         Files.move(oldest.folder, obsolete);
         // A power failure must not bring this volume back without a later one.
-        sync(directory);
+        Directories.sync(directory);
         delete(obsolete);
       } catch (IOException e) {
         throw BackendException.of(directory, e);

@@ -1,5 +1,8 @@
 package sampo.storage;
 
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +20,26 @@ final class RowChecksum {
 
   /// The bytes to store for a value.
   static byte[] seal(byte[] key, byte[] value) {
-    byte[] sealed = Arrays.copyOf(value, value.length + BYTES);
-    int crc = crc(key, value, value.length);
+    return withChecksum(key, Arrays.copyOf(value, value.length + BYTES));
+  }
+
+  /// The bytes to store for a message, which is encoded directly into them.
+  static byte[] seal(byte[] key, MessageLite value) {
+    int length = value.getSerializedSize();
+    byte[] sealed = new byte[length + BYTES];
+    try {
+      value.writeTo(CodedOutputStream.newInstance(sealed, 0, length));
+    } catch (IOException e) {
+      throw new IllegalStateException("writing to memory failed", e);
+    }
+    return withChecksum(key, sealed);
+  }
+
+  private static byte[] withChecksum(byte[] key, byte[] sealed) {
+    int length = sealed.length - BYTES;
+    int crc = crc(key, sealed, length);
     for (int i = 0; i < BYTES; i++) {
-      sealed[value.length + i] = (byte) (crc >>> (i * Byte.SIZE));
+      sealed[length + i] = (byte) (crc >>> (i * Byte.SIZE));
     }
     return sealed;
   }

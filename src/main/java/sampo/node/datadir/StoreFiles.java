@@ -29,8 +29,10 @@ public final class StoreFiles {
   /// The folder of LevelDB's native library, beside the store.
   private static final String NATIVE = "native";
 
-  /// How long a measured size is reused.
+  /// How long a measured size is reused, at least and for each 2 GB, which are a thousand files.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long BYTES_PER_INTERVAL = 2L << 30;
 
   private final Path directory;
   private final CompletableFuture<BackendException> failure = new CompletableFuture<>();
@@ -79,10 +81,10 @@ public final class StoreFiles {
     return failure;
   }
 
-  /// The size of all files in bytes, at most one second old.
+  /// The size of all files in bytes, at most one second old for each 2 GB.
   public synchronized long size() {
     long now = System.nanoTime();
-    if (now - sizedAt >= FRESH_NANOS) {
+    if (now - sizedAt >= FRESH_NANOS * Math.max(1, size / BYTES_PER_INTERVAL)) {
       size = measure();
       sizedAt = now;
     }

@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import sampo.storage.Directories;
 
 /// Checks the write-ahead logs of LevelDB before LevelDB opens them. LevelDB silently drops a
 /// record with a wrong checksum, and the rest of its block.
@@ -41,7 +42,7 @@ public final class JournalFiles {
   /// @throws JournalDamaged if a log has damage that a power failure does not explain
   public static void prepare(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
-      createDirectory(directory.toAbsolutePath());
+      Directories.create(directory);
       return;
     }
     List<Path> logs;
@@ -51,19 +52,6 @@ public final class JournalFiles {
     }
     for (Path log : logs) {
       check(log, log.equals(logs.getLast()));
-    }
-  }
-
-  private static void createDirectory(Path directory) throws IOException {
-    Path parent = directory.getParent();
-    if (parent != null && !Files.isDirectory(parent)) {
-      createDirectory(parent);
-    }
-    Files.createDirectories(directory);
-    if (parent != null) {
-      try (FileChannel channel = FileChannel.open(parent)) {
-        channel.force(true);
-      }
     }
   }
 

@@ -24,7 +24,7 @@ sealed interface Change {
   KeyRevision keyRevision();
 
   /// The value of the row.
-  byte[] row();
+  KeyValue row();
 
   /// The history of the key before the change, to undo it; null if there was none.
   @Nullable KeyHistory before();
@@ -56,8 +56,8 @@ sealed interface Change {
     }
 
     @Override
-    public byte[] row() {
-      return pair.toByteArray();
+    public KeyValue row() {
+      return pair;
     }
   }
 
@@ -73,8 +73,8 @@ sealed interface Change {
     }
 
     @Override
-    default byte[] row() {
-      return KeyValue.newBuilder().setKey(key()).build().toByteArray();
+    default KeyValue row() {
+      return KeyValue.newBuilder().setKey(key()).build();
     }
   }
 
