@@ -36,6 +36,7 @@ import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// The web page in a real browser, while members fail and others write. Only this class finds
 /// faults that need a browser: markup in keys, edits, logins and small screens.
@@ -278,6 +279,23 @@ final class DashboardPageTest {
         Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
         auth.authenticate(login).getToken());
     return auth.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /// A key without a value takes a larger share of the index than of the quota.
+  @Test
+  void theHealthViewShowsTheNearerLimit() {
+    Member member = cluster.awaitLeader();
+    for (int from = 0; from < 5000; from += 100) {
+      var txn = TxnRequest.newBuilder();
+      for (int i = from; i < from + 100; i++) {
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(Bytes.of("~index/" + i));
+      }
+      var _ = member.kv(Member.TIMEOUT).txn(txn.build());
+    }
+    open(member, "health");
+    browser.awaitText("are in use by the index of the keys");
+    var all = DeleteRangeRequest.newBuilder().setKey(Bytes.of("~index/"));
+    var _ = member.kv(Member.TIMEOUT).deleteRange(all.setRangeEnd(Bytes.of("~index0")).build());
   }
 
   @ParameterizedTest
