@@ -98,6 +98,14 @@ export function Load({ polled }) {
           { name: "Key", wide: true, of: (r) => view(KeyLink, { base64: r.keyBase64, empty: "–" }) },
           { name: "Client", of: (r) => [r.client, r.user && span({ class: "note" }, ` ${r.user}`)] },
         ] })),
+      load.delays?.length > 0 && view(Section, { title: "Delayed clients", note: "last minute" }, view(Table, {
+        label: "Delayed clients", rows: load.delays.slice(0, 20), empty: "None.",
+        columns: [
+          { name: "Client", of: (d) => [strong(d.address), d.user && span({ class: "note" }, ` ${d.user}`)] },
+          { name: "Waits for", of: (d) => d.waitsFor },
+          { name: "Waiting requests", number: true, of: (d) => count(d.requests) },
+          { name: "Longest wait", number: true, of: (d) => micros(d.micros) },
+        ] })),
       view(Section, { title: "Busiest clients", note: "last minute" }, view(Table, {
         label: "Busiest clients", rows: load.clients.slice(0, 20), empty: "No client in the last minute.",
         columns: [

@@ -37,6 +37,13 @@ enum Focus {
       return new LockSimulation(behaviors, climate, seed, messages);
     }
   },
+  /// Keys and values, beside a client that sends more writes than the cluster can take.
+  HEAVY {
+    @Override
+    Simulation simulation(BehaviorPool behaviors, Climate climate, long seed, boolean messages) {
+      return new HeavySimulation(behaviors, climate, seed, messages);
+    }
+  },
   /// Changes of the members, beside the clients that change keys.
   MEMBERS {
     @Override

@@ -88,6 +88,11 @@ record Mutation(String fault, Focus focus, Climate climate, List<Edit> edits) {
     return new Mutation(fault, Focus.WRITERS, climate, edits);
   }
 
+  /// The same bug, searched for in runs with a heavy client.
+  Mutation ofHeavyClients() {
+    return new Mutation(fault, Focus.HEAVY, climate, edits);
+  }
+
   /// The same bug, searched for in runs with locks.
   Mutation ofLocks() {
     return new Mutation(fault, Focus.LOCKS, climate, edits);

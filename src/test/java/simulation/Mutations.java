@@ -26,6 +26,14 @@ final class Mutations {
     all.addAll(LeaseMutations.all());
     all.addAll(WatchMutations.all());
     all.addAll(WriterMutations.all());
+    all.add(
+        Mutation.of(
+                "a full queue rejects the client that asks for the least",
+                "sampo.fairness.Shares",
+                "share.work.cost() > (heaviest == null ? 0 : heaviest.cost())",
+                "share.work.cost() > 0 && (heaviest == null || share.work.cost() <"
+                    + " heaviest.cost())")
+            .ofHeavyClients());
     all.addAll(ofLocks());
     return all;
   }

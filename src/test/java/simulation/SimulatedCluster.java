@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.raft.Entry;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
+import sampo.service.request.RequestLimits;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
 
@@ -57,6 +58,7 @@ final class SimulatedCluster {
   private Consumer<SimulatedMember> onElected = _ -> {};
   private Consumer<SimulatedMember> onVote = _ -> {};
   private Consumer<SimulatedMember> onCommit = _ -> {};
+  private RequestLimits limits;
   private long lastCommit;
   private Membership membership;
   private long membershipIndex;
@@ -79,6 +81,7 @@ final class SimulatedCluster {
   SimulatedCluster(BehaviorPool behaviors, Weather weather, Chance chance, Trace trace) {
     this.behaviors = behaviors;
     this.weather = weather;
+    this.limits = weather.limits();
     this.chance = chance;
     this.trace = trace;
     this.network = new SimulatedNetwork(eventQueue, weather, chance.network(), tally);
@@ -204,6 +207,15 @@ final class SimulatedCluster {
 
   Weather weather() {
     return weather;
+  }
+
+  RequestLimits limits() {
+    return limits;
+  }
+
+  /// Sets the limits for requests. To be called before [#start].
+  void limit(RequestLimits other) {
+    limits = other;
   }
 
   Chance chance() {

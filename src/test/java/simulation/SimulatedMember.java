@@ -423,7 +423,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
               });
       status = recovering(id, membership.voters());
       var eventQueue = cluster.eventQueue();
-      var limits = cluster.weather().limits();
+      var limits = cluster.limits();
       replies =
           new PendingReplies(
               requestIds(),

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import sampo.client.ClientSettings;
 import sampo.tools.probe.CompactionsAndPermissions;
@@ -114,14 +115,12 @@ record TortureRun(
     Set<Network.Ability> abilities = network.abilities();
     FaultPlan plan = new FaultPlan(seed, members, abilities, program.repairsItself());
     Nemesis nemesis = new Nemesis(processes, network, plan, probe);
+    Supplier<List<Channel>> channels =
+        () -> processes.members().stream().<Channel>map(MemberProcess::channel).toList();
     // In etcd an abandoned call can delete the key of another one.
     var lockCallers =
-        program == Program.SAMPO
-            ? new LockCallers(
-                () -> processes.members().stream().<Channel>map(MemberProcess::channel).toList(),
-                prefixOfOthers + "calls",
-                seed)
-            : null;
+        program == Program.SAMPO ? new LockCallers(channels, prefixOfOthers + "calls", seed) : null;
+    var heavy = new HeavyClient(channels, prefixOfOthers + "heavy/", seed);
     nemesis.run(length, System.out::println);
     network.heal();
     var errors = new ArrayList<>(nemesis.errors());
@@ -132,6 +131,8 @@ record TortureRun(
       errors.addAll(lockCallers.stop());
       System.out.println("lock service  " + lockCallers.counts());
     }
+    errors.addAll(heavy.stop());
+    System.out.println("heavy client  " + heavy.counts());
     askClients.stop();
     probe.stop();
     Findings findings = probe.judge();

@@ -83,6 +83,11 @@ final class TortureTest {
   }
 
   @Test
+  void theHeavyClientIsServed() {
+    assertThat(output("heavy client .*")).singleElement().asString().doesNotContain(" 0 ");
+  }
+
+  @Test
   void leasesAreUsed() {
     assertThat(output("leases .*")).singleElement().asString().doesNotContain(" 0 ");
   }

@@ -2,7 +2,7 @@ package sampo.fairness;
 
 import java.util.List;
 
-/// What a [FairQueue] delays at one moment, and its totals since it was created.
+/// The work that a [FairQueue] delays at one moment, and its totals since it was created.
 ///
 /// @param delays the flows that wait, the longest wait first
 /// @param served the number of items that have left the queue to be served

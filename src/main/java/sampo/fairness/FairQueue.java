@@ -66,6 +66,7 @@ public final class FairQueue<T> {
   private final class Level {
     final Shares<String, User> users = new Shares<>(User::new);
     int size;
+    int flows;
 
     /// The cost of more urgent work that has overtaken this class, less what it got in return.
     long overtaken;
@@ -250,12 +251,20 @@ public final class FairQueue<T> {
     return levels.get(priority.ordinal()).size;
   }
 
+  /// The number of flows that have items in a class.
+  public int flows(Priority priority) {
+    return levels.get(priority.ordinal()).flows;
+  }
+
   /// The cost of all waiting items.
   public long cost() {
     return cost;
   }
 
   private List<Connection> connections() {
+    if (size == 0) {
+      return List.of();
+    }
     return levels.stream()
         .flatMap(level -> level.users.all().stream())
         .flatMap(user -> user.connections.all().stream())
@@ -271,7 +280,9 @@ public final class FairQueue<T> {
     level.size += sign;
     cost += sign * waiting.cost();
     user.cost += sign * waiting.cost();
+    level.flows += connection.isEmpty() ? 1 : 0;
     connection.cost += sign * waiting.cost();
+    level.flows -= connection.isEmpty() ? 1 : 0;
     return connection;
   }
 }

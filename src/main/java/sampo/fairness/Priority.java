@@ -2,7 +2,7 @@ package sampo.fairness;
 
 /// The classes of work, the most urgent first.
 public enum Priority {
-  /// What keeps the cluster and its clients alive: keep-alives, revocations, watch progress.
+  /// Work that keeps the cluster and its clients alive, such as revocations and watch progress.
   CRITICAL,
   /// Requests that read or write little.
   SMALL,

@@ -6,6 +6,7 @@ import static sampo.insight.Finding.Severity.warning;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.LongFunction;
 
@@ -19,6 +20,7 @@ public final class Diagnosis {
 
   private static final Duration VERY_SLOW_DISK = Duration.ofMillis(500);
   private static final Duration STALL = Duration.ofSeconds(1);
+  private static final Duration LONG_DELAY = Duration.ofSeconds(1);
   private static final long LAG = 1000;
   private static final long WATCH_LAG = 1000;
   private static final long FEW_FILES = 4096;
@@ -278,6 +280,30 @@ public final class Diagnosis {
                         (long) (one.bytes() / 1e6),
                         100 * one.bytes() / all)
                 + " and again, let it watch them.",
+            "sampo top");
+      }
+    }
+  }
+
+  /// Reports each queue in which a client has waited long.
+  ///
+  /// @param delays the longest first
+  public void delays(List<Load.Delay> delays) {
+    var seen = new HashSet<String>();
+    for (var one : delays) {
+      if (one.micros() >= LONG_DELAY.toNanos() / 1000 && seen.add(one.queue())) {
+        add(
+            "delayed-client",
+            info,
+            ("%s%s has waited %,d ms for %s, with %,d requests in the queue. The member is"
+                    + " saturated, and delays the clients that ask for the most. Reduce their load,"
+                    + " or give the members more resources.")
+                .formatted(
+                    one.address(),
+                    one.user().isEmpty() ? "" : " (" + one.user() + ")",
+                    one.micros() / 1000,
+                    one.waitsFor(),
+                    one.requests()),
             "sampo top");
       }
     }

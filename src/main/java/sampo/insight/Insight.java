@@ -182,7 +182,8 @@ public final class Insight {
   /// The load of the last minute, and the slow requests of the last minutes.
   ///
   /// @param watchers the number of watchers by prefix
-  public synchronized Load load(String member, long now, Map<ByteString, Integer> watchers) {
+  public synchronized Load load(
+      String member, long now, Map<ByteString, Integer> watchers, List<Load.Delay> delays) {
     return new Load(
         member,
         now,
@@ -192,7 +193,8 @@ public final class Insight {
             .toList(),
         slow.slowest(),
         prefixes(watchers),
-        clients());
+        clients(),
+        delays);
   }
 
   /// The heaviest prefixes.

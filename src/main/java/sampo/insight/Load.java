@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// The load of a member, as `GET /dashboard/api/load` answers it in JSON. Keys are in base64,
 /// because they may be any bytes. Counts and bytes are those of the last minute; older load counts
@@ -13,13 +14,28 @@ import java.util.Map;
 /// @param time in milliseconds since 1970
 /// @param prefixes the heaviest hundred
 /// @param clients the heaviest hundred
+/// @param delays the hundred longest, the longest first
 public record Load(
     String member,
     long time,
     List<Kind> requests,
     List<Slow> slowest,
     List<Prefix> prefixes,
-    List<Client> clients) {
+    List<Client> clients,
+    List<Delay> delays) {
+
+  /// The reports of older releases have no delays.
+  public Load {
+    delays = Objects.requireNonNullElse(delays, List.of());
+  }
+
+  /// The longest wait of a connection in one queue in the last minute.
+  ///
+  /// @param queue a constant name for scripts, such as `proposals`
+  /// @param waitsFor the saturated resource, as text
+  /// @param requests the requests of the connection that waited at that time
+  public record Delay(
+      String address, String user, String queue, String waitsFor, int requests, long micros) {}
 
   /// The requests of one kind in the last minute.
   public record Kind(

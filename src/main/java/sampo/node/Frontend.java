@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -20,6 +21,7 @@ import sampo.api.pekko.AskServer;
 import sampo.config.ThreadCount;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.Member;
+import sampo.insight.Delays;
 import sampo.memory.ReadBudget;
 import sampo.metrics.ProcessMetrics;
 import sampo.metrics.PromotionMetrics;
@@ -118,7 +120,8 @@ public final class Frontend {
                 parts.settings().service().backups().absoluteLocation()));
     open.add(services.watches());
     var timeouts = open.add(startTimeouts(core, member, requests, services, quota, transfers));
-    observe(parts, hub, timeouts.with("the return of disk space", compaction::tick));
+    timeouts.with("the return of disk space", compaction::tick);
+    observe(parts, hub, delays(requests, passwords), timeouts);
     open.add(requests::stop);
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, open);
@@ -189,10 +192,19 @@ public final class Frontend {
     }
   }
 
+  private static Delays delays(RaftRequests requests, Passwords passwords) {
+    return new Delays(
+        Map.of(
+            Delays.Queue.PROPOSALS, requests::backlog,
+            Delays.Queue.PASSWORDS, passwords::backlog),
+        System::nanoTime);
+  }
+
   /// Begins to measure the load of the member, for its reports and metrics.
-  private static void observe(MemberComponents parts, Hub hub, RequestTimeouts timeouts) {
-    InsightMetrics.register(parts);
-    var insight = new MemberInsight(parts, hub, () -> members(parts));
+  private static void observe(
+      MemberComponents parts, Hub hub, Delays delays, RequestTimeouts timeouts) {
+    InsightMetrics.register(parts, delays);
+    var insight = new MemberInsight(parts, hub, delays, () -> members(parts));
     insight.addTo(parts.instruments().reports());
     timeouts.with("the history of the load", insight::tick);
   }

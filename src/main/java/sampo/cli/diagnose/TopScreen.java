@@ -50,7 +50,11 @@ final class TopScreen {
         .forEach(
             (name, reason) -> lines.add(Characters.visible("%-12s %s".formatted(name, reason))));
     lines.add(legend());
-    var tables = List.of(requests(), prefixes(), clients(), slowest());
+    var tables = new ArrayList<>(List.of(requests(), prefixes(), clients(), slowest()));
+    var delayed = delayed();
+    if (delayed.size() > 0) {
+      tables.add(tables.size() - 1, delayed);
+    }
     int free = rows - lines.size() - tables.size();
     // An empty line before each table, unless that leaves less than two rows for it.
     boolean isSpaced = free >= 3 * tables.size();
@@ -225,6 +229,27 @@ final class TopScreen {
                     one.requests(),
                     one.errors(),
                     one.bytes() / 1_000_000));
+    return table;
+  }
+
+  private TopTable delayed() {
+    var table =
+        new TopTable(
+            text("DELAYED CLIENTS", KEY),
+            number("WAITING", 8),
+            number("MS", 8),
+            text("WAITS FOR", 27),
+            text("MEMBER", 0).optional());
+    loads.stream()
+        .flatMap(load -> load.delays().stream().map(one -> Map.entry(load.member(), one)))
+        .sorted(Comparator.comparingLong(one -> -one.getValue().micros()))
+        .limit(MOST)
+        .forEach(
+            at -> {
+              var one = at.getValue();
+              var client = (one.address() + " " + one.user()).strip();
+              table.add(client, one.requests(), millis(one.micros()), one.waitsFor(), at.getKey());
+            });
     return table;
   }
 

@@ -17,6 +17,7 @@ import sampo.config.AutoCompaction;
 import sampo.config.SampoVersion;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.Member;
+import sampo.insight.Delays;
 import sampo.insight.Diagnosis;
 import sampo.insight.Health;
 import sampo.insight.History;
@@ -40,13 +41,20 @@ final class HealthChecks {
   private final MemberComponents parts;
   private final Hub hub;
   private final History history;
+  private final Delays delays;
   private final Supplier<List<Member>> members;
   private final DiskProbe probe;
 
-  HealthChecks(MemberComponents parts, Hub hub, History history, Supplier<List<Member>> members) {
+  HealthChecks(
+      MemberComponents parts,
+      Hub hub,
+      History history,
+      Delays delays,
+      Supplier<List<Member>> members) {
     this.parts = parts;
     this.hub = hub;
     this.history = history;
+    this.delays = delays;
     this.members = members;
     this.probe = new DiskProbe(parts.config().memberDir());
   }
@@ -137,6 +145,7 @@ final class HealthChecks {
     var slowest = hub.slowest();
     found.watcher(slowest.client(), slowest.revisions());
     found.clients(parts.insight().clients());
+    found.delays(delays.clients());
     found.audit(parts.insight().audit().lost());
     return found;
   }

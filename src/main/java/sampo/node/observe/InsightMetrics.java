@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import sampo.config.HttpSettings;
+import sampo.fairness.Backlog;
+import sampo.insight.Delays;
 import sampo.insight.Insight;
 import sampo.insight.Load;
 import sampo.metrics.Metrics;
@@ -23,7 +25,7 @@ public final class InsightMetrics {
 
   /// Registers the metrics. Prefixes and clients are among them only with `--metrics=extensive`,
   /// because everybody who reaches the port can read metrics.
-  public static void register(MemberComponents parts) {
+  public static void register(MemberComponents parts, Delays delays) {
     var metrics = parts.instruments().registry();
     var insight = parts.insight();
     var audit = insight.audit();
@@ -37,10 +39,50 @@ public final class InsightMetrics {
         "sampo_audit_lost_lines_total",
         "Lines of the audit log that are lost, because its disk was full or too slow.",
         audit::lost);
+    queues(metrics, delays);
     if (parts.settings().service().http().metrics() == HttpSettings.Metrics.EXTENSIVE) {
       prefixes(metrics, insight);
       clients(metrics, insight);
+      delayedClients(metrics, delays);
     }
+  }
+
+  private static void queues(Metrics metrics, Delays delays) {
+    metrics.gauges(
+        "sampo_queue_waiting_requests",
+        "Requests that wait for a saturated resource.",
+        set ->
+            delays
+                .byQueue(queue -> queue.delays().stream().mapToInt(Backlog.Delay::items).sum())
+                .forEach((queue, count) -> set.of(count, queue)),
+        "queue");
+    metrics.counters(
+        "sampo_queue_wait_seconds_total",
+        "Time that requests have waited for their turn, summed over all requests.",
+        "queue",
+        () -> delays.byQueue(queue -> queue.waitedNanos() / 1e9));
+    metrics.counters(
+        "sampo_queue_dropped_requests_total",
+        "Requests that a full queue has rejected, or whose deadline has passed in it.",
+        "queue",
+        () -> delays.byQueue(Backlog::dropped));
+  }
+
+  private static void delayedClients(Metrics metrics, Delays delays) {
+    metrics.gauges(
+        "sampo_client_delay_seconds",
+        "The longest wait of a connection in the last minute. Only the longest are shown.",
+        set -> {
+          var values = new HashMap<List<String>, Double>();
+          for (var one : busiest(delays.clients())) {
+            values.merge(
+                List.of(one.address(), one.user(), one.queue()), one.micros() / 1e6, Math::max);
+          }
+          set(values, set);
+        },
+        "client",
+        "user",
+        "queue");
   }
 
   private static void prefixes(Metrics metrics, Insight insight) {

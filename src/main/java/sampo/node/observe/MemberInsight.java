@@ -15,6 +15,7 @@ import sampo.api.dashboard.WatcherList;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.insight.Delays;
 import sampo.insight.History;
 import sampo.insight.Insight;
 import sampo.insight.Load;
@@ -36,20 +37,23 @@ public final class MemberInsight {
   private final MemberComponents parts;
   private final Hub hub;
   private final History history;
+  private final Delays delays;
   private final HealthChecks health;
 
   /// @param hub the watchers of the member
   /// @param members the members of the cluster
-  public MemberInsight(MemberComponents parts, Hub hub, Supplier<List<Member>> members) {
+  public MemberInsight(
+      MemberComponents parts, Hub hub, Delays delays, Supplier<List<Member>> members) {
     this.parts = parts;
     this.hub = hub;
+    this.delays = delays;
     this.history =
         new History(
             series(parts, hub),
             () -> parts.insight().next(this::keysBelow),
             System::nanoTime,
             System::currentTimeMillis);
-    this.health = new HealthChecks(parts, hub, history, members);
+    this.health = new HealthChecks(parts, hub, history, delays, members);
   }
 
   private static Map<String, DoubleSupplier> series(MemberComponents parts, Hub hub) {
@@ -82,9 +86,12 @@ public final class MemberInsight {
     return parts.state().store().view().range(keys).getCount();
   }
 
-  /// Takes the next point of the history if it is due.
+  /// Takes the next point of the history if it is due, and looks who is delayed.
   public void tick() {
     history.tick();
+    if (parts.insight().isOn()) {
+      delays.sample();
+    }
   }
 
   /// Adds the reports about the load, the last hour, the health and the watchers. They name keys
@@ -100,6 +107,8 @@ public final class MemberInsight {
   private Load load() {
     var watchers = new HashMap<ByteString, Integer>();
     hub.forEachRange((keys, count) -> watchers.merge(Insight.prefixOf(keys), count, Integer::sum));
-    return parts.insight().load(parts.settings().name(), System.currentTimeMillis(), watchers);
+    return parts
+        .insight()
+        .load(parts.settings().name(), System.currentTimeMillis(), watchers, delays.clients());
   }
 }

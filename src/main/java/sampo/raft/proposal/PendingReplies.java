@@ -130,7 +130,8 @@ public final class PendingReplies {
     var _ = waiting.remove(reply);
   }
 
-  LongSupplier clock() {
+  /// The clock of all times of pending requests.
+  public LongSupplier clock() {
     return nanoTime;
   }
 

@@ -23,6 +23,9 @@ import sampo.fairness.Priority;
 /// 4. One message wakes the Raft actor for all proposals that become ready until it takes them.
 ///    Those whose clients no longer wait are dropped.
 ///
+/// A small window costs throughput, because batches are smaller. It helps nobody if many
+/// connections write alike and nobody reads, so the window then grows with their number.
+///
 /// The limits count each proposal until its client has a response, because after the queue it is in
 /// the log and in messages to other members. Beyond them, the client with the most waiting cost is
 /// rejected.
@@ -34,6 +37,9 @@ public final class ProposalQueue {
   /// @param lostAfter the time without an applied proposal after which those in flight no longer
   ///   count, because a connection to the leader may have lost them
   public record Limits(int maxCount, long maxBytes, long minWindow, Duration lostAfter) {}
+
+  /// How long the window stays small after a linearizable read or a lease renewal.
+  private static final long READERS_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final Limits limits;
   private final PendingReplies pending;
@@ -59,6 +65,13 @@ public final class ProposalQueue {
   private long releasedAtSweep;
 
   private long stalledSince;
+
+  /// The most connections whose small proposals have waited together lately.
+  private int writers;
+
+  private volatile boolean readSinceSweep;
+  private boolean hasReaders;
+  private long lastRead;
 
   /// @param pending has the replies of all proposals that are submitted
   /// @param wake tells the Raft actor to take the proposals
@@ -118,6 +131,22 @@ public final class ProposalQueue {
     reply.waiting =
         waiting.add(
             reply, flow, cost.priority(), cost.units(), reply.sinceNanos(), FairQueue.NO_TIMEOUT);
+    writers = Math.max(writers, waiting.flows(Priority.SMALL));
+    reserveForWriters();
+  }
+
+  private void reserveForWriters() {
+    window.reserveFor(hasReaders || readSinceSweep ? 0 : writers);
+  }
+
+  /// Notes a request that waits for a read index, and so for the proposals in flight.
+  public void noteRead() {
+    if (!readSinceSweep) {
+      readSinceSweep = true;
+      synchronized (this) {
+        reserveForWriters();
+      }
+    }
   }
 
   private boolean isOverfull() {
@@ -223,6 +252,14 @@ public final class ProposalQueue {
     synchronized (this) {
       // Without a leader nothing is taken.
       ready.removeIf(reply -> reply.bytes < 0);
+      if (readSinceSweep) {
+        readSinceSweep = false;
+        hasReaders = true;
+        lastRead = now;
+      }
+      hasReaders &= now - lastRead < READERS_NANOS;
+      writers = Math.max(writers * 7 / 8, waiting.flows(Priority.SMALL));
+      reserveForWriters();
       if (waiting.isEmpty() || window.released() != releasedAtSweep) {
         releasedAtSweep = window.released();
         stalledSince = now;

@@ -24,11 +24,14 @@ final class ProposalWindow {
   /// If rounds take longer, requests could time out before small steps have opened the window.
   private static final long SLOW_ROUND_NANOS = 100_000_000;
 
+  private static final int CONNECTIONS_IN_MINIMUM = 8;
+
   /// The largest window, as a multiple of the minimum.
   private static final int MAX_FACTOR = 128;
 
   private final long minimum;
   private long limit;
+  private long floor;
   private long sent;
   private long released;
 
@@ -45,7 +48,12 @@ final class ProposalWindow {
   }
 
   private long currentLimit() {
-    return roundsToProbe == 0 ? minimum : limit;
+    return roundsToProbe == 0 ? minimum : Math.max(limit, floor);
+  }
+
+  /// Keeps the window large enough for some connections, whatever the latency is.
+  void reserveFor(int connections) {
+    floor = Math.min(connections * minimum / CONNECTIONS_IN_MINIMUM, MAX_FACTOR * minimum);
   }
 
   /// Whether a proposal may be sent. One of any cost may be while nothing is in flight.

@@ -97,10 +97,7 @@ public final class RaftRequests {
     var read = new Raft.Read(this::takeReads);
     reads =
         new ReadQueue(
-            limits.maxPending(),
-            limits.requestTimeout(),
-            System::nanoTime,
-            () -> raft.accept(read));
+            limits.maxPending(), limits.requestTimeout(), pending.clock(), () -> raft.accept(read));
   }
 
   /// Proposes the request of a caller, if the caller has the permission. Fails as [#admit] and
@@ -137,7 +134,7 @@ public final class RaftRequests {
         check -> propose(signed(asked, check), sender));
   }
 
-  /// Who proposes, and how the response is made.
+  /// The client of a proposal, and the functions that make its response.
   private record Sender<R>(
       Flow flow,
       Function<Message, R> finish,
@@ -250,6 +247,7 @@ public final class RaftRequests {
   /// STOPPED.
   public <R> CompletableFuture<R> read(DeferredRead<R> read) {
     try {
+      proposals.noteRead();
       reads.submit(read);
       return read;
     } catch (EtcdException refused) {

@@ -21,7 +21,7 @@ public final class LateReads implements PartialResponse {
   ///   or a [DeleteRangeResponse] without its previous key-values
   record Range(Message placeholder, ReadState state, RangeRequest request) {}
 
-  /// What is left of the keys and bytes that the applier reads itself for one proposal.
+  /// The keys and bytes that the applier may still read itself for one proposal.
   static final class Allowance {
     private static final long KEYS = 256;
     private static final long BYTES = 256 << 10;

@@ -143,6 +143,17 @@ final class ProposalQueueTest {
   }
 
   @Test
+  void manyWritersGetLargeBatchesUntilSomebodyReads() {
+    IntStream.range(0, 90).forEach(i -> submit("k", new Flow("", i % 30), SMALL));
+    take().forEach(this::apply);
+    var batch = take();
+    assertThat(batch).hasSize(30);
+    queue.noteRead();
+    batch.forEach(this::apply);
+    assertThat(take().size()).isLessThan(2 * WINDOW);
+  }
+
+  @Test
   void theHeaviestClientIsRejectedWhenTooManyWait() {
     var heavy = flood(101);
     assertThat(heavy.get(100).exceptionNow()).hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
