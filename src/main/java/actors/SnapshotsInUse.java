@@ -10,10 +10,14 @@ import sampo.raft.MemberId;
 ///
 /// 1. While the peer fetches and installs the snapshot, the log keeps all entries after it.
 /// 2. Then the peer catches up, and the log keeps the entries that it lacks.
-/// 3. This ends when the peer needs only entries that are in memory, or when it lacks as many as at
-///    the last compaction. So a peer that is down, or slower than the writes, never holds up the
-///    compaction.
+/// 3. This ends when the peer needs only entries that are in memory, or when it has come no closer
+///    for [#MAX_STALLS] compactions. So a peer that is down, or slower than the writes, holds up
+///    the compaction only for a bounded size of log.
 final class SnapshotsInUse {
+
+  /// A peer that has just restarted with its snapshot is slow for some seconds, in which a busy
+  /// cluster compacts many times. With the default settings this allows 1 GiB of log.
+  static final int MAX_STALLS = 16;
 
   /// The part of the log that a peer needs.
   private sealed interface Use {
@@ -26,8 +30,16 @@ final class SnapshotsInUse {
 
   /// The peer has the log up to `index`.
   ///
-  /// @param lack the number of entries that it lacked at the last compaction
-  private record CatchingUp(long index, long lack) implements Use {}
+  /// @param lack the fewest entries that it has lacked at a compaction
+  /// @param stalls the compactions since that one
+  private record CatchingUp(long index, long lack, int stalls) implements Use {
+
+    CatchingUp atCompaction(long lastIndex) {
+      return lastIndex - index < lack
+          ? new CatchingUp(index, lastIndex - index, 0)
+          : new CatchingUp(index, lack, stalls + 1);
+    }
+  }
 
   private final Map<MemberId, Use> uses = new HashMap<>();
 
@@ -49,23 +61,23 @@ final class SnapshotsInUse {
       return;
     }
     if (needsJournal) {
-      long lack = use instanceof CatchingUp(_, var known) ? known : Long.MAX_VALUE;
-      uses.put(peer, new CatchingUp(index, lack));
+      uses.put(
+          peer,
+          use instanceof CatchingUp(_, var lack, var stalls)
+              ? new CatchingUp(index, lack, stalls)
+              : new CatchingUp(index, Long.MAX_VALUE, 0));
     } else {
       uses.remove(peer);
     }
   }
 
-  /// Gives up the peers that catch up, but lack as many entries as at the last call. To be called
-  /// before each regular compaction.
+  /// Gives up the peers that catch up, but come no closer. To be called before each regular
+  /// compaction.
   ///
   /// @param lastIndex the last index of the log
   void endStragglers(long lastIndex) {
-    uses.values()
-        .removeIf(use -> use instanceof CatchingUp(var at, var lack) && lastIndex - at >= lack);
-    uses.replaceAll(
-        (_, use) ->
-            use instanceof CatchingUp(var at, _) ? new CatchingUp(at, lastIndex - at) : use);
+    uses.replaceAll((_, use) -> use instanceof CatchingUp up ? up.atCompaction(lastIndex) : use);
+    uses.values().removeIf(use -> use instanceof CatchingUp up && up.stalls() >= MAX_STALLS);
   }
 
   /// The last index that no peer needs; [Long#MAX_VALUE] if no snapshot is in use.

@@ -15,6 +15,16 @@ function lag(member, leader) {
   return Math.max(0, leader.report.commitIndex - member.report.appliedIndex);
 }
 
+// Every member reports the transfers of the whole cluster.
+function Transfers({ members }) {
+  const name = (id) => members.find((m) => m.id === id)?.name || id;
+  const byReceiver = new Map(members.flatMap((m) => m.report?.transfers ?? []).map((one) => [one.to, one]));
+  return [...byReceiver.values()].map((one) => p({ key: one.to, role: "status" },
+    `${name(one.to)} fetches the store from ${name(one.from)}`,
+    one.sizeBytes > 0 ? `: ${size(one.receivedBytes)} of ${size(one.sizeBytes)}` : ", which prepares it",
+    one.remainingSeconds > 0 ? `, about ${duration(one.remainingSeconds)} left.` : "."));
+}
+
 function Answer({ members }) {
   const now = summary(members);
   const since = elections(members)[0];
@@ -69,6 +79,7 @@ export function Cluster({ polled, session }) {
   const known = disks.data?.filter((d) => latest(d.history, "diskSyncP99Micros") !== undefined) ?? [];
   return div(
     view(Answer, { members }),
+    view(Transfers, { members }),
     troubles.map((text) => p({ class: "problem", key: text }, text)),
     view(Section, { title: "Members" },
       view(Table, { label: "Members", columns, rows: members, empty: "The cluster has no member yet." })),

@@ -185,12 +185,15 @@ final class LeaderCompactionTest {
     leader.tell(new Raft.StoreSynced(12));
     leader.tell(new Raft.AppendEntriesAccepted(B, TERM, 6));
     leader.tell(new Raft.SnapshotSent(B));
-    leader.tell(new Raft.StoreSynced(12));
-    leader.tell(new Raft.StoreSynced(12));
+    for (int i = 0; i <= SnapshotsInUse.MAX_STALLS; i++) {
+      leader.tell(new Raft.StoreSynced(12));
+    }
 
     assertThat(leader.journal())
         .filteredOn(Journal.Compact.class::isInstance)
         .extracting(message -> ((Journal.Compact) message).upTo())
-        .containsExactly(4L, 6L, 6L, 12L);
+        .hasSize(SnapshotsInUse.MAX_STALLS + 3)
+        .startsWith(4L, 6L)
+        .endsWith(6L, 12L);
   }
 }

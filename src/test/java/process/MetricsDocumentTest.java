@@ -33,12 +33,15 @@ final class MetricsDocumentTest {
 
   @RegisterExtension static final Cluster cluster = Cluster.of(3).with("--metrics=extensive");
 
-  /// Metrics that are exported only with TLS or `--backup-dir`. `TlsTest` and `BackupDirectoryTest`
-  /// check them.
+  /// Metrics that are exported only with TLS, with `--backup-dir` or during a transfer. `TlsTest`
+  /// and `BackupDirectoryTest` check them.
   private static final Set<String> ONLY_WITH_FLAGS =
       Set.of(
           "sampo_client_certificate_expiry_seconds",
           "sampo_peer_certificate_expiry_seconds",
+          "sampo_snapshot_transfer_received_bytes",
+          "sampo_snapshot_transfer_size_bytes",
+          "sampo_snapshot_transfer_remaining_seconds",
           "sampo_backup_age_seconds",
           "sampo_backup_interval_seconds",
           "sampo_backup_bytes",

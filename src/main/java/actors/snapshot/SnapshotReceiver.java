@@ -2,11 +2,13 @@ package actors.snapshot;
 
 import actors.snapshot.SnapshotTransfer.Fetch;
 import actors.snapshot.SnapshotTransfer.Message;
+import actors.snapshot.SnapshotTransfer.NeedsRows;
 import actors.snapshot.SnapshotTransfer.NoSnapshot;
 import actors.snapshot.SnapshotTransfer.Piece;
 import actors.snapshot.SnapshotTransfer.PieceRead;
 import actors.snapshot.SnapshotTransfer.RequestPieces;
 import actors.snapshot.SnapshotTransfer.Restored;
+import actors.snapshot.SnapshotTransfer.Rpc;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -19,8 +21,10 @@ import sampo.storage.BackendException;
 /// The side of [SnapshotTransfer] that receives a snapshot. After the first whole one it takes no
 /// other: the member starts again with it, and another attempt would replace its files meanwhile.
 ///
-/// It takes pieces in their order only. If one is lost, it requests that one and all later ones
-/// again. An attempt ends when the restorer ends: until then no other may write to the same files.
+/// An attempt begins with a [FileFetch], and continues with rows if the leader cannot send files.
+/// It takes their pieces in their order only. If one is lost, it requests that one and all later
+/// ones again. An attempt ends when the restorer ends: until then no other may write to the same
+/// files.
 ///
 /// The leader offers its snapshot again with each heartbeat. If attempts fail, for example because
 /// the disk has no space for a second store, the pauses between them grow.
@@ -37,11 +41,22 @@ final class SnapshotReceiver {
   /// The longest pause between two attempts, in ticks.
   private static final int MAX_PAUSE_TICKS = 63;
 
+  /// The ticks without an attempt after which the files of an interrupted one are deleted.
+  static final int DISCARD_TICKS = 600;
+
   private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotReceiver.class);
 
   private final SnapshotTransfer.Context context;
   private final Consumer<Message> self;
   private @Nullable Attempt attempt;
+
+  /// The attempt that fetches files. At most one of this and [#attempt] exists.
+  private @Nullable FileAttempt fileAttempt;
+
+  private record FileAttempt(MemberId leader, long id, FileFetch fetch) {}
+
+  /// The ticks since the last attempt with files began or ended.
+  private int fileTicks;
 
   /// Whether a whole snapshot has been restored.
   private boolean isDone;
@@ -61,7 +76,7 @@ final class SnapshotReceiver {
   }
 
   void onFetch(Fetch fetch) {
-    if (isDone || pauseTicks > 0) {
+    if (isDone || pauseTicks > 0 || fileAttempt != null) {
       return;
     }
     if (attempt == null) {
@@ -71,12 +86,67 @@ final class SnapshotReceiver {
     }
   }
 
-  private void begin(MemberId from) {
+  private void begin(MemberId leader) {
+    FileTransfer files = context.files();
+    if (files == null) {
+      beginRows(leader);
+      return;
+    }
+    long id = context.transferIds().getAsLong();
+    var fetch = new FileFetch(context, files, leader, id);
+    fileAttempt = new FileAttempt(leader, id, fetch);
+    fileTicks = 0;
+    Step step =
+        () -> {
+          try {
+            return fetch.run() ? new Restored(id, null) : new NeedsRows(id);
+          } finally {
+            files.progress().end(context.self());
+          }
+        };
+    try {
+      context.target().thread().execute(() -> self.accept(outcome(id, step)));
+    } catch (RejectedExecutionException stopping) {
+      fileAttempt = null;
+    }
+  }
+
+  /// The work of an attempt on the thread of the target.
+  private interface Step {
+    Message run() throws IOException;
+  }
+
+  private static Message outcome(long id, Step step) {
+    try {
+      return step.run();
+    } catch (IOException | BackendException expected) {
+      return new Restored(id, String.valueOf(expected.getMessage()));
+    } catch (RuntimeException | Error bug) {
+      LOGGER.error("the restorer of a snapshot failed", bug);
+      return new Restored(id, bug.toString());
+    }
+  }
+
+  void onFileResponse(Rpc response) {
+    if (fileAttempt != null) {
+      fileAttempt.fetch().add(response);
+    }
+  }
+
+  void onNeedsRows(NeedsRows needs) {
+    FileAttempt ended = fileAttempt;
+    if (ended != null && ended.id() == needs.transferId()) {
+      fileAttempt = null;
+      beginRows(ended.leader());
+    }
+  }
+
+  private void beginRows(MemberId from) {
     LOGGER.info("the store is fetched from member {}", from);
     var begun = new Attempt(from, context.transferIds().getAsLong());
     attempt = begun;
     try {
-      context.target().thread().execute(() -> self.accept(begun.restore()));
+      context.target().thread().execute(() -> self.accept(outcome(begun.id, begun::restore)));
       begun.request(0);
     } catch (RejectedExecutionException stopping) {
       attempt = null;
@@ -98,6 +168,7 @@ final class SnapshotReceiver {
   }
 
   void onNoSnapshot(NoSnapshot none) {
+    onFileResponse(none);
     Attempt current = current(none.transferId());
     if (current != null && !current.complete) {
       current.stream.abort("member " + none.from() + " " + none.reason().text());
@@ -105,19 +176,28 @@ final class SnapshotReceiver {
   }
 
   void onRestored(Restored restored) {
-    Attempt ended = current(restored.transferId());
-    if (ended == null) {
-      return;
+    Attempt rows = current(restored.transferId());
+    FileAttempt files = fileAttempt;
+    if (rows != null) {
+      attempt = null;
+      end(rows.from, rows.bytes, rows.ticks, restored.failure());
+    } else if (files != null && files.id() == restored.transferId()) {
+      fileAttempt = null;
+      // The next attempt keeps what this one has fetched, so it need not wait.
+      failures = files.fetch().hasAdvanced() ? 0 : failures;
+      end(files.leader(), files.fetch().fetchedBytes(), fileTicks, restored.failure());
+      fileTicks = 0;
     }
-    attempt = null;
-    if (restored.failure() == null) {
-      LOGGER.info("the store is fetched: {} MB in {} s", ended.megabytes(), ended.ticks);
+  }
+
+  private void end(MemberId leader, long bytes, int ticks, @Nullable String failure) {
+    if (failure == null) {
+      LOGGER.info("the store is fetched: {} MB in {} s", megabytes(bytes), ticks);
       isDone = true;
       context.target().received().run();
       return;
     }
-    LOGGER.warn(
-        "the store could not be fetched from member {}: {}", ended.from, restored.failure());
+    LOGGER.warn("the store could not be fetched from member {}: {}", leader, failure);
     pauseTicks = Math.min(MAX_PAUSE_TICKS, (1 << Math.min(failures, 10)) - 1);
     failures++;
     MemberId from = next;
@@ -132,10 +212,30 @@ final class SnapshotReceiver {
     if (attempt != null) {
       attempt.onTick();
     }
+    FileTransfer files = context.files();
+    if (++fileTicks == DISCARD_TICKS && files != null && fileAttempt == null) {
+      context.target().thread().execute(() -> discard(files.target()));
+    }
+  }
+
+  private static void discard(FileTransfer.Target target) {
+    try {
+      target.discard();
+    } catch (IOException e) {
+      LOGGER.warn("the files of an interrupted transfer cannot be deleted: {}", e.toString());
+    }
+  }
+
+  /// Rounded up.
+  private static long megabytes(long bytes) {
+    return Math.ceilDiv(bytes, 1_000_000);
   }
 
   void stop() {
     next = null;
+    if (fileAttempt != null) {
+      fileAttempt.fetch().abort();
+    }
     if (attempt != null) {
       attempt.stream.abort("the member stops");
     }
@@ -174,16 +274,9 @@ final class SnapshotReceiver {
     }
 
     /// Runs the restorer. Called by its thread.
-    Restored restore() {
-      try {
-        context.target().restorer().restore(stream);
-        return new Restored(id, null);
-      } catch (IOException | BackendException expected) {
-        return new Restored(id, String.valueOf(expected.getMessage()));
-      } catch (RuntimeException | Error bug) {
-        LOGGER.error("the restorer of a snapshot failed", bug);
-        return new Restored(id, bug.toString());
-      }
+    Message restore() throws IOException {
+      context.target().restorer().restore(stream);
+      return new Restored(id, null);
     }
 
     /// Requests the pieces from `first` to the end of the window; none if the restorer is behind or
@@ -221,7 +314,7 @@ final class SnapshotReceiver {
       }
       ticks++;
       if (ticks % TICKS_PER_REPORT == 0) {
-        LOGGER.info("{} MB of the store are fetched", megabytes());
+        LOGGER.info("{} MB of the store are fetched", megabytes(bytes));
       }
       boolean waits = !complete && received < read + SnapshotTransfer.WINDOW;
       silentTicks = waits ? silentTicks + 1 : 0;
@@ -230,11 +323,6 @@ final class SnapshotReceiver {
       } else if (!waits || silentTicks >= RETRY_TICKS) {
         request(received);
       }
-    }
-
-    /// The size of the received pieces, rounded up.
-    long megabytes() {
-      return (bytes + 999_999) / 1_000_000;
     }
   }
 }

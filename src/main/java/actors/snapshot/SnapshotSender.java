@@ -142,7 +142,7 @@ final class SnapshotSender {
     }
   }
 
-  private void end(MemberId to) {
+  void end(MemberId to) {
     Transfer transfer = transfers.remove(to);
     if (transfer != null) {
       transfer.pieces.close();

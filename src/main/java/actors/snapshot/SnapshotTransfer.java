@@ -28,11 +28,14 @@ import sampo.state.mvcc.BackupSource;
 /// Transfers a snapshot of the whole store from one member to another, whose log lacks entries that
 /// the other members have deleted.
 ///
+/// The store is sent as files ([FileTransfer]) if the leader can do that, and else as rows, which
+/// is the protocol of 0.1 and 0.2:
+///
 /// 1. The member that needs the snapshot sends [Fetch] to its own transfer actor.
 /// 2. That actor requests the first pieces from the other member ([RequestPieces]). It chooses a
 ///    random id for the transfer.
-/// 3. The other member opens a backup of its store and sends the pieces ([Piece]), slowly while the
-///    cluster has writes ([SnapshotPace]).
+/// 3. The other member opens a backup of its store and sends the pieces ([Piece]), as fast as its
+///    commits allow ([SnapshotPace]).
 /// 4. The receiver passes them to a [Restorer], which runs on another thread. For each piece that
 ///    the restorer has read, it requests another one.
 /// 5. When the restorer has installed the snapshot, the receiver calls [Target#received].
@@ -102,6 +105,54 @@ public final class SnapshotTransfer {
     }
   }
 
+  /// Tells all members that can send files how far a receiver is. Each responds with a [Status].
+  ///
+  /// @param sender the member whose files it fetches
+  /// @param keepAfter the store will have at least the entries up to this index
+  /// @param totalBytes the size of all files; 0 while the sender prepares them
+  /// @param remainingSeconds an estimate; 0 before the first bytes
+  /// @param isDone whether the store is installed
+  public record Progress(
+      MemberId from,
+      long transferId,
+      MemberId sender,
+      long keepAfter,
+      long doneBytes,
+      long totalBytes,
+      long remainingSeconds,
+      boolean isDone)
+      implements Rpc {}
+
+  /// The response of a member that can send files to a probe or a [Progress].
+  ///
+  /// @param imageId the random id of the image that it has made for the receiver
+  /// @param listingBytes the size of the image's [FileListing]; 0 if there is no image
+  public record Status(
+      MemberId from,
+      long transferId,
+      long appliedIndex,
+      CommitLatency.Counts commits,
+      long imageId,
+      int listingBytes)
+      implements Rpc {}
+
+  /// Requests a chunk of a file.
+  ///
+  /// @param transferId the id of the image
+  /// @param file the position in the [FileListing], from 1; 0 for the listing itself
+  public record RequestChunk(MemberId from, long transferId, int file, long offset) implements Rpc {
+
+    public RequestChunk {
+      if (file < 0 || offset < 0) {
+        throw new IllegalArgumentException("byte " + offset + " of file " + file);
+      }
+    }
+  }
+
+  /// The response to a [RequestChunk].
+  public record Chunk(MemberId from, long transferId, int file, long offset, ByteString bytes)
+      implements Rpc {}
+
   /// Tells that the sender does not serve a transfer.
   public record NoSnapshot(MemberId from, long transferId, Reason reason) implements Rpc {}
 
@@ -109,7 +160,7 @@ public final class SnapshotTransfer {
   public enum Reason implements Coded {
     /// The sender has restarted, or has heard nothing of the receiver for too long.
     UNKNOWN(1, "has ended the transfer"),
-    /// The sender serves other members.
+    /// The sender serves other members, or is a follower that lags.
     BUSY(2, "sends snapshots to other members"),
     /// The sender cannot read its store.
     UNREADABLE(3, "cannot read its store");
@@ -157,6 +208,9 @@ public final class SnapshotTransfer {
   /// @param failure the reason if it has failed
   record Restored(long transferId, @Nullable String failure) implements Local {}
 
+  /// The leader cannot send files, so it must send rows.
+  record NeedsRows(long transferId) implements Local {}
+
   /// The timers of this actor.
   enum Timer implements Local {
     TICK
@@ -201,15 +255,18 @@ public final class SnapshotTransfer {
   ///
   /// @param others whether a member gets snapshots
   /// @param transferIds returns random ids
+  /// @param files null if this member sends and fetches only rows
   public record Context(
       MemberId self,
       Predicate<MemberId> others,
       Peers<Rpc> peers,
       LongSupplier transferIds,
       Source source,
-      Target target) {}
+      Target target,
+      @Nullable FileTransfer files) {}
 
   private final Context context;
+  private final @Nullable FileSender fileSender;
   private final SnapshotSender sender;
   private final SnapshotReceiver receiver;
 
@@ -217,6 +274,7 @@ public final class SnapshotTransfer {
   SnapshotTransfer(Context context, Consumer<Message> self) {
     this.context = context;
     this.sender = new SnapshotSender(context);
+    this.fileSender = context.files() == null ? null : new FileSender(context, context.files());
     this.receiver = new SnapshotReceiver(context, self);
   }
 
@@ -254,6 +312,7 @@ public final class SnapshotTransfer {
   /// Ends all transfers.
   void stop() {
     sender.stop();
+    withFiles(FileSender::stop);
     receiver.stop();
   }
 
@@ -267,8 +326,10 @@ public final class SnapshotTransfer {
       case Fetch fetch -> receiver.onFetch(fetch);
       case PieceRead read -> receiver.onPieceRead(read);
       case Restored restored -> receiver.onRestored(restored);
+      case NeedsRows needs -> receiver.onNeedsRows(needs);
       case Timer.TICK -> {
         sender.onTick();
+        withFiles(FileSender::onTick);
         receiver.onTick();
       }
     }
@@ -276,9 +337,33 @@ public final class SnapshotTransfer {
 
   private void onRpc(Rpc rpc) {
     switch (rpc) {
-      case RequestPieces request -> sender.onRequest(request);
+      case RequestPieces request -> onRequest(request);
+      case Progress progress ->
+          withFiles(
+              files -> {
+                // The listener knows one transfer for each member.
+                sender.end(progress.from());
+                files.onProgress(progress);
+              });
+      case RequestChunk request -> withFiles(files -> files.onRequest(request));
+      case Status _, Chunk _ -> receiver.onFileResponse(rpc);
       case Piece piece -> receiver.onPiece(piece);
       case NoSnapshot none -> receiver.onNoSnapshot(none);
+    }
+  }
+
+  private void onRequest(RequestPieces request) {
+    if (fileSender != null && request.first() == FileTransfer.PROBE) {
+      fileSender.onProbe(request.from(), request.transferId());
+    } else {
+      withFiles(files -> files.end(request.from()));
+      sender.onRequest(request);
+    }
+  }
+
+  private void withFiles(Consumer<FileSender> step) {
+    if (fileSender != null) {
+      step.accept(fileSender);
     }
   }
 }

@@ -135,6 +135,7 @@ public final class Core {
     try {
       var actors = MemberActors.start(parts, folder, assembled);
       contacts.complete(actors.contacts());
+      background.add(actors.transfers());
       background.add(Checkpoints.start(parts.state(), actors.applier()));
       background.add(MemberReport.exchange(parts, actors));
       var checks = background.add(CorruptionChecks.start(parts, actors));

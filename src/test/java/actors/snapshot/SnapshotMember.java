@@ -54,7 +54,8 @@ final class SnapshotMember implements AutoCloseable {
         peers,
         () -> id.value() * 1000 + ++lastTransfer,
         new SnapshotTransfer.Source(store::snapshot, new Calls(), () -> {}),
-        new SnapshotTransfer.Target(this::restore, restoring, received::incrementAndGet));
+        new SnapshotTransfer.Target(this::restore, restoring, received::incrementAndGet),
+        null);
   }
 
   private void restore(InputStream snapshot) throws IOException {

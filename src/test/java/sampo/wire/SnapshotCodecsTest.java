@@ -1,5 +1,6 @@
 package sampo.wire;
 
+import actors.snapshot.CommitLatency;
 import actors.snapshot.SnapshotTransfer;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -20,7 +21,11 @@ final class SnapshotCodecsTest {
           List.of(
               new SnapshotTransfer.RequestPieces(FROM, ID, 300, 4),
               new SnapshotTransfer.Piece(FROM, ID, 300, ByteString.copyFromUtf8("SAMPO"), true),
-              new SnapshotTransfer.NoSnapshot(FROM, ID, SnapshotTransfer.Reason.BUSY)));
+              new SnapshotTransfer.NoSnapshot(FROM, ID, SnapshotTransfer.Reason.BUSY),
+              new SnapshotTransfer.Progress(FROM, ID, new MemberId(7), 300, 1, 2, 3, true),
+              new SnapshotTransfer.Status(FROM, ID, 300, new CommitLatency.Counts(1, 2), 7, 3),
+              new SnapshotTransfer.RequestChunk(FROM, ID, 4, 300),
+              new SnapshotTransfer.Chunk(FROM, ID, 4, 300, ByteString.copyFromUtf8("SAMPO"))));
 
   @Test
   void everyMessageHasACodec() {

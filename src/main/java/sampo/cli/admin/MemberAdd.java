@@ -1,5 +1,8 @@
 package sampo.cli.admin;
 
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -8,6 +11,7 @@ import sampo.cli.connect.Connection;
 import sampo.cli.process.CommandFailed;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
+import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberAddRequest;
 import sampo.etcd.etcdserverpb.MemberAddResponse;
 
@@ -22,6 +26,8 @@ import sampo.etcd.etcdserverpb.MemberAddResponse;
           + " up, so the cluster stays available if it never starts."
     })
 final class MemberAdd extends MemberChange {
+
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(3);
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the new member.")
   private String name = "";
@@ -107,13 +113,31 @@ final class MemberAdd extends MemberChange {
     command.say("waiting until it has joined; this command may be stopped");
     long id = added.response().getMember().getID();
     boolean asLearner = added.request().getIsLearner();
+    long progressDue = System.nanoTime();
     while (true) {
-      var member = command.find(members(cluster), Long.toHexString(id), CommandFailed.FAILED);
+      var members = members(cluster);
+      var member = command.find(members, Long.toHexString(id), CommandFailed.FAILED);
       if (runs(cluster, member, asLearner)) {
         command.say(added.name() + (asLearner ? " has the log, and is a learner" : " votes"));
         return;
       }
+      if (System.nanoTime() - progressDue >= 0) {
+        sayProgress(command, members, id);
+        progressDue = System.nanoTime() + PROGRESS_INTERVAL.toNanos();
+      }
       Connection.pause();
+    }
+  }
+
+  private static void sayProgress(MemberChange command, List<Member> members, long id)
+      throws InterruptedException {
+    var names = new HashMap<String, String>();
+    members.forEach(member -> names.put(Long.toHexString(member.getID()), name(member)));
+    String line =
+        TransferProgress.of(
+            command.options, Long.toHexString(id), sender -> names.getOrDefault(sender, sender));
+    if (line != null) {
+      command.say(line);
     }
   }
 

@@ -184,22 +184,33 @@ public final class ClientOptions {
     if (endpoint.startsWith("unix")) {
       throw misuse("the metrics are not served at " + endpoint);
     }
+    return metrics(endpoint, MEMORY).stream()
+        .map(line -> Double.valueOf(line.substring(MEMORY.length())).longValue())
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new CommandFailed(
+                    CommandFailed.FAILED, metricsAt(endpoint) + " has no " + MEMORY.strip()));
+  }
+
+  /// The lines of an endpoint's metrics that begin with a prefix.
+  public List<String> metrics(String endpoint, String prefix)
+      throws IOException, InterruptedException {
     var client = HttpClient.newBuilder();
-    boolean secure = Dial.isSecure(endpoint);
-    if (secure) {
+    if (Dial.isSecure(endpoint)) {
       client.sslContext(security.ofJdk());
     }
-    var uri = URI.create((secure ? "" : "http://") + endpoint + "/metrics");
     try (var http = client.build()) {
-      var request = HttpRequest.newBuilder(uri).timeout(commandTimeout).build();
+      var request = HttpRequest.newBuilder(metricsAt(endpoint)).timeout(commandTimeout).build();
       return http.send(request, HttpResponse.BodyHandlers.ofLines())
           .body()
-          .filter(line -> line.startsWith(MEMORY))
-          .map(line -> Double.valueOf(line.substring(MEMORY.length())).longValue())
-          .findFirst()
-          .orElseThrow(
-              () -> new CommandFailed(CommandFailed.FAILED, uri + " has no " + MEMORY.strip()));
+          .filter(line -> line.startsWith(prefix))
+          .toList();
     }
+  }
+
+  private static URI metricsAt(String endpoint) {
+    return URI.create((Dial.isSecure(endpoint) ? "" : "http://") + endpoint + "/metrics");
   }
 
   /// Reads arguments, and reports an [IllegalArgumentException] as an error in them.

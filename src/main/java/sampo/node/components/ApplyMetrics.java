@@ -27,6 +27,7 @@ final class ApplyMetrics implements Applier.Listener, Kv.RangeTimes, Maintenance
   private final StoreMetrics store;
   private final DiskMetrics disk;
   private final long slowNanos;
+  private volatile Runnable afterCommit = () -> {};
 
   /// @param slow a request that takes longer to apply is logged; zero to log none (etcd's
   ///   `--warning-apply-duration`)
@@ -137,5 +138,11 @@ final class ApplyMetrics implements Applier.Listener, Kv.RangeTimes, Maintenance
   @Override
   public void committed(long nanos) {
     disk.committed(nanos / NANOS);
+    afterCommit.run();
+  }
+
+  /// Sets a short task that the applier runs after each batch.
+  void afterCommit(Runnable task) {
+    afterCommit = task;
   }
 }

@@ -9,8 +9,7 @@ import actors.exchange.HashExchange;
 import actors.exchange.ReportExchange;
 import actors.peers.Handshake;
 import actors.peers.JoinRequests;
-import actors.peers.RemotePeers;
-import actors.snapshot.SnapshotPace;
+import actors.snapshot.CommitLatency;
 import actors.snapshot.SnapshotTransfer;
 import java.security.SecureRandom;
 import java.util.Map;
@@ -37,7 +36,8 @@ public record MemberActors(
     ActorSystem<Guardian.Message> system,
     ActorRef<Raft.Message> raft,
     ActorRef<Applier.Message> applier,
-    PeerContacts contacts) {
+    PeerContacts contacts,
+    StoreTransfers transfers) {
 
   /// Starts the actors and the connections to peers. Recovery of the journal begins; it has ended
   /// once the status of the member says so.
@@ -50,20 +50,20 @@ public record MemberActors(
     var heartbeats = unanswered(parts);
     var inboundFilter = inboundFilter(parts);
     var started = new CompletableFuture<Guardian.Started>();
-    var transfer = new CompletableFuture<ActorRef<SnapshotTransfer.Message>>();
+    var transfer = new CompletableFuture<StoreTransfers>();
+    var commits = new CommitLatency(System::nanoTime);
     Consumer<MemberId> fetchSnapshot =
-        from -> transfer.thenAccept(actor -> actor.tell(new SnapshotTransfer.Fetch(from)));
+        from -> transfer.thenAccept(transfers -> transfers.fetch(from));
     ActorSystem<Guardian.Message> system =
         ActorSystem.create(
             Guardian.create(
                 identity(parts, folder),
-                context(parts, heartbeats, fetchSnapshot, started, assembled)),
+                context(parts, heartbeats, commits, fetchSnapshot, started, assembled)),
             NodeConfig.SYSTEM,
             parts.certificates().setup(config, parts.peers()).withSetup(inboundFilter));
     StalledConnections.abortAtEndOf(system);
     var actors = await(started, system, parts.status());
-    var target = folder.received().target(config.file());
-    transfer.complete(startTransfer(system, parts, actors.raft(), target));
+    transfer.complete(new StoreTransfers(parts, system, actors, folder.received(), commits));
     var contacts = PeerContacts.of(system);
     inboundFilter.refusals().register(parts.instruments().registry());
     PeerTraffic.of(system)
@@ -73,7 +73,7 @@ public record MemberActors(
                 parts.peers().members().entrySet().stream()
                     .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey)),
             heartbeats);
-    return new MemberActors(system, actors.raft(), actors.applier(), contacts);
+    return new MemberActors(system, actors.raft(), actors.applier(), contacts, transfer.join());
   }
 
   private static Guardian.Started await(
@@ -85,41 +85,6 @@ public record MemberActors(
     } catch (CancellationException ended) {
       throw new InvalidSettings(status.explainFailure());
     }
-  }
-
-  private static ActorRef<SnapshotTransfer.Message> startTransfer(
-      ActorSystem<?> system,
-      MemberComponents parts,
-      ActorRef<Raft.Message> raft,
-      SnapshotTransfer.Target target) {
-    MemberId self = parts.settings().memberId();
-    var listener =
-        new SnapshotTransfer.Listener() {
-
-          @Override
-          public void begins(MemberId to, long appliedIndex) {
-            raft.tell(new Raft.SnapshotBegun(to, appliedIndex));
-          }
-
-          @Override
-          public void ends(MemberId to) {
-            raft.tell(new Raft.SnapshotSent(to));
-          }
-        };
-    var store = parts.state().store();
-    long speed =
-        parts.config().file().getBytes("sampo.raft.busy-snapshot-speed")
-            * Runtime.getRuntime().availableProcessors();
-    var pace = new SnapshotPace(speed, store::appliedIndex, System::nanoTime);
-    return SnapshotTransfer.start(
-        system,
-        new SnapshotTransfer.Context(
-            self,
-            member -> parts.peers().isPeer(member, self),
-            RemotePeers.of(system, parts.peers(), SnapshotTransfer.PATH),
-            new SecureRandom()::nextLong,
-            new SnapshotTransfer.Source(store::snapshot, listener, pace),
-            target));
   }
 
   /// The messages that the actors of this member take from other processes.
@@ -167,12 +132,14 @@ public record MemberActors(
   private static Guardian.Context context(
       MemberComponents parts,
       UnansweredHeartbeats heartbeats,
+      CommitLatency commits,
       Consumer<MemberId> fetchSnapshot,
       CompletableFuture<Guardian.Started> started,
       CompletionStage<?> assembled) {
     var state = parts.state();
     var status = parts.status();
     var instruments = parts.instruments();
+    instruments.applied().afterCommit(() -> commits.applied(state.store().appliedIndex()));
     return new Guardian.Context(
         new Guardian.State(
             state.store(),
@@ -186,6 +153,7 @@ public record MemberActors(
             (lastIndex, bytes, nanos) -> {
               instruments.disk().logged(bytes, nanos / 1e9);
               parts.insight().journal().written(lastIndex, nanos);
+              commits.written(lastIndex, bytes, nanos);
             }),
         status::leader,
         fetchSnapshot,

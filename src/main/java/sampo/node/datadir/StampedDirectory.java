@@ -102,6 +102,12 @@ record StampedDirectory(Path folder) {
     PrivateFiles.sync(folder);
   }
 
+  /// Gives a new part the numbers of another one.
+  void stampAs(StampedDirectory other) throws IOException {
+    PrivateFiles.createFolder(folder);
+    Files.copy(other.folder.resolve(FILE), folder.resolve(FILE));
+  }
+
   /// Keeps the files of this part as `aside`, in place of those that were kept there before.
   ///
   /// @return false if the part has no files

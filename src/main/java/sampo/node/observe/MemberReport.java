@@ -81,6 +81,7 @@ public final class MemberReport implements AutoCloseable {
     json.add("errors", errors);
     json.add("roundTrips", roundTrips());
     json.add("elections", elections());
+    json.add("transfers", actors.transfers().json());
     addCauses(json);
     return json;
   }

@@ -3,6 +3,7 @@ package sampo.state.mvcc;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import sampo.storage.Backend;
 
 /// Writes the rows of a backup into an empty backend, in writes of bounded size that are not
@@ -62,6 +63,21 @@ public final class RestoredRows {
   ///   revisions must be there
   public void finish(long revision, long compactRevision) {
     finish(new StoreHead(revision, compactRevision, CONTENT.index(), CONTENT.term()));
+  }
+
+  /// Makes a copy of another member's database a store of this member, as [BackupStream#install]
+  /// does with rows.
+  ///
+  /// @param appliedIndex the last entry that the other member's store had applied
+  /// @return that entry; null if the copy ends with another one, and then nothing is written
+  public Store.@Nullable Installed adopt(long appliedIndex) {
+    byte[] row = into.get(RowKey.HEAD);
+    StoreHead head = row == null ? StoreHead.FRESH : StoreHead.of(row);
+    if (head.appliedIndex() != appliedIndex) {
+      return null;
+    }
+    finish(head);
+    return Store.Installed.of(head);
   }
 
   /// Writes the head of the store and makes everything durable.

@@ -1,0 +1,176 @@
+package sampo.storage;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.iq80.leveldb.impl.FileChannelLogWriter;
+import org.iq80.leveldb.impl.FileMetaData;
+import org.iq80.leveldb.impl.Filename;
+import org.iq80.leveldb.impl.VersionEdit;
+import org.iq80.leveldb.util.Slices;
+
+/// A consistent set of the files of an open LevelDB database, as hard links in another directory.
+///
+/// LevelDB never changes a table, and only appends to its logs. So a link and a length fix the
+/// content of a file, whatever compactions delete afterwards.
+///
+/// 1. The manifest is read up to its last whole record. It names the tables, and the oldest log
+///    whose rows are not in them.
+/// 2. These tables and all logs from that one on are linked.
+/// 3. The manifest is read again. If a file has vanished, or a log has become a table, the steps
+///    are repeated. They read only the new records and link only the new files.
+/// 4. The image gets a manifest of its own, with one record.
+///
+/// Only one thread at a time may use it.
+public final class LevelDbImage {
+
+  /// An attempt fails only if a compaction ends at that very moment.
+  private static final int MAX_ATTEMPTS = 100;
+
+  private final Path database;
+  private final Path links;
+  private final String manifest;
+  private final Set<String> linked = new HashSet<>();
+
+  private record Table(int level, FileMetaData file) {}
+
+  /// The tables by their numbers, according to the records up to [#manifestBytes].
+  private final Map<Long, Table> tables = new TreeMap<>();
+
+  private long manifestBytes;
+  private long oldestLog;
+  private long lastSequence;
+  private long nextNumber;
+
+  /// The length of each log of the image, by its number.
+  private final NavigableMap<Long, Long> logs = new TreeMap<>();
+
+  /// @param database the directory of a database that stays open
+  /// @param links an empty directory in the same file system
+  public LevelDbImage(Path database, Path links) throws IOException {
+    this.database = database;
+    this.links = links;
+    this.manifest = Files.readString(database.resolve(Filename.currentFileName())).strip();
+  }
+
+  /// Links the tables that exist now, so that [#take] has little to do. Writes may continue.
+  public void prepare() throws IOException {
+    boolean unusedWhole = readManifest();
+    boolean unusedComplete = linkTables();
+  }
+
+  /// Links all files that the current rows need. No write may run meanwhile.
+  public void take() throws IOException {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      if (readManifest() && linkTables()) {
+        linkLogs();
+        long log = oldestLog;
+        // A compaction that has ended since may have added tables.
+        if (logs.containsKey(log) && readManifest() && oldestLog == log && linkTables()) {
+          return;
+        }
+      }
+    }
+    throw new IOException("the files in " + database + " are not those that its manifest names");
+  }
+
+  /// Writes the manifest of the files that [#take] has linked. Writes may continue.
+  ///
+  /// The sizes in it are those of the files. The Java implementation records 4 bytes too many for
+  /// the tables of its compactions, with which the native library cannot read them.
+  ///
+  /// @return the name and the length of each file. A log may be longer; the rest does not count
+  public Map<String, Long> finish() throws IOException {
+    var files = new LinkedHashMap<String, Long>();
+    var edit = new VersionEdit();
+    for (Table table : tables.values()) {
+      FileMetaData file = table.file();
+      String name = Filename.tableFileName(file.getNumber());
+      long size = Files.size(links.resolve(name));
+      files.put(name, size);
+      edit.addFile(table.level(), file.getNumber(), size, file.getSmallest(), file.getLargest());
+    }
+    logs.forEach((number, length) -> files.put(Filename.logFileName(number), length));
+    long number = Math.max(nextNumber, logs.lastKey() + 1);
+    edit.setComparatorName("leveldb.BytewiseComparator");
+    edit.setLogNumber(oldestLog);
+    edit.setPreviousLogNumber(0);
+    edit.setLastSequenceNumber(lastSequence);
+    edit.setNextFileNumber(number + 1);
+    Path own = Files.createFile(links.resolve(Filename.descriptorFileName(number)));
+    var writer = new FileChannelLogWriter(own.toFile(), number);
+    try {
+      writer.addRecord(edit.encode(), false);
+    } finally {
+      writer.close();
+    }
+    files.put(Filename.descriptorFileName(number), Files.size(own));
+    return files;
+  }
+
+  /// @return false if the manifest has bytes after its last whole record
+  private boolean readManifest() throws IOException {
+    try (FileChannel file = FileChannel.open(database.resolve(manifest))) {
+      var records = new LogFile(file);
+      manifestBytes = records.read(manifestBytes, this::apply);
+      return records.length() == manifestBytes;
+    }
+  }
+
+  private void apply(byte[] record) {
+    var edit = new VersionEdit(Slices.wrappedBuffer(record));
+    edit.getDeletedFiles().values().forEach(tables::remove);
+    edit.getNewFiles()
+        .forEach((level, file) -> tables.put(file.getNumber(), new Table(level, file)));
+    oldestLog = Objects.requireNonNullElse(edit.getLogNumber(), oldestLog);
+    lastSequence = Objects.requireNonNullElse(edit.getLastSequenceNumber(), lastSequence);
+    nextNumber = Objects.requireNonNullElse(edit.getNextFileNumber(), nextNumber);
+  }
+
+  /// @return false if a table is missing
+  private boolean linkTables() throws IOException {
+    boolean complete = true;
+    for (long number : tables.keySet()) {
+      complete &= link(Filename.tableFileName(number));
+    }
+    return complete;
+  }
+
+  private void linkLogs() throws IOException {
+    logs.clear();
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(database, "[0-9]*.log")) {
+      for (Path log : all) {
+        String name = log.getFileName().toString();
+        long number = Filename.parseFileName(log.toFile()).getFileNumber();
+        if (number >= oldestLog && link(name)) {
+          try (FileChannel file = FileChannel.open(links.resolve(name))) {
+            logs.put(number, new LogFile(file).length());
+          }
+        }
+      }
+    }
+  }
+
+  /// @return false if the file has been deleted
+  private boolean link(String name) throws IOException {
+    try {
+      if (!linked.contains(name)) {
+        Files.createLink(links.resolve(name), database.resolve(name));
+        linked.add(name);
+      }
+      return true;
+    } catch (NoSuchFileException compacted) {
+      return false;
+    }
+  }
+}
