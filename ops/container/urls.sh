@@ -31,20 +31,3 @@ setting() {
   variable=${variable^^}
   printf '%s\n' "${!variable:-}"
 }
-
-# Lets commands ask the member of this container, with its own certificate if clients need one.
-#
-#   use_own_urls FLAGS..
-use_own_urls() {
-  local url
-  url=$(setting listen-client-urls "$@")
-  url=${url%%,*}
-  url=${url/0.0.0.0/127.0.0.1}
-  url=${url/\[::\]/[::1]}
-  export ETCDCTL_ENDPOINTS=${url:-http://127.0.0.1:2379}
-  [[ $url == https:* ]] || return 0
-  ETCDCTL_CERT=$(setting cert-file "$@") ETCDCTL_KEY=$(setting key-file "$@")
-  ETCDCTL_CACERT=$(setting trusted-ca-file "$@")
-  if [[ -n $ETCDCTL_CERT ]]; then export ETCDCTL_CERT ETCDCTL_KEY; fi
-  if [[ -n $ETCDCTL_CACERT ]]; then export ETCDCTL_CACERT; else export ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true; fi
-}

@@ -48,8 +48,9 @@ public final class SampoNode implements AutoCloseable {
   /// without actors.
   private static final Duration GRACE_AFTER_FAILURE = Duration.ofSeconds(1);
 
-  /// How long [#leave] repeats its request.
-  private static final Duration LEAVING = Duration.ofSeconds(15);
+  /// How long [#leave] retries: long enough for the pod of another member to restart meanwhile, and
+  /// within the chart's grace period of 60 s.
+  private static final Duration LEAVING = Duration.ofSeconds(45);
 
   private static final Duration LEAVING_PAUSE = Duration.ofMillis(500);
 

@@ -9,6 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -22,10 +23,12 @@ import process.fixture.KubernetesApi;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
+import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.etcd.etcdserverpb.RangeResponse;
 
 /// Members as Kubernetes runs them: all have the flags of one pod template, each has an address of
 /// its own, and a folder that outlives the pod. Only this class finds members that fail to join or
@@ -80,11 +83,15 @@ final class StatefulSetTest {
   }
 
   private Member pod(int ordinal) {
+    return pod(ordinal, FIRST_PODS);
+  }
+
+  /// @param initial the number of pods that `--initial-cluster` names
+  private Member pod(int ordinal, int initial, String... more) {
     String name = "sampo-" + ordinal;
     String first =
         String.join(
-            ",",
-            IntStream.range(0, FIRST_PODS).mapToObj(i -> "sampo-" + i + "=" + url(i)).toList());
+            ",", IntStream.range(0, initial).mapToObj(i -> "sampo-" + i + "=" + url(i)).toList());
     var flags =
         new MemberFlags(name, folder.resolve(name), Ports.free(), peerPort, first, List.of())
             .with(
@@ -93,8 +100,9 @@ final class StatefulSetTest {
                 "--initial-cluster-state=auto",
                 "--leave-on-scale-in",
                 "-Djdk.net.hosts.file=" + names(),
-                "-Dsampo.kubernetes.service-account=" + kubernetes.account());
-    var member = new Member(Program.SAMPO, flags, folder.resolve(name + ".log"));
+                "-Dsampo.kubernetes.service-account=" + kubernetes.account())
+            .with(more);
+    var member = new Member(Program.SAMPO, flags, folder.resolve(name + pods.size() + ".log"));
     pods.add(member);
     start(member);
     return member;
@@ -167,5 +175,63 @@ final class StatefulSetTest {
                 .range(RangeRequest.newBuilder().setKey(Bytes.of("k")).build())
                 .getCount())
         .isOne();
+  }
+
+  private static void awaitLine(Member member, String text) {
+    Awaitility.await(member.name() + " logs " + text)
+        .atMost(Member.TIMEOUT)
+        .until(() -> member.log().stream().anyMatch(line -> line.contains(text)));
+  }
+
+  private static RangeResponse read(Member member, String key) {
+    return member.kv(CALL).range(RangeRequest.newBuilder().setKey(Bytes.of(key)).build());
+  }
+
+  private Path backupOfALostCluster() throws IOException {
+    var lost = pod(0, 1);
+    lost.awaitServing();
+    var _ = lost.kv(CALL).put(PutRequest.newBuilder().setKey(Bytes.of("before")).build());
+    Path file = folder.resolve("backup.db");
+    var save = new ArrayList<>(Program.client());
+    save.addAll(List.of("snapshot", "save", file.toString(), "--dial-timeout=30s"));
+    save.add("--endpoints=127.0.0.1:" + lost.flags().clientPort());
+    assertThat(Processes.run(Map.of(), "", save).exitCode()).isZero();
+    lost.kill();
+    Files.move(lost.flags().dataDir(), folder.resolve("lost-cluster"));
+    return file;
+  }
+
+  @Test
+  void podsWithoutDataBootstrapNoClusterWhileAnotherPodIsSilent() throws IOException {
+    String waits = "bootstraps no cluster while";
+    publish(0, 3);
+    kubernetes.scaleTo(1);
+    String backup = "--initial-snapshot=" + backupOfALostCluster();
+    var first = pod(0, 1, backup);
+    first.awaitServing();
+    assertThat(read(first, "before").getCount()).isOne();
+    var _ = first.kv(CALL).put(PutRequest.newBuilder().setKey(Bytes.of("after")).build());
+    long cluster = read(first, "after").getHeader().getClusterId();
+
+    // The new pods are a majority of the initial members that their flags name.
+    first.kill();
+    kubernetes.scaleTo(3);
+    var others = List.of(pod(1), pod(2));
+    others.forEach(pod -> awaitLine(pod, waits));
+    start(first);
+    others.forEach(StatefulSetTest::awaitVote);
+
+    // The flags of the first pod name nobody else, and a backup that is outdated by now.
+    first.kill();
+    others.forEach(Member::kill);
+    Files.move(first.flags().dataDir(), folder.resolve("lost-volume"));
+    var empty = pod(0, 1, backup);
+    awaitLine(empty, waits);
+    others.forEach(this::start);
+    for (Member pod : List.of(others.getFirst(), others.getLast(), empty)) {
+      pod.awaitServing();
+      assertThat(read(pod, "after").getHeader().getClusterId()).isEqualTo(cluster);
+      assertThat(read(pod, "after").getCount()).isOne();
+    }
   }
 }

@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.memory.ClientMemory;
@@ -40,6 +41,7 @@ public final class ConnectionLimit {
 
   private final int max;
   private final ClientMemory memory;
+  private volatile BooleanSupplier servesClients = () -> true;
   private final AtomicInteger served = new AtomicInteger();
   private final AtomicInteger refused = new AtomicInteger();
   private final RateLimit linesAboutLimit = new RateLimit(System::nanoTime);
@@ -80,6 +82,12 @@ public final class ConnectionLimit {
     return (int) Math.min(wanted, Math.max(1, Math.max(files - ownFiles, files / 4)));
   }
 
+  /// Rejects all connections while a member with a root password waits for authentication.
+  public ConnectionLimit onlyIf(BooleanSupplier servesClients) {
+    this.servesClients = servesClients;
+    return this;
+  }
+
   /// Counts a connection until it is closed. Further calls for it return the same result.
   public Admission admit(Channel connection) {
     var attribute = connection.attr(ADMISSION);
@@ -90,7 +98,7 @@ public final class ConnectionLimit {
     var admission = begin();
     attribute.set(admission);
     connection.closeFuture().addListener(_ -> end(admission));
-    if (admission != Admission.SERVED) {
+    if (admission != Admission.SERVED && servesClients.getAsBoolean()) {
       log();
     }
     return admission;
@@ -98,7 +106,7 @@ public final class ConnectionLimit {
 
   private Admission begin() {
     boolean enough = memory.takeConnection();
-    if (served.incrementAndGet() <= max && enough) {
+    if (served.incrementAndGet() <= max && enough && servesClients.getAsBoolean()) {
       return Admission.SERVED;
     }
     end(Admission.SERVED);
@@ -117,6 +125,9 @@ public final class ConnectionLimit {
 
   /// The reason of a refusal, for the client.
   public String reason() {
+    if (!servesClients.getAsBoolean()) {
+      return "this member serves no client until it has enabled authentication; retry";
+    }
     return ("this member has no room for more than %d connections;"
             + " close some, or use another member")
         .formatted(served.get());

@@ -192,7 +192,8 @@ public final class Main {
   private static CommandLine commandLine(
       Object program, Server.Start start, Map<String, String> environment) {
     Environment variables = new Environment(environment);
-    CommandLine server = new CommandLine(new Server(start, variables));
+    CommandLine server =
+        new CommandLine(new Server(start, variables, () -> commandLine(Map.of(), "snapshot")));
     UnsupportedFlags.addTo(server.getCommandSpec());
     CommandLine sampo =
         FlagSyntax.install(new CommandLine(program).addSubcommand(server), environment);

@@ -10,12 +10,15 @@ package sampo.config;
 /// @param forceNewCluster whether the member gives all others up (`--force-new-cluster`)
 /// @param leaveOnScaleIn whether a member that is told to stop leaves the cluster if Kubernetes has
 ///   removed its pod for good (`--leave-on-scale-in`)
+/// @param initialSnapshot the backup with which a new cluster begins; empty for none
+///   (`--initial-snapshot`)
 public record MembershipSettings(
     boolean strictReconfigCheck,
     int maxLearners,
     boolean electionTickAdvance,
     boolean forceNewCluster,
-    boolean leaveOnScaleIn) {
+    boolean leaveOnScaleIn,
+    String initialSnapshot) {
 
   /// @throws InvalidSettings if the number of learners is negative
   public MembershipSettings {

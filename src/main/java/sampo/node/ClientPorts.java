@@ -67,7 +67,8 @@ final class ClientPorts implements AutoCloseable {
     var inFlight = new InFlightCalls();
     var metrics = grpcMetrics(parts);
     var http = HttpServices.open(parts, member, services, metrics, inFlight);
-    var limit = limit(parts.config().file(), member.memory());
+    var limit =
+        limit(parts.config().file(), member.memory()).onlyIf(member.permissions()::servesClients);
     var open = new CloseStack();
     open.add(http);
     try {

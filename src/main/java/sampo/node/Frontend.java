@@ -33,6 +33,7 @@ import sampo.node.observe.InsightMetrics;
 import sampo.node.observe.MemberInsight;
 import sampo.node.observe.MemberMetrics;
 import sampo.node.tasks.DiskCompaction;
+import sampo.node.tasks.RootUser;
 import sampo.node.tasks.ScheduledBackups;
 import sampo.node.tasks.SelfPublication;
 import sampo.raft.MemberId;
@@ -125,6 +126,7 @@ public final class Frontend {
     open.add(requests::stop);
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, open);
+    requireRootUser(parts, member, services, timeouts);
     serveRemoting(core.actors().system(), services);
     register(parts, member, requests, maintenance.size(), services.maintenance(), hub);
     var ports = open.add(ClientPorts.open(parts, member, services));
@@ -139,6 +141,17 @@ public final class Frontend {
     return requests;
   }
 
+  private static void requireRootUser(
+      MemberComponents parts,
+      MemberContext member,
+      MemberServices services,
+      RequestTimeouts timeouts) {
+    var root = RootUser.of(parts.config().file(), services.auth(), member.permissions());
+    if (root != null) {
+      timeouts.with("enabling authentication", root::tick);
+    }
+  }
+
   private static Readiness becomeReady(
       Core core, MemberContext member, RaftRequests requests, RequestTimeouts timeouts) {
     var parts = core.parts();
@@ -146,7 +159,9 @@ public final class Frontend {
         new SelfPublication(parts.settings(), parts.state().members(), requests, System::nanoTime);
     var table = parts.state().members();
     var self = new MemberId(member.memberId());
-    BooleanSupplier isServing = () -> !member.isLearner() || table.isLearner(self);
+    BooleanSupplier isServing =
+        () ->
+            (!member.isLearner() || table.isLearner(self)) && member.permissions().servesClients();
     var readiness =
         new Readiness(
             () -> publication.isComplete() && isServing.getAsBoolean(), requests::confirm);

@@ -3,6 +3,7 @@ package sampo.api.http;
 import actors.RaftStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import sampo.etcd.EtcdError;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.etcd.etcdserverpb.RangeRequest;
@@ -42,6 +43,9 @@ public final class MemberHealth {
 
   /// Reads one key, and fails as a client's read would.
   CompletableFuture<?> read(boolean serializable) {
+    if (!serializable && !member.permissions().servesClients()) {
+      return CompletableFuture.failedFuture(EtcdError.AUTH_NOT_ENABLED.exception());
+    }
     return kv.range(
         RangeRequest.newBuilder()
             .setKey(KeyRange.ZERO_BYTE)

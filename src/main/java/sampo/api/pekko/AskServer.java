@@ -25,6 +25,7 @@ import sampo.api.ask.AskProtocol;
 import sampo.api.ask.FrameLimit;
 import sampo.api.ask.WatchPoll;
 import sampo.api.ask.wire.WriterResponse;
+import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.CompactionRequest;
@@ -121,6 +122,9 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
       AskProtocol.Kind kind, ByteString bytes, Caller caller)
       throws InvalidProtocolBufferException {
     var via = services.interceptor();
+    if (kind != AskProtocol.Kind.MEMBERSHIP && !via.permissions().servesClients()) {
+      throw EtcdError.NO_LEADER.exception(); // which clients retry
+    }
     var kv = services.kv();
     var leases = services.leases();
     return switch (kind) {

@@ -1,8 +1,10 @@
 package sampo.cli.server;
 
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,6 +22,7 @@ import sampo.config.flags.Configuration;
 import sampo.config.flags.Environment;
 import sampo.config.flags.FlagNames;
 import sampo.config.flags.Flags;
+import sampo.node.StatefulSet;
 import sampo.node.datadir.PrivateFiles;
 
 /// `sampo server`: runs one member until the process gets a signal to stop.
@@ -55,10 +58,13 @@ public final class Server implements Callable<Integer> {
 
   private final Start start;
   private final Environment environment;
+  private final Supplier<CommandLine> program;
   @Mixin private Flags flags = new Flags();
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  public Server(Start start, Environment environment) {
+  /// @param program creates the program with all its commands
+  public Server(Start start, Environment environment, Supplier<CommandLine> program) {
+    this.program = program;
     this.start = start;
     this.environment = environment;
   }
@@ -74,7 +80,11 @@ public final class Server implements Callable<Integer> {
     var etcd = new EtcdLines(configuration);
     configuration.notes().forEach(LOGGER::warn);
     MemoryLimit.log(LOGGER);
-    SampoNode member = start.start(configuration.settings());
+    SampoNode member =
+        start.start(
+            InitialSnapshot.restoreIfFirst(
+                configuration.settings(),
+                words -> program.get().execute(words.toArray(String[]::new))));
     Logging.writeInBackground();
     HeapReturn.start();
     SystemdNotice systemd = SystemdNotice.of(System.getenv());

@@ -137,6 +137,12 @@ final class ServiceFlags {
   private boolean leaveOnScaleIn;
 
   @Option(
+      names = "--initial-snapshot",
+      paramLabel = "BACKUP",
+      description = "Restore this backup if the member bootstraps the cluster (with state auto).")
+  private String initialSnapshot = "";
+
+  @Option(
       names = "--initial-election-tick-advance",
       arity = "0..1",
       fallbackValue = "true",
@@ -183,7 +189,12 @@ final class ServiceFlags {
         new WatchSettings(progressNotifyInterval, slowApply, slowUnary),
         integrity.settings(),
         new MembershipSettings(
-            strictReconfigCheck, maxLearners, electionTickAdvance, forceNewCluster, leaveOnScaleIn),
+            strictReconfigCheck,
+            maxLearners,
+            electionTickAdvance,
+            forceNewCluster,
+            leaveOnScaleIn,
+            initialSnapshot),
         backups.settings());
   }
 

@@ -284,7 +284,9 @@ public final class DataDirectory implements AutoCloseable {
   private static boolean joins(Settings settings, DirectoryManifest manifest) {
     return settings.initialClusterState() != Settings.ClusterState.NEW
         && manifest.origin() == 0
-        && settings.initialCluster().members().size() > 1;
+        && (settings.initialCluster().members().size() > 1
+            || (settings.initialClusterState().joinsByItself()
+                && settings.service().membership().leaveOnScaleIn()));
   }
 
   /// A member that gives the others up belongs to a new cluster, so that none of them can return.

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
 import sampo.state.backup.BackupFile;
+import sampo.storage.IoFailure;
 
 /// The data directory of a member of a new cluster, made from a backup.
 ///
@@ -117,6 +118,34 @@ public final class RestoredDirectory implements Closeable {
     // Sampo 0.2 has started in spite of it, and may have acknowledged writes since.
     LoggerFactory.getLogger("sampo.node")
         .warn("{} is an interrupted restore, whose backup this member has not loaded", unfinished);
+  }
+
+  /// Makes room for a restore, unless a member has data in the directory. A member that was stopped
+  /// while it looked for its cluster leaves only its lock and an empty manifest.
+  ///
+  /// @return whether a backup can be restored into the data directory
+  /// @throws InvalidSettings if the directory cannot be used
+  public static boolean clearIfUnused(Path dataDir) {
+    Path member = DataDirectory.of(dataDir);
+    try {
+      if (!Files.isDirectory(member)) {
+        return true;
+      }
+      var manifest = member.resolve(DirectoryManifest.FILE);
+      var lock = member.resolve(DataDirectory.LOCK);
+      if (!List.of(manifest, lock).containsAll(entries(member))
+          || (Files.exists(manifest)
+              && !DirectoryManifest.EMPTY.equals(DirectoryManifest.read(member)))) {
+        return false;
+      }
+      try (var _ = DataDirectory.lock(member, "another member")) {
+        Files.deleteIfExists(manifest);
+        Files.delete(lock);
+      }
+      return true;
+    } catch (IOException unusable) {
+      throw new InvalidSettings(IoFailure.explain(member, unusable));
+    }
   }
 
   /// A directory for temporary files, on the disk of the data.

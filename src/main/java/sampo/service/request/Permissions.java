@@ -29,6 +29,7 @@ public final class Permissions {
 
   private final AuthStore authStore;
   private final Tokens tokens;
+  private volatile boolean awaitsAuth;
 
   public Permissions(AuthStore authStore, Tokens tokens) {
     this.authStore = authStore;
@@ -44,6 +45,19 @@ public final class Permissions {
   /// Whether auth is on.
   public boolean areEnforced() {
     return state().enabled();
+  }
+
+  /// Keeps all clients out until auth has been on once. Call this before any port is open.
+  public void serveNobodyUntilEnforced() {
+    awaitsAuth = true;
+  }
+
+  /// Whether transports may accept clients: see [#serveNobodyUntilEnforced].
+  public boolean servesClients() {
+    if (awaitsAuth && areEnforced()) {
+      awaitsAuth = false;
+    }
+    return !awaitsAuth;
   }
 
   /// The current users and roles.

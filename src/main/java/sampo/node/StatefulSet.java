@@ -1,4 +1,4 @@
-package sampo.cli.server;
+package sampo.node;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -11,20 +11,23 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.ApplicationConf;
+import sampo.config.HttpUrl;
 import sampo.tls.ClientContext;
 
 /// The StatefulSet of Kubernetes that a member's pod belongs to.
 ///
-/// A pod that is told to stop cannot see by itself whether it will come back. So this class asks
-/// the API server for the number of replicas, as the service account of the pod. That account needs
-/// the permission to `get` the StatefulSet.
-final class StatefulSet {
+/// A pod cannot see whether it will come back after it has stopped, or which other pods may have a
+/// cluster. So this class asks the API server for the replicas, as the service account of the pod.
+/// That account needs the permission to `get` the StatefulSet.
+public final class StatefulSet {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
@@ -34,6 +37,8 @@ final class StatefulSet {
 
   /// The name of a pod: that of its StatefulSet, and its ordinal.
   private static final Pattern POD = Pattern.compile("(.+)-(\\d+)");
+
+  private static final String HOST = "KUBERNETES_SERVICE_HOST";
 
   private final Map<String, String> environment;
   private final Path account;
@@ -46,7 +51,7 @@ final class StatefulSet {
   }
 
   /// The StatefulSet of this process.
-  static StatefulSet ofThisPod() {
+  public static StatefulSet ofThisPod() {
     return new StatefulSet(
         System.getenv(),
         Path.of(ApplicationConf.load().getString("sampo.kubernetes.service-account")));
@@ -56,18 +61,15 @@ final class StatefulSet {
   /// StatefulSet without replicas is only suspended, so all its members stay in the cluster.
   ///
   /// @param pod the name of the pod
-  boolean hasScaledIn(String pod) {
+  public boolean hasScaledIn(String pod) {
     Matcher name = POD.matcher(pod);
     if (!name.matches()) {
       LOGGER.warn("--leave-on-scale-in has no effect: {} is not the name of a pod", pod);
       return false;
     }
     try {
-      JsonObject spec = spec(name.group(1));
-      int replicas = spec.get("replicas").getAsInt();
-      JsonElement ordinals = spec.get("ordinals");
-      int start = ordinals == null ? 0 : ordinals.getAsJsonObject().get("start").getAsInt();
-      return replicas > 0 && Integer.parseInt(name.group(2)) >= start + replicas;
+      var wanted = ordinals(name.group(1));
+      return !wanted.isEmpty() && Integer.parseInt(name.group(2)) > wanted.getLast();
     } catch (IOException | RuntimeException failed) {
       LOGGER.warn(
           "the API server of Kubernetes does not say whether {} will come back ({}): it stays a"
@@ -82,10 +84,32 @@ final class StatefulSet {
     }
   }
 
+  /// The peer URLs of all pods, running or not. Empty outside of a StatefulSet.
+  ///
+  /// @param url the peer URL of this pod, whose host name begins with the name of the pod
+  /// @throws IOException if the API server does not tell
+  List<HttpUrl> peerUrls(String pod, HttpUrl url) throws IOException, InterruptedException {
+    Matcher name = POD.matcher(pod);
+    if (!environment.containsKey(HOST) || !name.matches() || !url.host().startsWith(pod + ".")) {
+      return List.of();
+    }
+    return ordinals(name.group(1)).stream()
+        .map(ordinal -> "://%s-%d.".formatted(name.group(1), ordinal))
+        .map(other -> HttpUrl.parse(url.text().replace("://" + pod + ".", other)))
+        .toList();
+  }
+
+  private List<Integer> ordinals(String name) throws IOException, InterruptedException {
+    JsonObject spec = spec(name);
+    JsonElement ordinals = spec.get("ordinals");
+    int start = ordinals == null ? 0 : ordinals.getAsJsonObject().get("start").getAsInt();
+    return IntStream.range(start, start + spec.get("replicas").getAsInt()).boxed().toList();
+  }
+
   private JsonObject spec(String name) throws IOException, InterruptedException {
-    String host = environment.get("KUBERNETES_SERVICE_HOST");
+    String host = environment.get(HOST);
     if (host == null) {
-      throw new IOException("KUBERNETES_SERVICE_HOST is not set");
+      throw new IOException(HOST + " is not set");
     }
     String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
     var uri =

@@ -1,4 +1,4 @@
-package sampo.cli.server;
+package sampo.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,134 @@
+package sampo.node.tasks;
+
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.config.InvalidSettings;
+import sampo.etcd.EtcdError;
+import sampo.etcd.EtcdException;
+import sampo.etcd.etcdserverpb.AuthEnableRequest;
+import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
+import sampo.etcd.etcdserverpb.AuthStatusRequest;
+import sampo.etcd.etcdserverpb.AuthUserAddRequest;
+import sampo.etcd.etcdserverpb.AuthUserChangePasswordRequest;
+import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
+import sampo.service.Auth;
+import sampo.service.request.Caller;
+import sampo.service.request.Permissions;
+import sampo.storage.IoFailure;
+import sampo.threads.Failures;
+
+/// Enables authentication for a member that has a root password, which serves no client until then.
+///
+/// 1. A linearizable read shows whether authentication is on. If it is, nothing changes: the
+///    password is only the initial one.
+/// 2. Otherwise the user `root` gets the password and the role `root`.
+/// 3. Authentication is enabled.
+///
+/// Several members may run these steps at once, and a failure repeats them.
+public final class RootUser {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+  private static final String ROOT = "root";
+  private static final Caller MEMBER = Caller.inside(Runnable::run);
+
+  private final Auth auth;
+  private final Permissions permissions;
+  private final String password;
+  private final AtomicBoolean running = new AtomicBoolean();
+  private volatile String lastFailure = "";
+
+  private RootUser(Auth auth, Permissions permissions, String password) {
+    this.auth = auth;
+    this.permissions = permissions;
+    this.password = password;
+  }
+
+  /// Keeps clients out if there is a root password. Call this before any port is open.
+  ///
+  /// @return null without a root password
+  /// @throws InvalidSettings if the file with the password is unreadable or empty
+  public static @Nullable RootUser of(Config config, Auth auth, Permissions permissions) {
+    String file = config.getString("sampo.auth.root-password-file");
+    String password =
+        file.isEmpty() ? config.getString("sampo.auth.root-password") : read(Path.of(file));
+    if (password.isEmpty()) {
+      return null;
+    }
+    permissions.serveNobodyUntilEnforced();
+    return new RootUser(auth, permissions, password);
+  }
+
+  private static String read(Path file) {
+    try {
+      String password = Files.readString(file).replaceFirst("\n+\\z", "");
+      if (password.isEmpty()) {
+        throw new InvalidSettings(file + " is empty: write the password of root into it");
+      }
+      return password;
+    } catch (IOException unreadable) {
+      throw new InvalidSettings("the password of root: " + IoFailure.explain(file, unreadable));
+    }
+  }
+
+  /// Runs the steps unless they are running or done. Does not block.
+  public void tick() {
+    if (permissions.servesClients() || !running.compareAndSet(false, true)) {
+      return;
+    }
+    var _ =
+        auth.status(AuthStatusRequest.getDefaultInstance(), MEMBER)
+            .thenCompose(
+                status -> status.getEnabled() ? CompletableFuture.completedFuture(true) : enable())
+            .whenComplete((_, failure) -> ended(failure));
+  }
+
+  private CompletableFuture<Boolean> enable() {
+    var user = AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(password).build();
+    var role = AuthRoleAddRequest.newBuilder().setName(ROOT).build();
+    var grant = AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build();
+    return isNew(auth.addUser(user, MEMBER), EtcdError.USER_ALREADY_EXISTS)
+        .thenCompose(isNew -> isNew ? CompletableFuture.completedFuture(true) : setPassword())
+        .thenCompose(_ -> isNew(auth.addRole(role, MEMBER), EtcdError.ROLE_ALREADY_EXISTS))
+        .thenCompose(_ -> auth.grantRole(grant, MEMBER))
+        .thenCompose(_ -> auth.enable(AuthEnableRequest.getDefaultInstance(), MEMBER))
+        .thenApply(
+            _ -> {
+              LOGGER.info("authentication is enabled, with the given password for the user root");
+              return true;
+            });
+  }
+
+  /// As an anonymous client, which is rejected if another member has enabled authentication since.
+  private CompletableFuture<Boolean> setPassword() {
+    var request = AuthUserChangePasswordRequest.newBuilder().setName(ROOT).setPassword(password);
+    return auth.changePassword(request.build(), new Caller(Runnable::run, Caller.Credentials.NONE))
+        .thenApply(_ -> true);
+  }
+
+  private static CompletableFuture<Boolean> isNew(CompletableFuture<?> added, EtcdError exists) {
+    return added
+        .thenApply(_ -> true)
+        .exceptionallyCompose(
+            failure ->
+                Failures.cause(failure) instanceof EtcdException rejected
+                        && rejected.error() == exists
+                    ? CompletableFuture.completedFuture(false)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private void ended(@Nullable Throwable failure) {
+    String reason = failure == null ? "" : String.valueOf(Failures.cause(failure).getMessage());
+    if (!reason.isEmpty() && !reason.equals(lastFailure) && !permissions.servesClients()) {
+      LOGGER.info("serves no client until authentication is enabled; retries after: {}", reason);
+    }
+    lastFailure = reason;
+    running.set(false);
+  }
+}

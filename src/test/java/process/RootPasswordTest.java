@@ -1,0 +1,92 @@
+package process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import process.fixture.Bytes;
+import process.fixture.Member;
+import process.fixture.MemberFlags;
+import process.fixture.Ports;
+import process.fixture.Processes;
+import process.fixture.Program;
+import sampo.etcd.etcdserverpb.RangeRequest;
+
+/// A member with a root password serves nobody until authentication is on.
+@Tag("process")
+@Tag("slow")
+final class RootPasswordTest {
+
+  private static final Duration CALL = Duration.ofSeconds(30);
+
+  private final List<Integer> peerPorts = List.of(Ports.free(), Ports.free());
+  private final List<Member> members = new ArrayList<>();
+  @TempDir private Path directory;
+
+  @AfterEach
+  void stop() {
+    members.forEach(Member::close);
+  }
+
+  private Member start(int index, String password, String... more) throws IOException {
+    String name = "m" + index;
+    Path file = Files.writeString(directory.resolve(name + ".password"), password);
+    String cluster = "m0=http://127.0.0.1:%d,m1=http://127.0.0.1:%d".formatted(peerPorts.toArray());
+    var flags =
+        new MemberFlags(
+            name, directory.resolve(name), Ports.free(), peerPorts.get(index), cluster, List.of());
+    var member = new Member(Program.SAMPO, flags.with(more), directory.resolve(name + ".log"));
+    members.add(member);
+    member.start("env", "SAMPO_ROOT_PASSWORD_FILE=" + file);
+    return member;
+  }
+
+  @Test
+  void notEvenASerializableReadIsServedBeforeAuthenticationIsOn() throws IOException {
+    String monitoring = "http://127.0.0.1:" + Ports.free();
+    var first = start(0, "pa$$ word\n", "--listen-metrics-urls=" + monitoring);
+    Awaitility.await("the ports are open, without a quorum")
+        .atMost(Member.TIMEOUT)
+        .ignoreExceptions()
+        .untilAsserted(() -> URI.create(monitoring + "/livez").toURL().openStream().close());
+    var read = RangeRequest.newBuilder().setKey(Bytes.of("k")).setSerializable(true).build();
+    assertThatThrownBy(() -> first.kv(CALL).range(read)).hasMessageContaining("UNAVAILABLE");
+
+    start(1, "pa$$ word");
+    for (Member member : members) {
+      Awaitility.await(member.name() + " is ready")
+          .atMost(Member.TIMEOUT)
+          .until(() -> member.log().stream().anyMatch(line -> line.contains("is ready to serve")));
+      assertThat(put(member)).contains("user name is empty");
+      assertThat(put(member, "--user=root:pa$$ word")).contains("OK");
+    }
+  }
+
+  private static String put(Member member, String... flags) {
+    var words = new ArrayList<>(Program.client());
+    words.addAll(List.of("put", "k", "v", "--command-timeout=30s", "--dial-timeout=30s"));
+    words.add("--endpoints=127.0.0.1:" + member.flags().clientPort());
+    words.addAll(List.of(flags));
+    var ran = Processes.run(Map.of(), "", words);
+    return ran.out() + ran.err();
+  }
+
+  @Test
+  void anEmptyFileDoesNotLeaveTheMemberOpen() throws IOException {
+    var member = start(0, "\n");
+    assertThat(member.awaitExit()).isEqualTo(1);
+    assertThat(member.log()).anyMatch(line -> line.contains("m0.password is empty"));
+  }
+}
