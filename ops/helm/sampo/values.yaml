@@ -5,6 +5,8 @@ global:
   imageRegistry: ""
   imagePullSecrets: []
   defaultStorageClass: ""
+  # auto: on OpenShift, leave the user and the groups to the platform. force: everywhere. disabled: nowhere.
+  compatibility: {openshift: {adaptSecurityContext: auto}}
 
 nameOverride: ""
 fullnameOverride: ""
@@ -213,23 +215,40 @@ metrics:
     enabled: false
     namespace: ""
     additionalLabels: {}
+    # Sampo's alerts (files/alerts.yaml)
+    defaultRules: true
     rules: []
+  # A ConfigMap with files/dashboard.json, which Grafana's sidecar finds by its labels
+  dashboard:
+    enabled: false
+    namespace: ""
+    labels: {grafana_dashboard: "1"}
 
-# A new cluster begins with a backup of Sampo or etcd, which is a file in an existing claim. Leave it on: a member that
-# has lost its data needs it again.
+# Backups and a continuous archive that the members write (docs/backups.md)
+backups:
+  url: "" # s3://bucket/prefix
+  continuous: true
+  # Variables for the members: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL
+  existingSecret: ""
+
+# A new cluster begins with a backup of Sampo or etcd. It is read only if no pod has data.
 startFromSnapshot:
   enabled: false
+  # The newest state at an s3:// URL, with the variables of backups.existingSecret
+  url: ""
+  # Or a file in a claim. All pods mount it, so on several nodes it must be ReadOnlyMany or ReadWriteMany. Otherwise
+  # restore with replicaCount 1, then switch this off, then raise replicaCount.
   existingClaim: ""
   snapshotFilename: ""
 
-# Backups at fixed times. They restore nothing by themselves: see startFromSnapshot.
+# Backups by a job, into a claim. None is restored automatically: see startFromSnapshot.
 disasterRecovery:
   enabled: false
   cronjob:
     schedule: "*/30 * * * *"
     historyLimit: 1
-    # The number of backups that are kept
-    snapshotHistoryLimit: 1
+    # The number of backups that are kept, besides those with a higher revision than the cluster has
+    snapshotHistoryLimit: 3
     snapshotsDir: /snapshots
     podAnnotations: {}
     podLabels: {}
@@ -243,6 +262,7 @@ disasterRecovery:
   pvc:
     existingClaim: ""
     size: 2Gi
+    accessModes: [ReadWriteOnce]
     storageClassName: ""
     subPath: ""
 

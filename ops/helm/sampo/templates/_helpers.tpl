@@ -19,7 +19,8 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/component: member
 {{- end }}
 
-{{- /* The metadata that all objects share. Arguments: the context, the name, and maybe annotations and labels. */}}
+{{- /* The metadata that all objects share. Arguments: the context, the name, and maybe annotations and labels. With
+"unselected", the label of the release is missing, so that no command for all its objects deletes this one. */}}
 {{- define "sampo.metadata" -}}
 {{- $ := .context }}
 name: {{ .name }}
@@ -29,7 +30,9 @@ labels:
   app.kubernetes.io/version: {{ $.Chart.AppVersion | quote }}
   app.kubernetes.io/managed-by: {{ $.Release.Service }}
   app.kubernetes.io/name: {{ include "sampo.name" $ }}
+  {{- if not .unselected }}
   app.kubernetes.io/instance: {{ $.Release.Name }}
+  {{- end }}
   {{- with merge (dict) (default (dict) .labels) $.Values.commonLabels }}
   {{- include "sampo.render" (list $ .) | nindent 2 }}
   {{- end }}
@@ -49,7 +52,7 @@ annotations:
 {{- define "sampo.image" -}}
 {{- $registry := default .Values.image.registry .Values.global.imageRegistry }}
 {{- with $registry }}{{ . }}/{{ end }}{{ .Values.image.repository }}
-{{- if .Values.image.digest }}@{{ .Values.image.digest }}{{ else }}:{{ default .Chart.AppVersion .Values.image.tag }}{{ end }}
+{{- if .Values.image.digest }}@{{ .Values.image.digest }}{{ else }}:{{ include "sampo.quote" (default .Chart.AppVersion .Values.image.tag) | trimAll "\"" }}{{ end }}
 {{- end }}
 
 {{- define "sampo.pullSecrets" -}}
@@ -86,14 +89,51 @@ imagePullSecrets:
 {{- if include "sampo.peerHasCertificates" . }}https{{ else }}http{{ end }}
 {{- end }}
 
-{{- /* The members that begin the cluster. The others join them. */}}
-{{- define "sampo.firstMembers" -}}
-{{- $members := list }}
-{{- $name := include "sampo.fullname" . }}
-{{- range until (min 3 (int .Values.replicaCount) | int) }}
-{{- $members = append $members (printf "%s-%d=%s://%s-%d.%s:%d" $name . (include "sampo.peerScheme" $) $name . (include "sampo.domain" $) (int $.Values.containerPorts.peer)) }}
+{{- /* The first pod bootstraps the cluster, and the others join it. Nothing in the pod template may depend on the number
+of replicas: scaling would restart the pods that stay while others leave. */}}
+{{- define "sampo.initialCluster" -}}
+{{- $pod := printf "%s-0" (include "sampo.fullname" .) }}
+{{- printf "%s=%s://%s.%s:%d" $pod (include "sampo.peerScheme" .) $pod (include "sampo.domain" .) (int .Values.containerPorts.peer) }}
 {{- end }}
-{{- join "," $members }}
+
+{{- /* An upgrade keeps the result of "kubectl scale", unless replicaCount has changed too. */}}
+{{- define "sampo.replicas" -}}
+{{- $old := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "sampo.fullname" .) }}
+{{- if eq (dig "metadata" "annotations" "sampo/replica-count" "" $old) (toString (int .Values.replicaCount)) }}
+{{- int $old.spec.replicas }}
+{{- else }}
+{{- int .Values.replicaCount }}
+{{- end }}
+{{- end }}
+
+{{- /* A value as a string in quotes. Helm reads numbers in files as floats, and would write 1000000 as 1e+06. */}}
+{{- define "sampo.quote" -}}
+{{- if and (kindIs "float64" .) (eq (floor .) .) }}{{ int64 . | quote }}{{ else }}{{ quote . }}{{ end }}
+{{- end }}
+
+{{- /* auth.rbac.enabled is the older name in Bitnami's chart. */}}
+{{- define "sampo.hasRoot" -}}
+{{- if dig "enabled" .Values.auth.rbac.create .Values.auth.rbac }}yes{{ end }}
+{{- end }}
+
+{{- define "sampo.defaultStorageClass" -}}
+{{- default (dig "storageClass" "" .Values.global) .Values.global.defaultStorageClass }}
+{{- end }}
+
+{{- /* The field securityContext, if it is enabled. OpenShift rejects pods that choose their own user or group.
+Arguments: the context and the value. */}}
+{{- define "sampo.securityContext" -}}
+{{- $ := index . 0 }}
+{{- $context := index . 1 }}
+{{- $adapt := dig "compatibility" "openshift" "adaptSecurityContext" "auto" $.Values.global }}
+{{- if or (eq $adapt "force") (and (eq $adapt "auto") ($.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
+{{- $context = omit $context "runAsUser" "runAsGroup" "fsGroup" }}
+{{- end }}
+{{- if $context.enabled }}securityContext: {{ toJson (omit $context "enabled") }}{{ end }}
+{{- end }}
+
+{{- define "sampo.rootPassword" -}}
+{{- with .Values.auth.rbac.rootPassword }}{{ if kindIs "string" . }}{{ . }}{{ else }}{{ include "sampo.quote" . | trimAll "\"" }}{{ end }}{{ end }}
 {{- end }}
 
 {{- define "sampo.passwordSecret" -}}

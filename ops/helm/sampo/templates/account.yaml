@@ -9,7 +9,7 @@ automountServiceAccountToken: false
 ---
 {{- end }}
 {{- end }}
-# A pod that is stopped asks whether it will come back.
+# A pod asks which other pods may have a cluster, and at shutdown whether it will come back.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

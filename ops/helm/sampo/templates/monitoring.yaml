@@ -32,15 +32,33 @@ spec:
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.prometheusRule }}
-{{- if and $.Values.metrics.enabled .enabled .rules }}
+{{- if and $.Values.metrics.enabled .enabled (or .defaultRules .rules) }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   {{- include "sampo.metadata" (dict "context" $ "name" $name "namespace" .namespace "labels" .additionalLabels) | nindent 2 }}
 spec:
   groups:
+    {{- if .defaultRules }}
+    {{- /* Each release alerts for its own pods. */}}
+    {{- $own := printf "namespace=\"%s\", pod=~\"%s-[0-9]+\"" $.Release.Namespace $name }}
+    {{- ($.Files.Get "files/alerts.yaml" | replace "job=~\".*(etcd|sampo).*\"" $own | fromYaml).groups | toYaml | nindent 4 }}
+    {{- end }}
+    {{- with .rules }}
     - name: {{ $name }}
       rules:
-        {{- toYaml .rules | nindent 8 }}
+        {{- toYaml . | nindent 8 }}
+    {{- end }}
+---
+{{- end }}
+{{- end }}
+{{- with .Values.metrics.dashboard }}
+{{- if and $.Values.metrics.enabled .enabled }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "sampo.metadata" (dict "context" $ "name" (printf "%s-dashboard" $name) "namespace" .namespace "labels" .labels) | nindent 2 }}
+data:
+  sampo.json: {{ $.Files.Get "files/dashboard.json" | quote }}
 {{- end }}
 {{- end }}

@@ -1,12 +1,13 @@
-{{- /* What is random stays as it is when the release is upgraded. */}}
+{{- /* Random values stay when the release is upgraded. The password also outlives the release, as the volumes do, whose
+data it opens. */}}
 {{- $name := include "sampo.fullname" . }}
-{{- if and .Values.auth.rbac.create (not .Values.auth.rbac.existingSecret) }}
+{{- if and (include "sampo.hasRoot" $) (not .Values.auth.rbac.existingSecret) }}
 {{- $old := lookup "v1" "Secret" .Release.Namespace $name }}
-{{- $password := default (randAlphaNum 20) .Values.auth.rbac.rootPassword | b64enc }}
+{{- $password := default (randAlphaNum 20) (include "sampo.rootPassword" .) | b64enc }}
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "sampo.metadata" (dict "context" . "name" $name) | nindent 2 }}
+  {{- include "sampo.metadata" (dict "context" . "name" $name "annotations" (dict "helm.sh/resource-policy" "keep")) | nindent 2 }}
 data:
   etcd-root-password: {{ dig "data" "etcd-root-password" $password $old }}
 ---

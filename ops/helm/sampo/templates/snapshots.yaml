@@ -41,10 +41,7 @@ spec:
           tolerations:
             {{- toYaml . | nindent 12 }}
           {{- end }}
-          {{- if $.Values.podSecurityContext.enabled }}
-          securityContext:
-            {{- toYaml (omit $.Values.podSecurityContext "enabled") | nindent 12 }}
-          {{- end }}
+          {{- include "sampo.securityContext" (list $ $.Values.podSecurityContext) | nindent 10 }}
           containers:
             - name: snapshotter
               image: {{ include "sampo.image" $ }}
@@ -53,21 +50,31 @@ spec:
               command:
                 {{- include "sampo.render" (list $ .cronjob.command) | nindent 16 }}
               {{- else }}
-              # The first member that answers gives the backup. The newest ones are kept.
+              # The first member that responds gives the backup. The newest files are kept, and so is every file with a higher
+              # revision than the new one: it is from before the cluster lost its data.
               command: [bash, -euc]
               args:
                 - |
+                  revision() { sampo snapshot status "$1" -w json | sed -n 's/.*"revision":\([0-9]*\).*/\1/p'; }
                   file=$FOLDER/db-$(date -u +%Y-%m-%d_%H-%M)
+                  [[ ! -e $file ]] || file+=-$(date -u +%S)
                   for member in $MEMBERS; do
-                    if sampo snapshot save "$file" --endpoints="$member"; then
-                      ls -1 "$FOLDER"/db-* | sort -r | tail -n "+$((KEEP + 1))" | while read -r old; do rm -- "$old"; done
-                      exit 0
-                    fi
+                    sampo snapshot save "$file" --endpoints="$member" || continue
+                    new=$(revision "$file")
+                    ls -1 "$FOLDER"/db-* | sort -r | tail -n "+$((KEEP + 1))" | while read -r old; do
+                      was=$(revision "$old")
+                      if [[ $old == *.part ]] || [[ -n $was && $was -le ${new:-0} ]]; then
+                        rm -- "$old"
+                      else
+                        echo "keeping $old: it has revision ${was:-unknown}, and the cluster only $new"
+                      fi
+                    done
+                    exit 0
                   done
                   exit 1
               {{- end }}
               env:
-                {{- if $.Values.auth.rbac.create }}
+                {{- if include "sampo.hasRoot" $ }}
                 - {name: ETCDCTL_USER, value: root}
                 - name: ETCDCTL_PASSWORD
                   valueFrom: {secretKeyRef: {name: {{ include "sampo.passwordSecret" $ }}, key: {{ include "sampo.passwordKey" $ }}}}
@@ -86,10 +93,7 @@ spec:
                     {{- end }}
                 - {name: FOLDER, value: {{ .cronjob.snapshotsDir }}}
                 - {name: KEEP, value: {{ .cronjob.snapshotHistoryLimit | quote }}}
-              {{- if $.Values.containerSecurityContext.enabled }}
-              securityContext:
-                {{- toYaml (omit $.Values.containerSecurityContext "enabled") | nindent 16 }}
-              {{- end }}
+              {{- include "sampo.securityContext" (list $ $.Values.containerSecurityContext) | nindent 14 }}
               resources:
                 {{- toYaml .cronjob.resources | nindent 16 }}
               volumeMounts:
@@ -115,12 +119,11 @@ spec:
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  {{- include "sampo.metadata" (dict "context" $ "name" (printf "%s-snapshotter" $name) "annotations" (dict "helm.sh/resource-policy" "keep")) | nindent 2 }}
+  {{- include "sampo.metadata" (dict "context" $ "name" (printf "%s-snapshotter" $name) "unselected" true "labels" (dict "app.kubernetes.io/component" "backups") "annotations" (dict "helm.sh/resource-policy" "keep")) | nindent 2 }}
 spec:
-  # Only the job uses it, so no other node needs it at the same time.
-  accessModes: [ReadWriteOnce]
+  accessModes: {{ toJson (default (list "ReadWriteOnce") .pvc.accessModes) }}
   resources: {requests: {storage: {{ .pvc.size }}}}
-  {{- with default $.Values.global.defaultStorageClass .pvc.storageClassName }}
+  {{- with default (include "sampo.defaultStorageClass" $) .pvc.storageClassName }}
   storageClassName: {{ . | quote }}
   {{- end }}
 {{- end }}

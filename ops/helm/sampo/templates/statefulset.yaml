@@ -12,20 +12,17 @@
 {{- if and $client.enableAuthentication (not $client.existingSecret) }}
 {{- fail "auth.client.enableAuthentication needs a CA: auth.client.existingSecret" }}
 {{- end }}
-{{- if and .Values.startFromSnapshot.enabled (not (and .Values.startFromSnapshot.existingClaim .Values.startFromSnapshot.snapshotFilename)) }}
-{{- fail "startFromSnapshot needs existingClaim and snapshotFilename" }}
+{{- $restore := .Values.startFromSnapshot }}
+{{- if and $restore.enabled (not $restore.url) (not (and $restore.existingClaim $restore.snapshotFilename)) }}
+{{- fail "startFromSnapshot needs a url, or existingClaim and snapshotFilename" }}
 {{- end }}
-{{- /* New members begin a cluster of their own if they are a majority of the first ones and nobody answers them. */}}
-{{- $old := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- if and $old (eq (int (dig "spec" "replicas" 0 $old)) 1) (gt (int .Values.replicaCount) 1) (lt (int (dig "status" "readyReplicas" 0 $old)) 1) }}
-{{- fail (printf "the only member of the cluster, %s-0, is not ready: others cannot join it" $name) }}
-{{- end }}
+{{- $restoresFile := and $restore.enabled (not $restore.url) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  {{- include "sampo.metadata" (dict "context" . "name" $name) | nindent 2 }}
+  {{- include "sampo.metadata" (dict "context" . "name" $name "annotations" (dict "sampo/replica-count" (toString (int .Values.replicaCount)))) | nindent 2 }}
 spec:
-  replicas: {{ .Values.replicaCount }}
+  replicas: {{ include "sampo.replicas" . }}
   serviceName: {{ $name }}-headless
   podManagementPolicy: {{ .Values.podManagementPolicy }}
   updateStrategy:
@@ -51,7 +48,7 @@ spec:
       {{- end }}
     spec:
       serviceAccountName: {{ include "sampo.serviceAccount" . }}
-      # A pod that is stopped asks whether it will come back.
+      # A pod asks which other pods may have a cluster, and at shutdown whether it will come back.
       automountServiceAccountToken: true
       {{- include "sampo.pullSecrets" . | nindent 6 }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
@@ -70,46 +67,10 @@ spec:
       affinity:
         {{- . | nindent 8 }}
       {{- end }}
-      {{- if .Values.podSecurityContext.enabled }}
-      securityContext:
-        {{- toYaml (omit .Values.podSecurityContext "enabled") | nindent 8 }}
-      {{- end }}
-      {{- if or .Values.startFromSnapshot.enabled .Values.initContainers }}
+      {{- include "sampo.securityContext" (list . .Values.podSecurityContext) | nindent 6 }}
+      {{- with .Values.initContainers }}
       initContainers:
-        {{- if .Values.startFromSnapshot.enabled }}
-        - name: start-from-snapshot
-          image: {{ include "sampo.image" . }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
-          # Only a member that begins the cluster restores the backup, if it has no data. A restore creates
-          # data/member as its last step, so an interrupted one runs again.
-          command: [bash, -euc]
-          args:
-            - |
-              case ",$FIRST" in *",$POD_NAME="*) ;; *) exit 0 ;; esac
-              [[ -z $(ls -A /var/lib/etcd/data/member 2>/dev/null) ]] || exit 0
-              exec sampo snapshot restore "/snapshots/$FILE" --data-dir=/var/lib/etcd/data --name="$POD_NAME" \
-                --initial-cluster="$FIRST" --initial-cluster-token="$TOKEN" --initial-advertise-peer-urls="$URL"
-          env:
-            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            - {name: FILE, value: {{ .Values.startFromSnapshot.snapshotFilename | quote }}}
-            - {name: FIRST, value: {{ include "sampo.firstMembers" . | quote }}}
-            - {name: TOKEN, value: {{ .Values.initialClusterToken | quote }}}
-            - name: URL
-              value: {{ include "sampo.peerScheme" . }}://$(POD_NAME).{{ include "sampo.domain" . }}:{{ .Values.containerPorts.peer }}
-          {{- if .Values.containerSecurityContext.enabled }}
-          securityContext:
-            {{- toYaml (omit .Values.containerSecurityContext "enabled") | nindent 12 }}
-          {{- end }}
-          resources:
-            {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/etcd}
-            - {name: snapshot, mountPath: /snapshots, readOnly: true}
-            - {name: tmp, mountPath: /tmp}
-        {{- end }}
-        {{- with .Values.initContainers }}
         {{- include "sampo.render" (list $ .) | nindent 8 }}
-        {{- end }}
       {{- end }}
       containers:
         - name: sampo
@@ -125,10 +86,7 @@ spec:
           lifecycle:
             {{- include "sampo.render" (list $ .) | nindent 12 }}
           {{- end }}
-          {{- if .Values.containerSecurityContext.enabled }}
-          securityContext:
-            {{- toYaml (omit .Values.containerSecurityContext "enabled") | nindent 12 }}
-          {{- end }}
+          {{- include "sampo.securityContext" (list . .Values.containerSecurityContext) | nindent 10 }}
           # A later variable of the same name counts, so extraEnvVars can change each of them.
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
@@ -144,12 +102,22 @@ spec:
               value: {{ include "sampo.peerScheme" . }}://$(POD_NAME).{{ include "sampo.domain" . }}:{{ .Values.containerPorts.peer }}
             - name: ETCD_LISTEN_METRICS_URLS
               value: http://0.0.0.0:{{ .Values.containerPorts.metrics }}
-            # These pods begin the cluster. Every other one adds itself, and removes itself when there are fewer replicas.
+            # This pod bootstraps the cluster if no pod has data. Every other one adds itself, and removes itself when there
+            # are fewer replicas.
             - name: ETCD_INITIAL_CLUSTER
-              value: {{ include "sampo.firstMembers" . }}
+              value: {{ include "sampo.initialCluster" . }}
             - {name: ETCD_INITIAL_CLUSTER_STATE, value: auto}
-            - {name: ETCD_INITIAL_CLUSTER_TOKEN, value: {{ .Values.initialClusterToken | quote }}}
+            - {name: ETCD_INITIAL_CLUSTER_TOKEN, value: {{ include "sampo.quote" .Values.initialClusterToken }}}
             - {name: ETCD_LEAVE_ON_SCALE_IN, value: "true"}
+            {{- if $restore.enabled }}
+            - {name: ETCD_INITIAL_SNAPSHOT, value: {{ default (printf "/snapshots/%v" $restore.snapshotFilename) $restore.url | quote }}}
+            {{- end }}
+            {{- with .Values.backups }}
+            {{- if .url }}
+            - {name: ETCD_BACKUP_DIR, value: {{ quote .url }}}
+            - {name: ETCD_BACKUP_CONTINUOUS, value: {{ quote .continuous }}}
+            {{- end }}
+            {{- end }}
             - {name: ETCD_LOG_LEVEL, value: {{ .Values.image.debug | ternary "debug" .Values.logLevel }}}
             {{- if $peerCertificates }}
             - {name: ETCD_PEER_CERT_FILE, value: /certs/peer/{{ $peer.certFilename }}}
@@ -171,7 +139,7 @@ spec:
             - {name: ETCD_AUTO_TLS, value: "true"}
             {{- end }}
             {{- end }}
-            {{- if .Values.auth.rbac.create }}
+            {{- if include "sampo.hasRoot" $ }}
             - {name: ETCD_ROOT_PASSWORD_FILE, value: /secrets/root/{{ include "sampo.passwordKey" . }}}
             {{- end }}
             {{- with .Values.auth.token }}
@@ -184,16 +152,19 @@ spec:
             - {name: ETCD_AUTO_COMPACTION_MODE, value: {{ quote . }}}
             {{- end }}
             {{- with .Values.autoCompactionRetention }}
-            - {name: ETCD_AUTO_COMPACTION_RETENTION, value: {{ quote . }}}
+            - {name: ETCD_AUTO_COMPACTION_RETENTION, value: {{ include "sampo.quote" . }}}
             {{- end }}
             {{- with .Values.heap }}
-            - {name: SAMPO_HEAP, value: {{ quote . }}}
+            - {name: SAMPO_HEAP, value: {{ include "sampo.quote" . }}}
             {{- end }}
             {{- with .Values.extraEnvVars }}
             {{- include "sampo.render" (list $ .) | nindent 12 }}
             {{- end }}
-          {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
+          {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret (.Values.backups).existingSecret }}
           envFrom:
+            {{- with (.Values.backups).existingSecret }}
+            - secretRef: {name: {{ include "sampo.render" (list $ .) }}}
+            {{- end }}
             {{- with .Values.extraEnvVarsCM }}
             - configMapRef: {name: {{ include "sampo.render" (list $ .) }}}
             {{- end }}
@@ -222,6 +193,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/etcd}
             - {name: tmp, mountPath: /tmp}
+            {{- if $restoresFile }}
+            - {name: snapshot, mountPath: /snapshots, readOnly: true}
+            {{- end }}
             {{- if $peerCertificates }}
             - {name: peer-certificates, mountPath: /certs/peer, readOnly: true}
             {{- else }}
@@ -230,7 +204,7 @@ spec:
             {{- if $client.existingSecret }}
             - {name: client-certificates, mountPath: /certs/client, readOnly: true}
             {{- end }}
-            {{- if .Values.auth.rbac.create }}
+            {{- if include "sampo.hasRoot" $ }}
             - {name: root-password, mountPath: /secrets/root, readOnly: true}
             {{- end }}
             {{- if $jwt }}
@@ -252,13 +226,13 @@ spec:
         {{- with $client.existingSecret }}
         - {name: client-certificates, secret: {secretName: {{ . }}, defaultMode: 0400}}
         {{- end }}
-        {{- if .Values.auth.rbac.create }}
+        {{- if include "sampo.hasRoot" $ }}
         - {name: root-password, secret: {secretName: {{ include "sampo.passwordSecret" . }}, defaultMode: 0400}}
         {{- end }}
         {{- if $jwt }}
         - {name: token-key, secret: {secretName: {{ .Values.auth.token.privateKey.existingSecret }}, defaultMode: 0400}}
         {{- end }}
-        {{- if .Values.startFromSnapshot.enabled }}
+        {{- if $restoresFile }}
         - {name: snapshot, persistentVolumeClaim: {claimName: {{ .Values.startFromSnapshot.existingClaim }}, readOnly: true}}
         {{- end }}
         {{- if not .Values.persistence.enabled }}
@@ -284,7 +258,7 @@ spec:
       spec:
         accessModes: {{ toJson .accessModes }}
         resources: {requests: {storage: {{ .size }}}}
-        {{- with default $.Values.global.defaultStorageClass .storageClass }}
+        {{- with default (include "sampo.defaultStorageClass" $) .storageClass }}
         storageClassName: {{ eq . "-" | ternary "" . | quote }}
         {{- end }}
         {{- with .selector }}

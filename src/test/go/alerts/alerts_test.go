@@ -1,5 +1,5 @@
-// Package alerts evaluates alert rules for Prometheus with the metrics of real members: those of etcd, and those that
-// the manual adds. Each alert must fire when what it says is true, and only then. Alerts about speed are left out.
+// Package alerts evaluates alert rules for Prometheus with the metrics of real members: those of etcd, and those of
+// ops/monitoring. Each alert must fire when what it says is true, and only then. Alerts about speed are left out.
 //
 // The module is one of its own, so that the versions that Prometheus needs do not change those of etcd.
 package alerts
@@ -14,16 +14,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-jsonnet"
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/labels"
-	"github.com/prometheus/prometheus/model/rulefmt"
 	"github.com/prometheus/prometheus/model/textparse"
 	"github.com/prometheus/prometheus/promql"
 	"github.com/prometheus/prometheus/promql/parser"
@@ -80,19 +77,20 @@ func TestAlertsNameAFullStoreButNoGarbage(t *testing.T) {
 	m.fill()
 	// The size stays within some bytes of the quota, so the forecast is above or below it by chance.
 	m.undecided = append(m.undecided, "etcdExcessiveDatabaseGrowth")
-	m.expect("at the quota", long, "etcdDatabaseQuotaLowSpace", "etcdHighNumberOfFailedGRPCRequests")
+	m.expect("at the quota", long, "etcdDatabaseQuotaLowSpace", "SampoQuotaLow", "etcdHighNumberOfFailedGRPCRequests")
 }
 
 func TestAlertsNameMembersThatAreDown(t *testing.T) {
-	c := members.Start(t, 3)
+	c := members.Start(t, 3, "--backup-dir="+t.TempDir())
 	m := newMonitor(t, c)
 	m.expect("all members are up", long)
+	m.expectDashboard()
 	c.Members[0].Kill()
-	m.expect("a minority is down", long, "etcdMembersDown")
+	m.expect("a minority is down", long, "etcdMembersDown", "SampoMemberDown")
 	c.Members[1].Kill()
 	m.patience = 100 * time.Millisecond
 	m.expect("a majority is down", long, "etcdMembersDown", "etcdInsufficientMembers", "etcdNoLeader",
-		"etcdHighNumberOfFailedGRPCRequests")
+		"etcdHighNumberOfFailedGRPCRequests", "SampoMemberDown", "SampoNoLeader")
 	c.Members[0].Start(t)
 	c.Members[1].Start(t)
 	c.Members[0].AwaitServing(t)
@@ -137,7 +135,7 @@ func newMonitor(t *testing.T, cluster *members.Cluster) *monitor {
 		cluster:  cluster,
 		client:   members.Connect(t, cluster.Endpoints()...),
 		samples:  samples,
-		rules:    append(etcdRules(t), documentedRules(t)...),
+		rules:    append(etcdRules(t), shippedRules(t)...),
 		query:    rules.EngineQueryFunc(engine, samples),
 		now:      time.Now().Truncate(time.Minute),
 		patience: patience,
@@ -180,37 +178,6 @@ func etcdRules(t *testing.T) []*rules.AlertingRule {
 			t.Fatal(err)
 		}
 		all = append(all, newRule(t, rule.Alert, rule.Expr, hold))
-	}
-	return all
-}
-
-// documentedRules returns the rules that the manual tells operators to add.
-func documentedRules(t *testing.T) []*rules.AlertingRule {
-	pages, err := filepath.Glob("../../../../docs/*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	file := "groups:\n- name: manual\n  rules:\n"
-	for _, page := range pages {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, block := range regexp.MustCompile("(?s)```yaml\n( *)(- )?(alert: .*?)\n *```").FindAllStringSubmatch(string(text), -1) {
-			indent := "\n" + block[1] + strings.Repeat(" ", len(block[2]))
-			file += "  - " + strings.ReplaceAll(block[3], indent, "\n    ") + "\n"
-		}
-	}
-	groups, problems := rulefmt.Parse([]byte(file), false, model.UTF8Validation, parser.NewParser(parser.Options{}), slog.New(slog.DiscardHandler))
-	if len(problems) > 0 {
-		t.Fatalf("%v in\n%s", problems, file)
-	}
-	var all []*rules.AlertingRule
-	for _, rule := range groups.Groups[0].Rules {
-		all = append(all, newRule(t, rule.Alert, rule.Expr, rule.For))
-	}
-	if len(all) == 0 {
-		t.Fatal("the manual has no rules")
 	}
 	return all
 }

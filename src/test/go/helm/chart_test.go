@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"syscall"
@@ -82,8 +83,10 @@ metrics:
   enabled: true
   serviceMonitor: {enabled: true, namespace: monitoring, additionalLabels: {release: prometheus}}
   podMonitor: {enabled: true, scrapeTimeout: 10s}
+  dashboard: {enabled: true}
   prometheusRule: {enabled: true, rules: [{alert: NoLeader, expr: etcd_server_has_leader == 0}]}
 startFromSnapshot: {enabled: true, existingClaim: old, snapshotFilename: db}
+backups: {url: "s3://bucket/prefix", existingSecret: aws}
 disasterRecovery: {enabled: true, pvc: {subPath: etcd}}
 pdb: {minAvailable: 51%}
 `
@@ -259,24 +262,84 @@ func TestWhatIsRandomStaysInAnUpgrade(t *testing.T) {
 }
 
 func TestWrongValuesAreRefusedWithAReason(t *testing.T) {
-	one := int32(1)
-	alone := &apps.StatefulSet{Spec: apps.StatefulSetSpec{Replicas: &one}}
-	alone.Name, alone.Namespace = "my-sampo", "space"
 	for values, reason := range map[string]string{
-		"{replicacount: 5}":                                      "replicacount",
-		"{replicaCount: 0}":                                      "replicaCount",
-		"{configuration: 'name: m1'}":                            "configuration",
-		"{auth: {client: {secureTransport: true}}}":              "auth.client.existingSecret",
-		"{auth: {token: {type: jwt}}}":                           "auth.token.privateKey.existingSecret",
-		"{startFromSnapshot: {enabled: true}}":                   "existingClaim",
-		"{replicaCount: 3, clusterDomain: 'the member is down'}": "my-sampo-0, is not ready",
+		"{replicacount: 5}":                             "replicacount",
+		"{replicaCount: 0}":                             "replicaCount",
+		"{configuration: 'name: m1'}":                   "configuration",
+		"{auth: {client: {secureTransprt: true}}}":      "secureTransprt",
+		"{disasterRecovery: {cronjob: {schedul: '*'}}}": "schedul",
+		"{auth: {client: {secureTransport: true}}}":     "auth.client.existingSecret",
+		"{auth: {token: {type: jwt}}}":                  "auth.token.privateKey.existingSecret",
+		"{startFromSnapshot: {enabled: true}}":          "existingClaim",
 	} {
-		if _, err := render(t, values, alone); err == nil || !strings.Contains(err.Error(), reason) {
+		if _, err := render(t, values); err == nil || !strings.Contains(err.Error(), reason) {
 			t.Errorf("%s: the reason is not %q: %v", values, reason, err)
 		}
 	}
-	if _, err := render(t, "{replicaCount: 1, defrag: {enabled: true}, preUpgradeJob: {enabled: false}}", alone); err != nil {
+	ignored := "{enabled: true, defrag: {enabled: true}, auth: {rbac: {allowNoneAuthentication: true}}, global: {ofParent: 1}}"
+	if _, err := render(t, ignored); err != nil {
 		t.Errorf("values of other charts that need no effect: %v", err)
+	}
+}
+
+func statefulSet(t *testing.T, values string, existing ...runtime.Object) *apps.StatefulSet {
+	t.Helper()
+	objects, err := render(t, values, existing...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return objects["StatefulSet/my-sampo"].(*apps.StatefulSet)
+}
+
+// Otherwise the pods that stay would restart while the others leave, and the cluster would lose its quorum.
+func TestScalingDoesNotChangeThePods(t *testing.T) {
+	one, five := statefulSet(t, "{replicaCount: 1}"), statefulSet(t, "{replicaCount: 5}")
+	if !reflect.DeepEqual(one.Spec.Template, five.Spec.Template) {
+		t.Errorf("%v differs from %v", one.Spec.Template, five.Spec.Template)
+	}
+}
+
+func TestAnUpgradeKeepsTheResultOfKubectlScale(t *testing.T) {
+	scaled := statefulSet(t, "{replicaCount: 3}")
+	*scaled.Spec.Replicas = 5
+	for values, replicas := range map[string]int32{"{replicaCount: 3}": 5, "{replicaCount: 7}": 7} {
+		if rendered := *statefulSet(t, values, scaled).Spec.Replicas; rendered != replicas {
+			t.Errorf("%s: %d replicas instead of %d", values, rendered, replicas)
+		}
+	}
+}
+
+func TestValuesHaveTheEffectThatTheyHaveInBitnamisChart(t *testing.T) {
+	set := statefulSet(t, `{autoCompactionRetention: 1000000, auth: {rbac: {enabled: false}},
+  global: {storageClass: old, compatibility: {openshift: {adaptSecurityContext: force}}}}`)
+	pod, variables := set.Spec.Template.Spec, map[string]string{}
+	for _, variable := range pod.Containers[0].Env {
+		variables[variable.Name] = variable.Value
+	}
+	if variables["ETCD_AUTO_COMPACTION_RETENTION"] != "1000000" || variables["ETCD_ROOT_PASSWORD_FILE"] != "" {
+		t.Errorf("the variables are %v", variables)
+	}
+	if class := set.Spec.VolumeClaimTemplates[0].Spec.StorageClassName; class == nil || *class != "old" {
+		t.Errorf("the storage class is %v", class)
+	}
+	if pod.SecurityContext.FSGroup != nil || pod.Containers[0].SecurityContext.RunAsUser != nil {
+		t.Error("OpenShift would reject the pod")
+	}
+}
+
+func TestTheAlertsSelectThePodsOfTheRelease(t *testing.T) {
+	objects, err := render(t, everything)
+	if err != nil {
+		t.Fatal(err)
+	}
+	groups := objects["PrometheusRule/my-sampo"].(*monitoring.PrometheusRule).Spec.Groups
+	if len(groups) != 2 || objects["ConfigMap/my-sampo-dashboard"] == nil {
+		t.Fatalf("%d groups of rules among %v", len(groups), slices.Collect(maps.Keys(objects)))
+	}
+	for _, rule := range groups[0].Rules {
+		if !strings.Contains(rule.Expr.StrVal, `{namespace="space", pod=~"my-sampo-[0-9]+"}`) {
+			t.Errorf("%s: %s", rule.Alert, rule.Expr.StrVal)
+		}
 	}
 }
 
@@ -329,7 +392,9 @@ func TestAMemberStartsWithTheSettingsOfTheChart(t *testing.T) {
 		return string(output), err
 	}
 	for deadline := time.Now().Add(4 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		if output, err := sampo("get", "key"); err != nil && strings.Contains(output, "user name is empty") {
+		if output, err := sampo("get", "key"); err == nil {
+			t.Fatal("the member serves a client without a user")
+		} else if strings.Contains(output, "user name is empty") {
 			break
 		}
 		if time.Now().After(deadline) || len(ended) > 0 {
@@ -348,30 +413,27 @@ func TestAMemberStartsWithTheSettingsOfTheChart(t *testing.T) {
 	}
 }
 
-// Kubernetes runs an init container again after it was killed, and at each restart of the pod.
-func TestTheInitContainerRestoresUntilTheMemberHasData(t *testing.T) {
-	objects, err := render(t, "{replicaCount: 1, startFromSnapshot: {enabled: true, existingClaim: old, snapshotFilename: db}}")
+// The job of a cluster that has lost its data must not delete the backups from before.
+func TestTheBackupJobKeepsFilesWithHigherRevisions(t *testing.T) {
+	objects, err := render(t, "{disasterRecovery: {enabled: true}}")
 	if err != nil {
 		t.Fatal(err)
 	}
-	container := objects["StatefulSet/my-sampo"].(*apps.StatefulSet).Spec.Template.Spec.InitContainers[0]
-	for existing, restores := range map[string]bool{
-		"lost+found":                  true,
-		"data/member.restoring/store": true,
-		"data/member":                 true,
-		"data/member/store":           false,
-	} {
-		place := t.TempDir()
-		if err := os.MkdirAll(filepath.Join(place, existing), 0o700); err != nil {
+	job := objects["CronJob/my-sampo-snapshotter"].(*batch.CronJob).Spec.JobTemplate.Spec.Template.Spec.Containers[0]
+	place := t.TempDir()
+	for name, revision := range map[string]string{"db-2020-01-01_00-00": "900", "db-2020-01-02_00-00": "5"} {
+		if err := os.WriteFile(filepath.Join(place, name), []byte(revision), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		script := strings.NewReplacer("/var/lib/etcd", place, "exec sampo", "echo").Replace(container.Args[0])
-		command := exec.Command(container.Command[0], append(container.Command[1:], script)...)
-		command.Env = append(os.Environ(), "POD_NAME=m", "FIRST=m=url", "FILE=db", "TOKEN=token", "URL=url")
-		output, err := command.CombinedOutput()
-		if err != nil || strings.HasPrefix(string(output), "snapshot restore") != restores {
-			t.Errorf("with %s, the container runs %q: %v", existing, output, err)
-		}
+	}
+	// Here a backup is only its revision; src/test/go/kubernetes runs the job with the real command.
+	sampo := `sampo() { if [[ $2 == save ]]; then printf 7 >"$3"; else echo "{\"revision\":$(<"$3")}"; fi; };`
+	command := exec.Command(job.Command[0], append(job.Command[1:], sampo+job.Args[0])...)
+	command.Env = append(os.Environ(), "FOLDER="+place, "MEMBERS=m", "KEEP=1")
+	output, err := command.CombinedOutput()
+	kept, _ := os.ReadDir(place)
+	if err != nil || len(kept) != 2 || kept[0].Name() != "db-2020-01-01_00-00" || kept[1].Name() == "db-2020-01-02_00-00" {
+		t.Errorf("the job keeps %v: %v: %s", kept, err, output)
 	}
 }
 

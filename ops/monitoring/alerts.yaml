@@ -1,0 +1,1 @@
+../helm/sampo/files/alerts.yaml
