@@ -4,13 +4,13 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.iq80.leveldb.DB;
+import org.iq80.leveldb.Options;
 import org.iq80.leveldb.impl.DbConstants;
 import org.iq80.leveldb.impl.DbImpl;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.iq80.leveldb.util.Slices;
 
 /// Opens a database with the Java implementation of LevelDB, for platforms without the native
-/// library. The files are the same, but it is slower.
+/// library. It is slower. Each implementation opens the files of the other ([TableSizes]).
 public final class JavaLevelDb {
 
   private JavaLevelDb() {}
@@ -27,10 +27,15 @@ public final class JavaLevelDb {
   /// @param openTables the maximum number of open tables, each of which needs a descriptor
   public static Backend open(Path directory, int openTables) {
     return LevelDb.open(
-        (files, options) -> withLimit(new DbImpl(options, files), files, openTables),
+        (files, options) -> withLimit(openFiles(files, options), files, openTables),
         directory,
         DbOptions.of(openTables),
         JavaLevelDb::compact);
+  }
+
+  private static DbImpl openFiles(File directory, Options options) throws IOException {
+    TableSizes.distrust(directory);
+    return new DbImpl(options, directory);
   }
 
   private static DB withLimit(DbImpl db, File directory, int openTables) throws IOException {
@@ -48,10 +53,7 @@ public final class JavaLevelDb {
   /// @param volumeBytes the approximate size to which it grows
   public static Backend openVolume(Path directory, long volumeBytes) {
     return LevelDb.open(
-        Iq80DBFactory.factory::open,
-        directory,
-        DbOptions.ofVolume(volumeBytes),
-        JavaLevelDb::compact);
+        JavaLevelDb::openFiles, directory, DbOptions.ofVolume(volumeBytes), JavaLevelDb::compact);
   }
 
   /// Compacts a range level by level, as the native library does. The Java implementation has no

@@ -1,8 +1,11 @@
 package sampo.storage;
 
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.fusesource.leveldbjni.JniDBFactory;
 import org.iq80.leveldb.DB;
+import org.iq80.leveldb.Options;
 
 /// Opens a database with the native library of LevelDB (JNI). It is faster than [JavaLevelDb] and
 /// is available for Linux, macOS and Windows on x86.
@@ -22,7 +25,12 @@ public final class NativeLevelDb {
   /// @param openTables the maximum number of open tables, each of which is mapped into memory
   public static Backend open(Path directory, int openTables) {
     return LevelDb.open(
-        JniDBFactory.factory::open, directory, DbOptions.of(openTables), DB::compactRange);
+        NativeLevelDb::openFiles, directory, DbOptions.of(openTables), DB::compactRange);
+  }
+
+  private static DB openFiles(File directory, Options options) throws IOException {
+    TableSizes.correct(directory);
+    return JniDBFactory.factory.open(directory, options);
   }
 
   /// Opens or creates the database of a volume of a [RecordLog].
@@ -30,6 +38,6 @@ public final class NativeLevelDb {
   /// @param volumeBytes the approximate size to which it grows
   public static Backend openVolume(Path directory, long volumeBytes) {
     return LevelDb.open(
-        JniDBFactory.factory::open, directory, DbOptions.ofVolume(volumeBytes), DB::compactRange);
+        NativeLevelDb::openFiles, directory, DbOptions.ofVolume(volumeBytes), DB::compactRange);
   }
 }
