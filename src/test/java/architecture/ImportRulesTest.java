@@ -84,7 +84,7 @@ final class ImportRulesTest {
           List.of("sampo.state.apply"),
           List.of("sampo.state.integrity", "sampo.state.lease", "sampo.state.watch"),
           List.of("sampo.state.mvcc", "sampo.state.auth", "sampo.raft.journal"),
-          List.of("sampo.insight", "sampo.memory"),
+          List.of("sampo.insight", "sampo.memory", "sampo.state.mvcc.read"),
           List.of("sampo.audit", "sampo.config"),
           List.of("sampo.state.mvcc.index", "sampo.raft.proposal", "sampo.storage", "sampo.tls"),
           List.of("sampo.tools.verify.leases"),
@@ -116,7 +116,7 @@ final class ImportRulesTest {
   /// Packages with public types that only some packages may import.
   private static final Map<String, List<String>> PRIVATE =
       Map.of(
-          "sampo.state.mvcc.index", List.of("sampo.state.mvcc"),
+          "sampo.state.mvcc.index", List.of("sampo.state.mvcc", "sampo.state.mvcc.read"),
           "sampo.node..", List.of("sampo", "sampo.cli..", "sampo.node.."),
           "sampo.service.request",
               List.of("sampo.service..", "sampo.api..", "sampo.node..", "sampo.remoting.peerport"),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import org.awaitility.Awaitility;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import process.fixture.Bytes;
 import process.fixture.Cluster;
+import process.fixture.Etcdctl;
 import process.fixture.FailingCalls;
 import process.fixture.Member;
 import sampo.api.grpc.Hoard;
@@ -66,25 +68,33 @@ final class HoardTest {
     assertThat(member.isRunning()).isTrue();
   }
 
-  /// Base64 and the text around it need more memory than the values.
+  /// The values are larger than the heap. The Go client in etcdctl checks the message, and writes
+  /// the values with a line feed each.
   @Test
-  void aListThatDoesNotFitIntoMemoryAsJsonIsRefused() throws Exception {
-    for (int i = 0; i < 20; i++) {
+  void aResponseAboveTheHeapIsServed() throws Exception {
+    Etcdctl.assumeInstalled();
+    int keys = 140;
+    for (int i = 0; i < keys; i++) {
       var request =
           PutRequest.newBuilder()
               .setKey(Bytes.of("list" + i))
               .setValue(ByteString.copyFrom(new byte[1_000_000]));
       assertThat(member.kv(Member.TIMEOUT).put(request.build()).hasHeader()).isTrue();
     }
+    var etcdctl = new Etcdctl(member.endpoint());
+    var get = "etcdctl get --prefix list --print-value-only --command-timeout=90s --endpoints=";
+    var list = new ProcessBuilder((get + member.endpoint()).split(" ", -1)).start();
+    assertThat(list.getInputStream().transferTo(OutputStream.nullOutputStream()))
+        .isEqualTo(keys * 1_000_001L);
+    assertThat(list.waitFor()).isZero();
+    assertThat(
+            etcdctl.lines("get", "--prefix", "list", "--sort-by=VALUE", "--limit=1", "--keys-only"))
+        .startsWith("list0");
     try (var http = new TestHttpClient(member.flags().clientPort())) {
-      for (int i = 0; i < 5; i++) {
-        // The keys from "list" on, and those from "list1" to "list2".
-        var all = http.post("/v3/kv/range", "{\"key\":\"bGlzdA==\",\"range_end\":\"bGlzdQ==\"}");
-        assertThat(all.statusCode()).isEqualTo(429);
-        var part = http.post("/v3/kv/range", "{\"key\":\"bGlzdDE=\",\"range_end\":\"bGlzdDEy\"}");
-        assertThat(part.statusCode()).isEqualTo(200);
-        assertThat(part.body()).hasSizeGreaterThan(3_000_000);
-      }
+      // The keys from "list1" to "list2".
+      var part = http.post("/v3/kv/range", "{\"key\":\"bGlzdDE=\",\"range_end\":\"bGlzdDI=\"}");
+      assertThat(part.body().length()).isGreaterThan(51 * 1_333_333);
+      assertThat(part.body().endsWith("],\"count\":\"51\"}")).isTrue();
     }
   }
 

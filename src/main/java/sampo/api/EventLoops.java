@@ -2,12 +2,16 @@ package sampo.api;
 
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +20,32 @@ import org.jspecify.annotations.Nullable;
 /// An error such as lack of memory can end a thread of Netty. Nothing replaces it: its connections
 /// hang, and its port accepts no more. Therefore the member has to end too ([#broken]).
 public final class EventLoops {
+
+  /// How long one connection may keep an event loop while others wait: to read its requests, or to
+  /// send its responses. Shorter turns cost more system calls.
+  public static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /// Looks at its sockets after each turn of tasks. Netty's loop runs tasks for up to a second as
+  /// long as other threads add some, and reads no request meanwhile.
+  private static final class TakingTurns extends SingleThreadIoEventLoop {
+    private long turnEnds;
+
+    TakingTurns(IoEventLoopGroup parent, Executor executor, IoHandlerFactory io) {
+      super(parent, executor, io);
+    }
+
+    @Override
+    protected int runIo() {
+      int handled = super.runIo();
+      turnEnds = System.nanoTime() + TURN_NANOS;
+      return handled;
+    }
+
+    @Override
+    protected @Nullable Runnable pollTask() {
+      return System.nanoTime() - turnEnds < 0 ? super.pollTask() : null;
+    }
+  }
 
   private final EventLoopGroup group;
   private final CompletableFuture<@Nullable Void> broken = new CompletableFuture<>();
@@ -42,7 +72,14 @@ public final class EventLoops {
   /// @param name the name of the threads, without their numbers
   public static EventLoops start(String name, int threads, IoHandlerFactory io) {
     var named = new DefaultThreadFactory(name, true);
-    return new EventLoops(name, new MultiThreadIoEventLoopGroup(threads, named, io));
+    return new EventLoops(
+        name,
+        new MultiThreadIoEventLoopGroup(threads, named, io) {
+          @Override
+          protected IoEventLoop newChild(Executor executor, IoHandlerFactory with, Object... none) {
+            return new TakingTurns(this, executor, with);
+          }
+        });
   }
 
   /// Starts one thread for calls without connections.

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import sampo.etcd.etcdserverpb.Member;
-import sampo.memory.ReadBudget;
 import sampo.service.Auth;
 import sampo.service.History;
 import sampo.service.Kv;
@@ -41,7 +40,6 @@ public record MemberServices(
   /// @param raftRequests passes proposals and linearizable reads to the Raft actor
   /// @param swept completes once the rows that compactions removed are deleted from the disk
   /// @param rangeTimes is told the duration of each range
-  /// @param readBudget bounds the memory for responses to large reads
   /// @param hub the watchers of the store
   /// @param watchProgressInterval time between two progress notifications to an idle watcher
   /// @param leases the leases and the actor that keeps their time
@@ -54,7 +52,6 @@ public record MemberServices(
       RaftRequests raftRequests,
       Supplier<CompletionStage<Void>> swept,
       Kv.RangeTimes rangeTimes,
-      ReadBudget readBudget,
       Hub hub,
       Duration watchProgressInterval,
       Leases.Context leases,
@@ -68,7 +65,7 @@ public record MemberServices(
   public static MemberServices of(Context context) {
     var member = context.member;
     var requests = context.raftRequests;
-    var kv = new Kv(member, requests, context.swept, context.rangeTimes, context.readBudget);
+    var kv = new Kv(member, requests, context.swept, context.rangeTimes);
     var watches = new Watches(member, requests, context.hub, context.watchProgressInterval);
     var leases = new Leases(member, requests, context.leases);
     var locks = new LockQueue.Context(kv, watches, leases);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.audit.AuditedRequest.Access;
 import sampo.audit.AuditedRequest.Branch;
 import sampo.etcd.KeyRange;
+import sampo.etcd.Omitted;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
 import sampo.etcd.etcdserverpb.LeaseGrantResponse;
 import sampo.etcd.etcdserverpb.MemberAddResponse;
@@ -101,7 +102,7 @@ public final class AuditEntry {
 
   /// The keys that a range has returned, or else those that it has counted.
   private static long count(RangeResponse range) {
-    return range.getKvsCount() > 0 ? range.getKvsCount() : range.getCount();
+    return range.getKvsCount() > 0 ? Omitted.count(range.getKvsList()) : range.getCount();
   }
 
   private static long count(TxnResponse txn) {

@@ -1,5 +1,6 @@
 package sampo.memory;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,12 +16,13 @@ import java.util.function.LongSupplier;
 /// | stream, wait for a lock | its start | its end | too many requests |
 /// | watcher | its creation | its end | too many requests |
 /// | other call, with its request | its start | its answer is taken | too many requests |
-/// | answer | it is made | the client has taken it | a large one waits |
+/// | response | it is made | the client has taken it | all but a tiny one wait |
 /// | large request | half of its first window | its answer is taken | the client waits |
 ///
 /// The first three last as long as their clients like, so they have a part of the memory for
-/// themselves. When the rest becomes scarce, the connection ends whose client leaves most of it
-/// waiting.
+/// themselves. When little of the rest is left, a connection is closed whose client holds much and
+/// has read nothing for [#STALL]. One whose client does read is closed only as a last resort: the
+/// responses to writes cannot wait, and may take the memory far above its limit.
 public final class ClientMemory {
 
   /// A connection whose client may leave calls waiting: it does not send their requests, or does
@@ -29,6 +31,9 @@ public final class ClientMemory {
 
     /// The memory of the calls that wait for the client. Thread-safe.
     long waitingBytes();
+
+    /// For how long all calls of this method have seen no progress of the client. Thread-safe.
+    long stalledNanos(long now);
 
     /// Closes the connection soon. Thread-safe.
     void end();
@@ -48,10 +53,16 @@ public final class ClientMemory {
   private static final double FOR_CONNECTIONS = 0.2;
 
   /// The part of the memory of calls that large reads may use.
-  private static final double FOR_LARGE_READS = 0.85;
+  private static final double FOR_LARGE_READS = 0.7;
 
   /// A connection is not ended for less than this part of the memory of calls.
   private static final double MIN_TO_CLOSE = 0.02;
+
+  /// The multiple of the memory of calls above which a connection is closed without a stall.
+  private static final double OVERDRAWN = 1.25;
+
+  /// Longer than the pauses of a client that does read.
+  static final Duration STALL = Duration.ofSeconds(2);
 
   private static final long RELIEF_INTERVAL = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -162,16 +173,22 @@ public final class ClientMemory {
     connections.remove(connection);
   }
 
-  /// Ends the connection that leaves most memory waiting.
   private void relieve() {
-    long now = System.nanoTime();
+    relieve(System.nanoTime());
+  }
+
+  /// Closes the stalled connection that leaves most memory waiting.
+  void relieve(long now) {
     long last = lastRelief.get();
     if (now - last < RELIEF_INTERVAL || !lastRelief.compareAndSet(last, now)) {
       return;
     }
+    long limit = calls.limit();
+    boolean overdrawn = calls.held() > limit * OVERDRAWN;
     connections.stream()
+        .filter(one -> one.waitingBytes() > limit * MIN_TO_CLOSE)
+        .filter(one -> one.stalledNanos(now) >= STALL.toNanos() || overdrawn)
         .max(Comparator.comparingLong(Connection::waitingBytes))
-        .filter(most -> most.waitingBytes() > calls.limit() * MIN_TO_CLOSE)
         .ifPresent(Connection::end);
   }
 }

@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /// The calls of one connection that wait for their client: until it has sent a request, or has read
 /// an answer. A call takes memory until then, so a connection ends whose client takes too long for
-/// one of them. When memory is scarce, the time is shorter, and [ClientMemory] ends the connection
-/// that holds most.
+/// one of them. When memory is scarce, the time is shorter, and [ClientMemory] ends a connection
+/// that holds much and has stalled.
 ///
 /// Only the event loop of the connection uses an instance, except for the methods of
 /// [ClientMemory.Connection].
@@ -63,6 +63,9 @@ public final class ClientWaits implements ClientMemory.Connection {
       if (after != null) {
         after.before = before;
       }
+      if (bytes > ClientMemory.CALL_BYTES || first == null) {
+        progress.setRelease(progress.getPlain() + 1);
+      }
     }
   }
 
@@ -75,6 +78,12 @@ public final class ClientWaits implements ClientMemory.Connection {
   private final AtomicLong waitingBytes = new AtomicLong();
   private volatile boolean ending;
 
+  /// Counts the responses that the client has read. It is sampled, so that a call needs no clock.
+  private final AtomicLong progress = new AtomicLong();
+
+  private long sampledProgress = -1;
+  private long sampledNanos;
+
   /// @param memory the memory of clients
   public ClientWaits(Channel connection, ClientMemory memory) {
     this.connection = connection;
@@ -86,6 +95,16 @@ public final class ClientWaits implements ClientMemory.Connection {
   @Override
   public long waitingBytes() {
     return ending ? 0 : waitingBytes.get();
+  }
+
+  @Override
+  public synchronized long stalledNanos(long now) {
+    long current = progress.get();
+    if (current != sampledProgress) {
+      sampledProgress = current;
+      sampledNanos = now;
+    }
+    return now - sampledNanos;
   }
 
   @Override
@@ -104,7 +123,8 @@ public final class ClientWaits implements ClientMemory.Connection {
   /// @param bytes the size of the answer; 0 for a request
   /// @param lasting whether the client may be slow unless memory is scarce
   public Wait begin(long bytes, boolean lasting) {
-    long seconds = TIMEOUT.toSeconds() + bytes / MIN_RATE;
+    // A response shares the connection with those that are being sent already.
+    long seconds = TIMEOUT.toSeconds() + (bytes + waitingBytes.get()) / MIN_RATE;
     var wait = new Wait(tick, seconds / TICK.toSeconds(), bytes + ClientMemory.CALL_BYTES, lasting);
     waitingBytes.addAndGet(wait.bytes);
     if (first != null) {
@@ -139,6 +159,9 @@ public final class ClientWaits implements ClientMemory.Connection {
       return;
     }
     boolean scarce = memory.calls().isScarce();
+    if (scarce) {
+      memory.relieve(System.nanoTime());
+    }
     for (var wait = first; wait != null; wait = wait.after) {
       if (wait.isOver(scarce)) {
         LOGGER.info(

@@ -1,31 +1,58 @@
 package sampo.memory;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import sampo.fairness.Backlog;
+import sampo.fairness.FairQueue;
+import sampo.fairness.Flow;
+import sampo.fairness.Priority;
 
 /// An account of memory that clients make this member hold.
 ///
-/// - A large request *claims* all of its memory at once, and waits without a thread if there is too
-///   little. Claims are granted in their order, so that a large one is not passed by small ones for
-///   ever. A claim is never granted in parts: two that wait for each other's part would wait for
-///   ever.
+/// - A large request or response *claims* all of its memory at once, and waits without a thread if
+///   there is too little. A claim is never granted in parts: two that wait for each other's part
+///   would wait for ever.
+/// - The claims of one connection are granted in order, and together hold at most its share, so
+///   that others usually find free memory. Connections that wait take turns in a [FairQueue].
 /// - Memory for small things, or for things that exist already, is *taken*, even above the limit.
-///   Callers admit nothing new while the budget is [full][#isFull].
+///   Callers admit nothing new while the budget is [full][#isFull], and nothing of clients that
+///   hold much while it is [tight][#isTight].
 ///
-/// Invariant: a claim is never granted above the limits. Thread-safe.
+/// Invariant: a claim is granted above the limits only while no other claim holds memory. Otherwise
+/// the calls that wait behind it could keep it waiting for ever. Thread-safe.
 public final class MemoryBudget {
 
-  /// The part of the limit above which little is left.
+  /// The part of the limit above which the rest is kept for clients that hold little.
+  private static final double TIGHT = 0.85;
+
+  /// The part of the limit above which clients that neither read nor send are looked for.
   private static final double AMPLE = 0.75;
+
+  /// The most that the claims of one connection hold, unless it has only one. More would not make a
+  /// connection faster.
+  private static final long MAX_SHARE_BYTES = 32L << 20;
 
   private final LongSupplier limit;
   private final LongSupplier claimLimit;
-  private final Runnable tight;
-  private final ArrayDeque<Claim> waiting = new ArrayDeque<>();
-  private long held;
+  private final Runnable low;
+  private final Map<Flow, Account> accounts = new HashMap<>();
+
+  /// The first waiting claim of each connection that is within its share.
+  private final FairQueue<Claim> turns = new FairQueue<>(_ -> {});
+
+  private final SequencedSet<Runnable> awaitingRoom = new LinkedHashSet<>();
+  private volatile long held;
   private long claimed;
+  private int waiting;
+  private long delayed;
+  private long waitedNanos;
 
   /// A budget that claims can use as a whole.
   ///
@@ -36,22 +63,41 @@ public final class MemoryBudget {
 
   /// @param limit the most bytes; it may change at any time, which affects later grants only
   /// @param claimLimit the most bytes of all claims together; the rest is left for what is taken
-  /// @param tight called after memory was taken when little is left; it must be short
-  public MemoryBudget(LongSupplier limit, LongSupplier claimLimit, Runnable tight) {
-    this.tight = tight;
+  /// @param low called after memory was taken when little is left; it must be short
+  public MemoryBudget(LongSupplier limit, LongSupplier claimLimit, Runnable low) {
+    this.low = low;
     this.limit = limit;
     this.claimLimit = claimLimit;
+  }
+
+  /// The claims of one connection. It exists while one of them is open.
+  private static final class Account {
+    final SequencedSet<Claim> waiting = new LinkedHashSet<>();
+    long holds;
+    int open;
   }
 
   /// Some memory that was asked for.
   public final class Claim {
     private final long bytes;
+    private final Flow flow;
+    private final Account account;
     private final Runnable granted;
     private State state = State.WAITING;
+    private boolean isImmediate;
+    private long since;
+    private FairQueue.@Nullable Waiting<Claim> turn;
 
-    private Claim(long bytes, Runnable granted) {
+    private Claim(long bytes, Flow flow, Account account, Runnable granted) {
       this.bytes = bytes;
+      this.flow = flow;
+      this.account = account;
       this.granted = granted;
+    }
+
+    /// Whether the memory was granted at once, so that the callback is never called.
+    public boolean isImmediate() {
+      return isImmediate;
     }
 
     /// Whether the memory may be used.
@@ -65,21 +111,26 @@ public final class MemoryBudget {
     ///
     /// @return whether the claim was open until now
     public boolean release() {
-      List<Claim> next;
+      List<Runnable> next;
       synchronized (MemoryBudget.this) {
         if (state == State.RELEASED) {
           return false;
         }
         if (state == State.GRANTED) {
-          held -= bytes;
-          claimed -= bytes;
+          count(this, -bytes);
         } else {
-          waiting.remove(this);
+          waiting--;
+          account.waiting.remove(this);
+          var _ = turn != null && turns.remove(turn);
         }
         state = State.RELEASED;
+        if (--account.open == 0) {
+          accounts.remove(flow);
+        }
+        queueFirst(account);
         next = grantNext();
       }
-      next.forEach(claim -> claim.granted.run());
+      next.forEach(Runnable::run);
       return true;
     }
   }
@@ -92,79 +143,139 @@ public final class MemoryBudget {
 
   /// Claims memory.
   ///
-  /// @param bytes at most [#claimLimit], otherwise the claim may wait for ever
+  /// @param bytes at most [#claimLimit]
   /// @param granted called if the claim is not granted at once but later, on the thread that has
   ///   released memory; it must be short
-  public Claim claim(long bytes, Runnable granted) {
-    var claim = new Claim(bytes, granted);
-    synchronized (this) {
-      if (waiting.isEmpty() && fits(claim)) {
-        grant(claim);
-      } else {
-        waiting.add(claim);
-      }
+  public synchronized Claim claim(long bytes, Flow flow, Runnable granted) {
+    var account = accounts.computeIfAbsent(flow, _ -> new Account());
+    var claim = new Claim(bytes, flow, account, granted);
+    account.open++;
+    if (turns.isEmpty() && account.waiting.isEmpty() && isWithinShare(claim) && fits(claim)) {
+      claim.isImmediate = true;
+      grant(claim);
+    } else {
+      waiting++;
+      claim.since = System.nanoTime();
+      account.waiting.add(claim);
+      queueFirst(account);
     }
     return claim;
   }
 
+  private boolean isWithinShare(Claim claim) {
+    long holds = claim.account.holds;
+    return holds == 0 || holds + claim.bytes <= Math.min(MAX_SHARE_BYTES, claimLimit() / 2);
+  }
+
   private boolean fits(Claim claim) {
-    return held + claim.bytes <= limit.getAsLong()
-        && claimed + claim.bytes <= claimLimit.getAsLong();
+    return claimed == 0
+        || (claimed + claim.bytes <= claimLimit()
+            && (held == claimed || held + claim.bytes <= limit() * TIGHT));
+  }
+
+  private void queueFirst(Account account) {
+    var first = account.waiting.isEmpty() ? null : account.waiting.getFirst();
+    if (first != null && first.turn == null && isWithinShare(first)) {
+      first.turn =
+          turns.add(
+              first, first.flow, Priority.BULK, first.bytes, first.since, FairQueue.NO_TIMEOUT);
+    }
   }
 
   private void grant(Claim claim) {
-    held += claim.bytes;
-    claimed += claim.bytes;
+    count(claim, claim.bytes);
     claim.state = State.GRANTED;
   }
 
-  private List<Claim> grantNext() {
-    if (waiting.isEmpty()) {
+  private void count(Claim claim, long bytes) {
+    add(bytes);
+    claimed += bytes;
+    claim.account.holds += bytes;
+  }
+
+  private synchronized long add(long bytes) {
+    long now = held + bytes;
+    held = now;
+    return now;
+  }
+
+  /// Grants what fits, and returns the callbacks to run without the lock.
+  private List<Runnable> grantNext() {
+    if (turns.isEmpty() && awaitingRoom.isEmpty()) {
       return List.of();
     }
-    var granted = new ArrayList<Claim>();
-    while (!waiting.isEmpty() && fits(waiting.element())) {
-      var next = waiting.remove();
-      grant(next);
-      granted.add(next);
+    var callbacks = new ArrayList<Runnable>();
+    if (!isTight()) {
+      callbacks.addAll(awaitingRoom);
+      awaitingRoom.clear();
     }
-    return granted;
+    long now = System.nanoTime();
+    for (var next = turns.peek(now); next != null && fits(next.item()); next = turns.peek(now)) {
+      var claim = next.item();
+      var _ = turns.poll(now);
+      claim.account.waiting.remove(claim);
+      waiting--;
+      delayed++;
+      waitedNanos += now - claim.since;
+      grant(claim);
+      callbacks.add(claim.granted);
+      queueFirst(claim.account);
+    }
+    return callbacks;
   }
 
   /// Takes memory until [#giveBack].
   ///
   /// @return whether there was enough; if not, the caller returns the memory as soon as it can
   public boolean take(long bytes) {
-    long now;
-    synchronized (this) {
-      held += bytes;
-      now = held;
-    }
-    long most = limit.getAsLong();
+    long now = add(bytes);
+    long most = limit();
     if (now > most * AMPLE) {
-      tight.run();
+      low.run();
     }
     return now <= most;
   }
 
   /// Returns memory that was taken.
   public void giveBack(long bytes) {
-    List<Claim> next;
+    List<Runnable> next;
     synchronized (this) {
-      held -= bytes;
+      add(-bytes);
       next = grantNext();
     }
-    next.forEach(claim -> claim.granted.run());
+    next.forEach(Runnable::run);
+  }
+
+  /// Registers a callback for when the budget is no longer tight. It runs once, on the thread that
+  /// has returned memory, and must be short.
+  ///
+  /// @return false if the budget is not tight, and the callback was not registered
+  public synchronized boolean awaitRoom(Runnable callback) {
+    if (!isTight()) {
+      return false;
+    }
+    awaitingRoom.add(callback);
+    return true;
+  }
+
+  /// Forgets a callback of [#awaitRoom], and returns whether it was still waiting.
+  public synchronized boolean cancel(Runnable callback) {
+    return awaitingRoom.remove(callback);
   }
 
   /// Whether the limit is reached, so that nothing new may be admitted.
-  public synchronized boolean isFull() {
-    return held >= limit.getAsLong();
+  public boolean isFull() {
+    return held >= limit();
   }
 
-  /// Whether some client waits for memory, or is refused for the lack of it.
+  /// Whether the rest is kept for clients that hold little.
+  public boolean isTight() {
+    return held >= limit() * TIGHT;
+  }
+
+  /// Whether some client lacks memory that others hold.
   public synchronized boolean isScarce() {
-    return !waiting.isEmpty() || isFull();
+    return !turns.isEmpty() || isTight();
   }
 
   /// The most bytes that can be held now.
@@ -178,12 +289,31 @@ public final class MemoryBudget {
   }
 
   /// The bytes that are taken and those of all granted claims.
-  public synchronized long held() {
+  public long held() {
     return held;
   }
 
   /// The number of claims that wait.
   public synchronized int waiting() {
-    return waiting.size();
+    return waiting;
+  }
+
+  /// The claims that wait, with their bytes as costs.
+  public synchronized Backlog backlog() {
+    long now = System.nanoTime();
+    var delays =
+        accounts.values().stream()
+            .map(account -> account.waiting)
+            .filter(claims -> !claims.isEmpty())
+            .map(
+                claims ->
+                    new Backlog.Delay(
+                        claims.getFirst().flow,
+                        Priority.BULK,
+                        claims.size(),
+                        claims.stream().mapToLong(claim -> claim.bytes).sum(),
+                        now - claims.getFirst().since))
+            .sorted(Comparator.comparingLong(Backlog.Delay::nanos).reversed());
+    return new Backlog(delays.toList(), delayed, waitedNanos, 0);
   }
 }

@@ -40,9 +40,10 @@ public final class RequestMemory {
 
   /// Counts a request whose end has not arrived.
   ///
-  /// @return false if there are too many, and this one must be refused
-  public boolean begin() {
-    if (unfinished.incrementAndGet() <= maxUnfinished) {
+  /// @param isLight whether its connection has few calls; the last quarter is kept for these
+  /// @return false if there are too many, and this one must be rejected
+  public boolean begin(boolean isLight) {
+    if (unfinished.incrementAndGet() <= maxUnfinished - (isLight ? 0 : maxUnfinished / 4)) {
       return true;
     }
     unfinished.decrementAndGet();

@@ -5,10 +5,9 @@
 /// |---|---|
 /// | [sampo.memory.MemoryPlan] | how the heap and the direct memory are divided |
 /// | [sampo.memory.HeapNeed] | the heap and the machine that an index needs |
-/// | [sampo.memory.ClientMemory] | the account of all clients; ends the most wasteful connection |
+/// | [sampo.memory.ClientMemory] | the account of all clients; closes a connection that has stalled |
 /// | [sampo.memory.MemoryBudget] | one limit: memory is taken at once, or claimed and waited for |
 /// | [sampo.memory.RequestMemory] | requests that arrive in several parts |
-/// | [sampo.memory.ReadBudget] | responses to large reads, until the client has them |
 /// | [sampo.memory.ClientWaits] | when a connection ends because its client is too slow |
 ///
 /// The classes that take the memory:
@@ -18,8 +17,7 @@
 /// - `api.grpc.call.BodyFlowControl`: for large requests over gRPC, before their client may send
 ///   them.
 /// - `api.http.HttpMemory`: for requests and responses over HTTP/1.1.
-/// - `service.Kv`: for the responses to large reads. A read that has to wait ends with
-///   [sampo.raft.proposal.PostponedRead] and runs again later.
+/// - `service.request.LargeRead`: for sorts, and for the responses to large reads.
 /// - `state.watch.StreamWatchers`: for watchers.
 @NullMarked
 package sampo.memory;

@@ -22,7 +22,6 @@ import sampo.config.ThreadCount;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.insight.Delays;
-import sampo.memory.ReadBudget;
 import sampo.metrics.ProcessMetrics;
 import sampo.metrics.PromotionMetrics;
 import sampo.node.components.CloseStack;
@@ -99,7 +98,12 @@ public final class Frontend {
     var quota = parts.quota(member);
     var requests = requests(core, member, quota);
     var transfers = new LeaderTransfers(member, core.actors().raft()::tell, System::nanoTime);
-    var hub = new Hub(parts.state().store(), parts.config().watch(), bulkReads, member.memory());
+    var hub =
+        new Hub(
+            parts.state().store(),
+            parts.config().watch(),
+            member.bulkReads().background(),
+            member.memory());
     var compaction = DiskCompaction.of(parts);
     var maintenance = maintenance(parts, member.clusterId(), transfers, compaction);
     var services =
@@ -109,8 +113,6 @@ public final class Frontend {
                 requests,
                 core.actors()::swept,
                 parts.instruments().applied(),
-                new ReadBudget(
-                    member.memory().calls(), file.getDuration("sampo.limits.large-read-wait")),
                 hub,
                 parts.settings().service().watch().progressNotifyInterval(),
                 startLessor(core, requests),

@@ -76,7 +76,7 @@ final class Backups {
   }
 
   RequestListener<SnapshotRequest> open(ResponseStream<SnapshotResponse> client, Caller caller) {
-    return new Stream(caller, new Pump<>(client, caller, member.bulkReads(), true));
+    return new Stream(caller, Pump.of(client, caller, member, true));
   }
 
   private final class Stream implements RequestListener<SnapshotRequest> {

@@ -4,10 +4,9 @@ import com.google.protobuf.Message;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.CompactionResponse;
@@ -20,13 +19,14 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.RangeStreamResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
-import sampo.memory.ReadBudget;
 import sampo.raft.proposal.DeferredRead;
+import sampo.raft.proposal.PostponedRead;
 import sampo.raft.proposal.RequestChecks;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.raft.proposal.wire.RegisterWriter;
 import sampo.service.request.Caller;
 import sampo.service.request.Headers;
+import sampo.service.request.LargeRead;
 import sampo.service.request.MemberContext;
 import sampo.service.request.Permissions;
 import sampo.service.request.RaftRequests;
@@ -37,6 +37,8 @@ import sampo.service.request.TxnKind;
 import sampo.state.auth.AccessCheck;
 import sampo.state.auth.RequestRules;
 import sampo.state.mvcc.LateReads;
+import sampo.state.mvcc.View;
+import sampo.state.mvcc.read.StoreRead;
 import sampo.threads.Failures;
 
 /// etcd's KV service (https://etcd.io/docs/latest/learning/api/#key-value-api) without a transport.
@@ -62,35 +64,34 @@ public final class Kv {
     default void answered(long nanos) {}
   }
 
+  /// A response up to this size is part of the memory of its call.
+  private static final int TINY_BYTES = 1 << 10;
+
   private final MemberContext member;
   private final RaftRequests raftRequests;
   private final Supplier<CompletionStage<Void>> sweep;
   private final RangeTimes times;
-  private final ReadBudget budget;
   private final Headers headers;
   private final SecureRandom writerIds = new SecureRandom();
   private final Permissions permissions;
 
-  /// Creates a service without metrics, and without a limit for the memory of responses.
+  /// Creates a service without metrics.
   public Kv(
       MemberContext member, RaftRequests raftRequests, Supplier<CompletionStage<Void>> sweep) {
-    this(member, raftRequests, sweep, _ -> {}, ReadBudget.UNLIMITED);
+    this(member, raftRequests, sweep, _ -> {});
   }
 
   /// @param sweep returns a stage that completes when this member has deleted all revisions from
   ///   its disk that have been compacted so far
-  /// @param budget limits the memory of large responses
   public Kv(
       MemberContext member,
       RaftRequests raftRequests,
       Supplier<CompletionStage<Void>> sweep,
-      RangeTimes times,
-      ReadBudget budget) {
+      RangeTimes times) {
     this.member = member;
     this.raftRequests = raftRequests;
     this.sweep = sweep;
     this.times = times;
-    this.budget = budget;
     this.headers = new Headers(member);
     this.permissions = member.permissions();
   }
@@ -111,22 +112,11 @@ public final class Kv {
     } catch (EtcdException refused) {
       return CompletableFuture.failedFuture(refused);
     }
-    var ordered = SortOrders.explicit(request);
+    var query = View.Query.of(SortOrders.explicit(request));
     return read(
+        new Read<>(query, check -> RequestRules.check(check, request), headers::range, true, true),
         request.getSerializable(),
-        isSmall(ordered),
-        caller,
-        check -> RequestRules.check(check, request),
-        memory -> read(ordered, memory));
-  }
-
-  private RangeResponse read(RangeRequest request, ReadBudget.Share memory) {
-    long began = System.nanoTime();
-    try {
-      return headers.range(member.views().get().range(request, memory));
-    } finally {
-      times.range((System.nanoTime() - began) / 1e9);
-    }
+        caller);
   }
 
   /// Reads a range in several chunks, of which only one is in memory at a time.
@@ -192,11 +182,14 @@ public final class Kv {
           late -> finishLater((LateReads) late, caller));
     }
     return read(
+        new Read<>(
+            View.Query.of(ordered),
+            check -> RequestRules.check(check, request),
+            headers::txn,
+            false,
+            request.getCompareList().stream().allMatch(one -> one.getRangeEnd().isEmpty())),
         kind == TxnKind.LOCAL_READ,
-        isSmall(ordered),
-        caller,
-        check -> RequestRules.check(check, request),
-        memory -> headers.txn(member.views().get().readOnlyTxn(ordered, memory)));
+        caller);
   }
 
   /// Reads the large ranges of a write that has been applied. Called on the applier's thread.
@@ -205,44 +198,74 @@ public final class Kv {
     return CompletableFuture.completedFuture(late.readNow());
   }
 
-  /// Runs the read of a range or a transaction.
+  /// A range, or a transaction that only reads.
+  ///
+  /// @param rule the permissions that the request needs
+  /// @param finish completes the header of the response
+  /// @param mayBeSmall false if it compares ranges, whose size is not measured
+  private record Read<R>(
+      View.Query<R> query,
+      Consumer<AccessCheck> rule,
+      UnaryOperator<R> finish,
+      boolean isRange,
+      boolean mayBeSmall) {}
+
+  /// Runs a read.
   ///
   /// 1. A linearizable read waits for its read index. So does a serializable one whose token this
   ///    member cannot know yet.
-  /// 2. The thread is chosen by the size of the read.
-  /// 3. The permissions are checked, before and after the read.
-  /// 4. The response takes its memory from the budget, and returns it when the call has completed.
-  ///    If there is too little, steps 2 to 4 are repeated later.
+  /// 2. The thread of the caller reads it if the index shows that it is small, and there is memory.
+  /// 3. Otherwise it starts again as a [LargeRead].
   ///
-  /// @param small whether the read is fast enough for the thread of a connection
-  /// @param rule the permissions that the request needs
-  /// @param read reads the store
-  private <R> CompletableFuture<R> read(
-      boolean serializable,
-      boolean small,
-      Caller caller,
-      Consumer<AccessCheck> rule,
-      Function<ReadBudget.Share, R> read) {
+  /// The permissions are checked before and after the state of the store is chosen.
+  private <R> CompletableFuture<R> read(Read<R> read, boolean serializable, Caller caller) {
     long received = System.nanoTime();
-    var memory = budget.claim(caller.completion()::whenCompleted);
-    Supplier<R> answer =
-        () ->
-            permissions.read(
-                caller,
-                rule,
-                () -> {
-                  var response = memory.run(read);
-                  times.answered(System.nanoTime() - received);
-                  return response;
-                });
     boolean now = serializable && !permissions.isAhead(caller, member.views());
-    Executor thread = now ? Runnable::run : caller.thread();
-    var deferred = new DeferredRead<>(answer, small ? thread : member.bulkReads().requests());
+    var deferred =
+        new DeferredRead<>(
+            () -> permissions.read(caller, read.rule, () -> readSmall(read, caller, received)),
+            now ? Runnable::run : caller.thread());
     if (now) {
       deferred.serve();
       return deferred;
     }
     return raftRequests.read(deferred);
+  }
+
+  @SuppressWarnings("unchecked") // the postponed read is the one that has called this method
+  private <R> R readSmall(Read<R> read, Caller caller, long received) {
+    long began = System.nanoTime();
+    int maxBytes = member.memory().calls().isTight() ? TINY_BYTES : LargeRead.CHUNK_BYTES;
+    var response =
+        read.mayBeSmall
+            ? member.views().get().readSmall(read.query, member.limits().inlineReadKeys(), maxBytes)
+            : null;
+    if (response == null) {
+      throw new PostponedRead(
+          result ->
+              LargeRead.start(
+                  member,
+                  caller,
+                  () -> open(read, caller),
+                  large -> finish(read, large, received, began),
+                  (CompletableFuture<R>) result));
+    }
+    return finish(read, response, received, began);
+  }
+
+  private <R> StoreRead<R> open(Read<R> read, Caller caller) {
+    var view = permissions.read(caller, read.rule, member.views());
+    var opened = view.tryOpen(read.query);
+    return opened != null ? opened : open(read, caller);
+  }
+
+  private <R> R finish(Read<R> read, R response, long received, long began) {
+    long now = System.nanoTime();
+    if (read.isRange) {
+      times.range((now - began) / 1e9);
+    }
+    times.answered(now - received);
+    return read.finish.apply(response);
   }
 
   /// Registers a client that may send its writes again ([sampo.state.apply.WriterTable]).
@@ -284,26 +307,5 @@ public final class Kv {
 
   private Caller inside() {
     return Caller.inside(member.bulkReads());
-  }
-
-  private boolean isSmall(TxnRequest request) {
-    return request.getSuccessList().stream().allMatch(op -> isSmall(op.getRequestRange()))
-        && request.getFailureList().stream().allMatch(op -> isSmall(op.getRequestRange()));
-  }
-
-  /// Whether a range reads so few keys that it may run on the event loop of a connection.
-  private boolean isSmall(RangeRequest request) {
-    if (request.getRangeEnd().isEmpty() || request.getCountOnly()) {
-      return true;
-    }
-    boolean stopsAtLimit =
-        request.getSortOrder() == RangeRequest.SortOrder.NONE
-            && request.getMinModRevision() == 0
-            && request.getMaxModRevision() == 0
-            && request.getMinCreateRevision() == 0
-            && request.getMaxCreateRevision() == 0;
-    return stopsAtLimit
-        && request.getLimit() > 0
-        && request.getLimit() <= member.limits().inlineReadKeys();
   }
 }

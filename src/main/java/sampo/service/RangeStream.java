@@ -50,7 +50,7 @@ final class RangeStream implements RequestListener<RangeRequest> {
     this.raftRequests = raftRequests;
     this.headers = new Headers(member);
     this.caller = caller;
-    this.pump = new Pump<>(client, caller, member.bulkReads());
+    this.pump = Pump.of(client, caller, member, false);
   }
 
   @Override

@@ -129,7 +129,8 @@ public final class Watches implements AutoCloseable {
               headers::at,
               rights,
               caller.thread(),
-              Trace.Client.of(caller.address(), "").toString());
+              Trace.Client.of(caller.address(), "").toString(),
+              caller.flow(member.permissions()));
       double jitter = 1 + JITTER * ThreadLocalRandom.current().nextDouble();
       var interval = Duration.ofNanos((long) (progressInterval.toNanos() * jitter));
       this.ticks =

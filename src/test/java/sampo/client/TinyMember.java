@@ -25,7 +25,6 @@ import sampo.api.ask.AskProtocol;
 import sampo.api.pekko.AskServer;
 import sampo.config.ApplicationConf;
 import sampo.etcd.etcdserverpb.Member;
-import sampo.memory.ReadBudget;
 import sampo.metrics.Metrics;
 import sampo.metrics.PromotionMetrics;
 import sampo.raft.MemberId;
@@ -145,7 +144,6 @@ public final class TinyMember implements AutoCloseable {
             raftRequests,
             () -> CompletableFuture.completedFuture(null),
             _ -> {},
-            ReadBudget.UNLIMITED,
             cluster.hub,
             Watches.MIN_PROGRESS_INTERVAL,
             new Leases.Context(cluster.leases, cluster::hear, replies::newPositiveId, 1),

@@ -70,6 +70,38 @@ final class ClientWaitsTest {
     assertThat(isOpenAfter(CHECKS)).isFalse();
   }
 
+  /// Looks for stalled connections once a second, while the client has much left to read.
+  private boolean isOpenWhileMemoryIsLow(long taken, boolean reads) {
+    memory.calls().take(taken);
+    limit = 4_000_000;
+    waits.begin(1_000_000, false);
+    long now = System.nanoTime();
+    for (int second = 1; second <= 2 * ClientMemory.STALL.toSeconds(); second++) {
+      var response = waits.begin(1000, false);
+      if (reads) {
+        response.end();
+      }
+      memory.relieve(now + TimeUnit.SECONDS.toNanos(second));
+      connection.runPendingTasks();
+    }
+    return connection.isOpen();
+  }
+
+  @Test
+  void aClientThatReadsKeepsItsConnectionHoweverMuchItHolds() {
+    assertThat(isOpenWhileMemoryIsLow(3_000_000, true)).isTrue();
+  }
+
+  @Test
+  void aClientThatHoldsMuchAndReadsNothingLosesItsConnection() {
+    assertThat(isOpenWhileMemoryIsLow(3_000_000, false)).isFalse();
+  }
+
+  @Test
+  void memoryFarAboveTheLimitIsFreedEvenFromAClientThatReads() {
+    assertThat(isOpenWhileMemoryIsLow(4_000_000, true)).isFalse();
+  }
+
   /// A client that reads its events slowly is told of them later, as by etcd.
   @Test
   void aStreamMayBeSlowUnlessMemoryIsScarce() {

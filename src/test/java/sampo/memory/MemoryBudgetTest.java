@@ -10,11 +10,14 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
+import sampo.fairness.Flow;
 
 /// The account of memory is never above its limit, loses nothing and grants in order.
 final class MemoryBudgetTest {
 
   private static final int LIMIT = 100;
+
+  private static final Flow OTHER = new Flow("", "other");
 
   private final List<Integer> order = new ArrayList<>();
 
@@ -30,7 +33,7 @@ final class MemoryBudgetTest {
     for (int step : steps) {
       if (step > 9) {
         int own = number++;
-        var claim = budget.claim(step, () -> order.add(own));
+        var claim = budget.claim(step, Flow.LOCAL, () -> order.add(own));
         if (claim.isGranted()) {
           order.add(own);
         }
@@ -54,21 +57,44 @@ final class MemoryBudgetTest {
   @Test
   void aSecondReleaseHasNoEffect() {
     var budget = new MemoryBudget(() -> LIMIT);
-    var one = budget.claim(60, () -> {});
-    var other = budget.claim(40, () -> {});
+    var one = budget.claim(60, Flow.LOCAL, () -> {});
+    var other = budget.claim(40, OTHER, () -> {});
     assertThat(one.release()).isTrue();
     assertThat(one.release()).isFalse();
     assertThat(budget.held()).isEqualTo(40);
     assertThat(other.isGranted()).isTrue();
   }
 
+  @Test
+  void oneConnectionLeavesMemoryForOthers() {
+    var budget = new MemoryBudget(() -> LIMIT);
+    for (int i = 0; i < 50; i++) {
+      budget.claim(10, Flow.LOCAL, () -> {});
+    }
+    assertThat(budget.isScarce()).isFalse();
+    assertThat(budget.claim(30, OTHER, () -> {}).isImmediate()).isTrue();
+    assertThat(budget.backlog().delays()).singleElement().matches(one -> one.items() == 45);
+  }
+
+  /// The calls that wait behind a claim hold memory too.
+  @Test
+  void takenMemoryCannotKeepAllClaimsWaiting() {
+    var budget = new MemoryBudget(() -> LIMIT);
+    budget.take(50);
+    var first = budget.claim(60, Flow.LOCAL, () -> {});
+    var second = budget.claim(1, OTHER, () -> {});
+    assertThat(first.isGranted() && !second.isGranted()).isTrue();
+    first.release();
+    assertThat(second.isGranted()).isTrue();
+  }
+
   /// Otherwise small claims could keep a large one waiting for ever.
   @Test
   void aSmallClaimDoesNotPassALargeOne() {
     var budget = new MemoryBudget(() -> LIMIT);
-    var first = budget.claim(60, () -> {});
-    var large = budget.claim(60, () -> {});
-    var small = budget.claim(10, () -> {});
+    var first = budget.claim(60, Flow.LOCAL, () -> {});
+    var large = budget.claim(60, OTHER, () -> {});
+    var small = budget.claim(10, new Flow("", "third"), () -> {});
     assertThat(small.isGranted()).isFalse();
     first.release();
     assertThat(large.isGranted() && small.isGranted()).isTrue();

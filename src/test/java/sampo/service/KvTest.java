@@ -21,7 +21,6 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
-import sampo.memory.ReadBudget;
 import sampo.service.request.Caller;
 import sampo.service.request.RequestLimits;
 
@@ -68,13 +67,14 @@ final class KvTest {
 
   @Test
   void aLargeSerializableReadRunsOnAnotherThread() {
-    kv.put(put("a", "1")).join();
+    kv.put(put("a", "1".repeat(300_000))).join();
     var all = RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setSerializable(true);
     assertThat(kv.range(all.build(), CALLER).join().getKvsCount()).isEqualTo(1);
   }
 
   @Test
   void largeReadsAreRefusedIfTooManyWait() {
+    kv.put(put("large", "x".repeat(300_000))).join();
     var free = new CompletableFuture<Void>();
     member.occupyBulkReads(free);
     var all = RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO);
@@ -91,7 +91,7 @@ final class KvTest {
     assertThat(kv.range(get("a"), CALLER).join().getCount()).isZero();
     free.complete(null);
     waiting.forEach(CompletableFuture::join);
-    assertThat(kv.range(local, CALLER).join().getCount()).isZero();
+    assertThat(kv.range(local, CALLER).join().getCount()).isEqualTo(1);
   }
 
   @Test
@@ -123,8 +123,7 @@ final class KvTest {
             member.context(),
             member.raftRequests(),
             () -> CompletableFuture.completedFuture(null),
-            times::add,
-            ReadBudget.UNLIMITED);
+            times::add);
     timed.range(get("a").toBuilder().setSerializable(true).build()).join();
     assertThat(times).hasSize(1).allSatisfy(seconds -> assertThat(seconds).isBetween(0.0, 60.0));
   }
@@ -142,13 +141,7 @@ final class KvTest {
             answered.add(nanos);
           }
         };
-    var timed =
-        new Kv(
-            member.context(),
-            member.raftRequests(),
-            CompletableFuture::new,
-            times,
-            ReadBudget.UNLIMITED);
+    var timed = new Kv(member.context(), member.raftRequests(), CompletableFuture::new, times);
     timed.range(get("a")).join();
     timed.txn(TxnRequest.newBuilder().addSuccess(op(get("a"))).build()).join();
     timed.put(put("a", "1")).join();

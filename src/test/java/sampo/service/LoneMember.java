@@ -24,8 +24,6 @@ import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.AlarmMember;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.memory.ClientMemory;
-import sampo.memory.MemoryBudget;
-import sampo.memory.ReadBudget;
 import sampo.metrics.Metrics;
 import sampo.metrics.PromotionMetrics;
 import sampo.raft.MemberId;
@@ -98,8 +96,6 @@ public final class LoneMember implements AutoCloseable {
           AuthMachine.restore(store, authStore),
           WriterTable.of(store));
   private final Quota quota;
-  private final ReadBudget budget =
-      new ReadBudget(new MemoryBudget(() -> 64 << 20), Duration.ofSeconds(5));
   private final ConcurrentLinkedQueue<Raft.Local> told = new ConcurrentLinkedQueue<>();
   private volatile boolean silent;
   private volatile boolean readsAtOnce;
@@ -173,7 +169,6 @@ public final class LoneMember implements AutoCloseable {
             raftRequests,
             () -> scrub,
             _ -> {},
-            budget,
             hub,
             Watches.MIN_PROGRESS_INTERVAL,
             new Leases.Context(leases, this::tell, pending::newPositiveId, 4),
@@ -360,7 +355,7 @@ public final class LoneMember implements AutoCloseable {
   }
 
   /// Blocks the thread for bulk reads until `until` completes.
-  void occupyBulkReads(CompletableFuture<Void> until) {
+  public void occupyBulkReads(CompletableFuture<Void> until) {
     bulkReads.execute(until::join);
   }
 
@@ -373,11 +368,6 @@ public final class LoneMember implements AutoCloseable {
   public void tendQuotaAfter(Duration time) {
     skippedNanos = time.toNanos();
     tendQuota();
-  }
-
-  /// The memory budget for the responses of large reads.
-  public ReadBudget budget() {
-    return budget;
   }
 
   /// Gives the index of keys only this many bytes of memory.

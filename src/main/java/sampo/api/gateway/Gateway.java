@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import sampo.api.grpc.call.PassedCompletion;
 import sampo.api.http.Endpoint;
 import sampo.api.http.Request;
 import sampo.api.http.Response;
@@ -87,7 +89,8 @@ public final class Gateway implements Endpoint, StreamEndpoint {
 
   private <Q extends Message, R extends Message> Inbound open(
       Method<Q, R> method, Request head, Outbound answer) {
-    var call = channel(head).newCall(method.descriptor(), CallOptions.DEFAULT);
+    var call =
+        channel(CallHeaders.of(head.headers())).newCall(method.descriptor(), CallOptions.DEFAULT);
     var stream = new GatewayStream<>(method, call, answer, readers, maxMessageBytes, memory);
     stream.start();
     return stream;
@@ -95,7 +98,7 @@ public final class Gateway implements Endpoint, StreamEndpoint {
 
   private <Q extends Message, R extends Message> CompletionStage<Response> call(
       Method<Q, R> method, Request request) {
-    var response = new UnaryResponse<R>(memory);
+    var response = new UnaryResponse<R>();
     if (request.body().length <= INLINE_BYTES) {
       begin(method, request, response);
       return response.future();
@@ -120,7 +123,9 @@ public final class Gateway implements Endpoint, StreamEndpoint {
     }
     try {
       Q message = Json.read(request.body(), method.empty());
-      var call = channel(request).newCall(method.descriptor(), CallOptions.DEFAULT);
+      var headers = CallHeaders.of(request.headers());
+      PassedCompletion.put(headers, response);
+      var call = channel(headers).newCall(method.descriptor(), CallOptions.DEFAULT);
       response.cancelWith(call);
       ClientCalls.asyncUnaryCall(call, message, response);
     } catch (InvalidProtocolBufferException malformed) {
@@ -129,9 +134,9 @@ public final class Gateway implements Endpoint, StreamEndpoint {
     }
   }
 
-  private Channel channel(Request request) {
+  private Channel channel(Metadata headers) {
     return ClientInterceptors.intercept(
-        services, MetadataUtils.newAttachHeadersInterceptor(CallHeaders.of(request.headers())));
+        services, MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
   private static CompletionStage<Response> refuse(Status status) {

@@ -53,7 +53,7 @@ final class Json {
     return true;
   }
 
-  /// Writes a message, which may be large, into buffers that grow without being copied.
+  /// Writes a message into buffers that grow without being copied.
   static ByteBuf write(Message message) {
     var text = Unpooled.compositeBuffer(Integer.MAX_VALUE);
     try (var writer =
@@ -143,7 +143,7 @@ final class Json {
     }
   }
 
-  private static String print(Message message) {
+  static String print(Message message) {
     try {
       var text = new StringBuilder();
       PRINTER.appendTo(Etcd37.of(message), new Unescaped(text));

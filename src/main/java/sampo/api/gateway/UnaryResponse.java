@@ -5,25 +5,41 @@ import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import sampo.api.http.Response;
-import sampo.etcd.EtcdError;
-import sampo.memory.MemoryBudget;
+import sampo.service.request.Caller;
+import sampo.state.mvcc.read.KeyValueSource;
 
-/// Converts the result of a unary gRPC call to an HTTP response.
+/// Converts the result of a unary gRPC call to an HTTP response. It takes the key-values of a large
+/// response from the service, so that they are read and written in chunks.
 ///
 /// @param <R> the response
-final class UnaryResponse<R extends Message> implements StreamObserver<R> {
+final class UnaryResponse<R extends Message>
+    implements StreamObserver<R>, Caller.Completion, Caller.Chunks {
 
-  /// The text of a response in relation to its bytes: base64 needs four characters for three.
-  private static final double TEXT = 4.0 / 3;
+  /// Base64 needs four characters for three bytes, and a chunk exists as text and as bytes.
+  private static final int EXPANSION = 3;
 
-  private final MemoryBudget memory;
+  private record Inserted(List<KeyValueSource> omitted, Executor reader) {}
+
   private final CompletableFuture<Response> response = new CompletableFuture<>();
 
-  /// @param memory the memory of clients
-  UnaryResponse(MemoryBudget memory) {
-    this.memory = memory;
+  /// Completes when no more key-values are read.
+  private final CompletableFuture<@Nullable Void> completed = new CompletableFuture<>();
+
+  private volatile @Nullable Inserted inserted;
+
+  UnaryResponse() {
+    var _ =
+        response.whenComplete(
+            (ready, _) -> {
+              if (ready == null || ready.chunked() == null) {
+                completed.complete(null);
+              }
+            });
   }
 
   /// The future response. Cancelling it cancels the call.
@@ -42,25 +58,35 @@ final class UnaryResponse<R extends Message> implements StreamObserver<R> {
   }
 
   @Override
-  public void onNext(R message) {
-    long bytes = (long) (message.getSerializedSize() * (1 + TEXT));
-    boolean enough = memory.take(bytes);
-    try {
-      response.complete(
-          enough
-              ? Response.json(HttpResponseStatus.OK, Json.write(message))
-              : Gateway.failure(noMemory(message)));
-    } finally {
-      memory.giveBack(bytes);
-    }
+  public void whenCompleted(Runnable callback) {
+    var _ = completed.thenRun(callback);
   }
 
-  private static Status noMemory(Message message) {
-    return Status.RESOURCE_EXHAUSTED.withDescription(
-        "%s: no memory for a response of %d MiB in JSON; ask for pages (limit) or use gRPC"
-            .formatted(
-                EtcdError.TOO_MANY_REQUESTS.text(),
-                (long) (message.getSerializedSize() * TEXT) >> 20));
+  @Override
+  public Caller.Chunks chunks() {
+    return this;
+  }
+
+  @Override
+  public void insert(List<KeyValueSource> omitted, Executor reader) {
+    inserted = new Inserted(omitted, reader);
+  }
+
+  @Override
+  public int expansion() {
+    return EXPANSION;
+  }
+
+  @Override
+  public void onNext(R message) {
+    var large = inserted;
+    response.complete(
+        large == null
+            ? Response.json(HttpResponseStatus.OK, Json.write(message))
+            : Response.json(
+                new Response.Chunked(
+                    new JsonChunks(message, large.omitted, () -> completed.complete(null)),
+                    large.reader)));
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -36,6 +37,7 @@ import sampo.api.grpc.call.LeaderLoss;
 import sampo.api.grpc.call.ServiceBuilder;
 import sampo.api.grpc.port.Port;
 import sampo.api.grpc.port.PortSharing;
+import sampo.api.grpc.port.ReadTurns;
 import sampo.api.grpc.services.AuthService;
 import sampo.api.grpc.services.ClusterService;
 import sampo.api.grpc.services.ElectionService;
@@ -65,6 +67,10 @@ public final class GrpcServer implements AutoCloseable {
   /// Compressed requests are refused, as by etcd: a thousand times their bytes may come out.
   private static final DecompressorRegistry UNCOMPRESSED =
       DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
+
+  /// The most bytes that wait in a socket for the network. The rest waits in the flow control of
+  /// HTTP/2, where a small response can pass large ones.
+  private static final long UNSENT_BYTES = 256 << 10;
 
   /// How long the event loops may take to close their connections.
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -218,6 +224,7 @@ public final class GrpcServer implements AutoCloseable {
         .flowControlWindow(BodyFlowControl.WINDOW_BYTES)
         .handshakeTimeout(port.firstBytesTimeout().toNanos(), TimeUnit.NANOSECONDS)
         .withOption(ChannelOption.SO_BACKLOG, 1024)
+        .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadTurns(System::nanoTime))
         .maxInboundMessageSize(Math.multiplyExact(OVERSIZE_FACTOR, port.maxMessageBytes()))
         .permitKeepAliveTime(port.minPingInterval().toNanos(), TimeUnit.NANOSECONDS)
         .permitKeepAliveWithoutCalls(port.pingsWithoutCalls())
@@ -237,10 +244,12 @@ public final class GrpcServer implements AutoCloseable {
               .channelType(EpollServerDomainSocketChannel.class)
           : NettyServerBuilder.forAddress(file).channelType(NioServerDomainSocketChannel.class);
     }
-    return NettyServerBuilder.forAddress(address)
-        .channelType(
-            Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
-        .withChildOption(ChannelOption.TCP_NODELAY, true);
+    var tcp =
+        NettyServerBuilder.forAddress(address).withChildOption(ChannelOption.TCP_NODELAY, true);
+    return Epoll.isAvailable()
+        ? tcp.channelType(EpollServerSocketChannel.class)
+            .withChildOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES)
+        : tcp.channelType(NioServerSocketChannel.class);
   }
 
   private static EventLoops eventLoops(int threads, String name) {

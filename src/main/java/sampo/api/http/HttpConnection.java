@@ -1,9 +1,11 @@
 package sampo.api.http;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
@@ -198,13 +200,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     response = future;
     future
         .exceptionally(HttpConnection::internalError)
-        .thenAcceptAsync(
-            ready -> {
-              response = null;
-              send(context, ready, info);
-              answerNext(context);
-            },
-            context.executor());
+        .thenAcceptAsync(ready -> send(context, ready, info), context.executor());
   }
 
   private CompletionStage<Response> answer(FullHttpRequest request, @Nullable Response refusal) {
@@ -311,25 +307,45 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private record RequestInfo(HttpVersion version, @Nullable String origin, boolean keepAlive) {}
 
   private void send(ChannelHandlerContext context, Response response, RequestInfo request) {
-    FullHttpResponse message =
-        new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, response.status(), response.body());
+    var chunked = response.chunked();
+    var message =
+        chunked == null
+            ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, response.status(), response.body())
+            : new DefaultHttpResponse(HttpVersion.HTTP_1_1, response.status());
     var headers = message.headers();
     site.access().headers(request.origin).forEach(headers::set);
     response.headers().forEach(headers::set);
     headers.set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
     headers.set(HttpHeaderNames.DATE, DATE.format(Instant.now()));
-    HttpUtil.setContentLength(message, response.body().readableBytes());
-    boolean keepAlive = request.keepAlive && !closeAfterResponse;
+    // HTTP/1.0 has no chunks: the end of the connection ends such a body.
+    boolean endsBody = chunked != null && request.version.equals(HttpVersion.HTTP_1_0);
+    if (chunked == null) {
+      HttpUtil.setContentLength(message, response.body().readableBytes());
+    } else {
+      HttpUtil.setTransferEncodingChunked(message, !endsBody);
+    }
+    boolean keepAlive = request.keepAlive && !closeAfterResponse && !endsBody;
     if (!keepAlive) {
       headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     } else if (request.version.equals(HttpVersion.HTTP_1_0)) {
       headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
     }
     var sent = context.writeAndFlush(message);
-    if (!keepAlive) {
-      closing = true;
-      sent.addListener(new LingeringClose());
+    if (chunked == null) {
+      sent(context, sent, keepAlive);
+    } else {
+      ChunkedBody.send(context, chunked, last -> sent(context, last, keepAlive));
     }
+  }
+
+  /// @param last the write of the response's end
+  private void sent(ChannelHandlerContext context, ChannelFuture last, boolean keepAlive) {
+    response = null;
+    if (!keepAlive || closeAfterResponse) {
+      closing = true;
+      last.addListener(new LingeringClose());
+    }
+    answerNext(context);
   }
 
   private void releasePending() {

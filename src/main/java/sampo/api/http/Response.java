@@ -10,18 +10,37 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import sampo.service.request.Pump;
 
 /// An HTTP response.
 ///
 /// @param body a buffer in the heap, which needs no release
 /// @param headers headers besides content type and length
+/// @param chunked the body instead, if it is too large to be in memory; otherwise null
 public record Response(
     HttpResponseStatus status,
     String contentType,
     ByteBuf body,
-    Map<CharSequence, String> headers) {
+    Map<CharSequence, String> headers,
+    @Nullable Chunked chunked) {
+
+  /// A body that is read while it is sent.
+  ///
+  /// @param source makes buffers in the heap; the connection closes it
+  /// @param reader runs the source
+  public record Chunked(Pump.Source<ByteBuf> source, Executor reader) {}
+
+  public Response(
+      HttpResponseStatus status,
+      String contentType,
+      ByteBuf body,
+      Map<CharSequence, String> headers) {
+    this(status, contentType, body, headers, null);
+  }
 
   /// Forbids browsers to guess another content type.
   private static final String NO_SNIFFING = "x-content-type-options";
@@ -76,6 +95,11 @@ public record Response(
   /// A response in JSON, encoded in UTF-8.
   public static Response json(HttpResponseStatus status, ByteBuf body) {
     return new Response(status, "application/json", body, Map.of());
+  }
+
+  public static Response json(Chunked body) {
+    return new Response(
+        HttpResponseStatus.OK, "application/json", Unpooled.EMPTY_BUFFER, Map.of(), body);
   }
 
   /// An error, as a line of text.

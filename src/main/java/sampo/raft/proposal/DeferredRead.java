@@ -13,7 +13,7 @@ public final class DeferredRead<R> extends Pending<R> implements Runnable {
   private final Supplier<R> read;
   private final Executor reader;
 
-  /// @param read reads the newest state; it may be run again if it raises [PostponedRead]
+  /// @param read reads the newest state; it may raise [PostponedRead]
   /// @param reader runs the read; it may reject it with an [EtcdException]
   public DeferredRead(Supplier<R> read, Executor reader) {
     this.read = read;

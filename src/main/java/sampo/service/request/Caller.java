@@ -1,10 +1,12 @@
 package sampo.service.request;
 
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import sampo.fairness.Flow;
 import sampo.raft.WriteId;
+import sampo.state.mvcc.read.KeyValueSource;
 
 /// The sender of a request, and its connection.
 ///
@@ -60,6 +62,26 @@ public record Caller(
     /// Runs `callback` once when the call has completed, on any thread; immediately if it has
     /// completed already. Thread-safe.
     void whenCompleted(Runnable callback);
+
+    /// The transport, if it sends the response in chunks; null if the caller needs it whole.
+    default @Nullable Chunks chunks() {
+      return null;
+    }
+  }
+
+  /// A transport that sends a large response in chunks.
+  public interface Chunks {
+
+    /// Receives the key-values for the marks ([sampo.etcd.Omitted]) in the response, before the
+    /// response. They can be read until the call has completed.
+    ///
+    /// @param reader runs the tasks that read them
+    void insert(List<KeyValueSource> omitted, Executor reader);
+
+    /// The memory of a chunk as a multiple of its key-values.
+    default int expansion() {
+      return 1;
+    }
   }
 
   /// The claimed identity of a caller. [Permissions] verifies it.

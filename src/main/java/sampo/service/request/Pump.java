@@ -2,8 +2,12 @@ package sampo.service.request;
 
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
+import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
+import sampo.fairness.Priority;
+import sampo.memory.MemoryBudget;
 
 /// Sends a long stream of responses with flow control, so that it needs memory for one or two
 /// batches only:
@@ -23,14 +27,23 @@ public final class Pump<R> {
     /// Returns the next batch of responses; an empty one at the end. May block, and may fail.
     List<R> next();
 
+    /// Releases a response that will not be sent. Called on the thread of the connection.
+    default void discard(R response) {}
+
     @Override
     void close();
   }
 
   private final ResponseStream<R> client;
   private final Executor clientThread;
-  private final BulkReads worker;
+  private final Executor admission;
+  private final Executor worker;
   private final boolean worksAhead;
+
+  /// The memory that must have room for a batch; null if the number of such streams is limited.
+  private final @Nullable MemoryBudget memory;
+
+  private final Runnable retry = this::retry;
   private @Nullable Source<R> source;
   private boolean working;
 
@@ -47,18 +60,41 @@ public final class Pump<R> {
 
   private boolean ended;
 
-  /// A stream that gets a batch only when it can send it. Nobody counts the memory of batches, so
-  /// streams whose number has no small limit must be of this kind.
-  public Pump(ResponseStream<R> client, Caller caller, BulkReads worker) {
-    this(client, caller, worker, false);
+  private Pump(
+      ResponseStream<R> client,
+      Executor clientThread,
+      Executor admission,
+      Executor worker,
+      @Nullable MemoryBudget memory) {
+    this.client = client;
+    this.clientThread = clientThread;
+    this.admission = admission;
+    this.worker = worker;
+    this.memory = memory;
+    this.worksAhead = memory == null;
   }
 
-  /// @param worksAhead whether to get the next batch while the connection sends the last one
-  public Pump(ResponseStream<R> client, Caller caller, BulkReads worker, boolean worksAhead) {
-    this.client = client;
-    this.clientThread = caller.thread();
-    this.worker = worker;
-    this.worksAhead = worksAhead;
+  /// A stream of a new request.
+  ///
+  /// @param worksAhead whether to get the next batch while the connection sends the last one.
+  ///   Nobody counts that memory, so the number of such streams must have a small limit. The others
+  ///   get a batch only while the memory of clients has room.
+  public static <R> Pump<R> of(
+      ResponseStream<R> client, Caller caller, MemberContext member, boolean worksAhead) {
+    var flow = caller.flow(member.permissions());
+    var threads = member.bulkReads();
+    return new Pump<>(
+        client,
+        caller.thread(),
+        threads.requests(flow),
+        task -> threads.execute(task, flow, Priority.BULK),
+        worksAhead ? null : member.memory().calls());
+  }
+
+  /// The chunks of a response that has been admitted, and has the memory for two of them.
+  public static <R> Pump<R> ofResponse(
+      ResponseStream<R> client, Executor clientThread, Executor reader) {
+    return new Pump<>(client, clientThread, reader, reader, null);
   }
 
   /// Starts the stream; fails it with TOO_MANY_REQUESTS if too many requests wait for a thread.
@@ -69,12 +105,7 @@ public final class Pump<R> {
       close();
       return;
     }
-    try {
-      work(worker.requests());
-    } catch (EtcdException refused) {
-      working = false;
-      fail(refused);
-    }
+    work(admission);
   }
 
   /// Continues after a stall, because the connection is ready again.
@@ -89,7 +120,9 @@ public final class Pump<R> {
   /// Stops, because the call has ended.
   public void gone() {
     ended = true;
+    discard(waiting);
     waiting = null;
+    working &= memory == null || !memory.cancel(retry);
     if (!working) {
       close();
     }
@@ -105,13 +138,28 @@ public final class Pump<R> {
 
   private void work(Executor where) {
     working = true;
-    where.execute(this::make);
+    try {
+      where.execute(this::make);
+    } catch (EtcdException | RejectedExecutionException rejected) {
+      working = false;
+      fail(rejected instanceof EtcdException ? rejected : EtcdError.STOPPED.exception());
+    }
+  }
+
+  private void retry() {
+    clientThread.execute(() -> deliver(null));
+  }
+
+  private void discard(@Nullable List<R> batch) {
+    if (batch != null && source != null) {
+      batch.forEach(source::discard);
+    }
   }
 
   @SuppressWarnings("CatchingUnchecked") // the client must receive every failure
   private void make() {
     var from = source;
-    if (from == null) {
+    if (from == null || (memory != null && memory.isTight() && memory.awaitRoom(retry))) {
       return;
     }
     try {
@@ -122,13 +170,15 @@ public final class Pump<R> {
           () -> {
             working = false;
             fail(broken);
+            close();
           });
     }
   }
 
-  private void deliver(List<R> made) {
+  private void deliver(@Nullable List<R> made) {
     working = false;
     if (ended) {
+      discard(made);
       close();
     } else {
       waiting = made;
@@ -165,7 +215,11 @@ public final class Pump<R> {
     var from = source;
     source = null;
     if (from != null) {
-      worker.execute(from::close);
+      try {
+        worker.execute(from::close);
+      } catch (RejectedExecutionException stopping) {
+        from.close();
+      }
     }
   }
 }

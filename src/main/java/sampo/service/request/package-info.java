@@ -11,7 +11,7 @@
 /// - Proposals and read index requests: [sampo.service.request.RaftRequests].
 /// - Limits: [sampo.service.request.RequestLimits], [sampo.service.request.Quota] (size of the
 ///   store), [sampo.memory.ClientMemory] (memory of connections, calls and watchers),
-///   [sampo.memory.ReadBudget] (memory of responses to large reads).
+///   [sampo.service.request.LargeRead] (slices and memory of large reads).
 /// - Threads and flow control of large responses: [sampo.service.request.BulkReads],
 ///   [sampo.service.request.Pump].
 /// - Timeouts: [sampo.service.request.RequestTimeouts], [sampo.service.request.LeaderHistory].

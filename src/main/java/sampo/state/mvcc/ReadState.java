@@ -1,13 +1,12 @@
 package sampo.state.mvcc;
 
 import sampo.etcd.EtcdError;
-import sampo.etcd.mvccpb.KeyValue;
 import sampo.state.mvcc.index.IndexNode;
-import sampo.state.mvcc.index.KeyRevision;
+import sampo.state.mvcc.read.Rows;
 
 /// The keys and values that a request reads: those of a commit ([CommittedState]) or of an open
 /// batch ([Writer]).
-interface ReadState {
+interface ReadState extends Rows {
 
   /// The index of all keys.
   IndexNode index();
@@ -17,9 +16,6 @@ interface ReadState {
 
   /// The revision of the last compaction, which is the oldest that can be read.
   long compactRevision();
-
-  /// The key-value pair of a key at one of its revisions, which must not be a tombstone.
-  KeyValue keyValue(byte[] key, KeyRevision keyRevision);
 
   /// The store revision to read for the `revision` of a request. 0 and negative numbers stand for
   /// the newest one.

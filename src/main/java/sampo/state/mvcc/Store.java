@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import sampo.history.OpenMark;
 import sampo.state.mvcc.index.IndexEdit;
+import sampo.state.mvcc.read.RowPins;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
 
@@ -23,6 +24,7 @@ public final class Store implements AutoCloseable {
 
   private final Backend backend;
   private final ValueCache values;
+  private final RowPins pins;
   private final LeaseCheck leases;
   private final CompactionSweep sweep = new CompactionSweep();
   private final EventLog events;
@@ -44,6 +46,7 @@ public final class Store implements AutoCloseable {
       IndexCheckpoint.@Nullable Content checkpoint) {
     this.backend = backend;
     this.values = new ValueCache(backend, limits.valueCacheBytes());
+    this.pins = new RowPins(backend);
     this.leases = leases;
     Recovery recovery = Recovery.of(backend, checkpoint, limits.indexBytes());
     this.durable = recovery.durable();
@@ -112,6 +115,18 @@ public final class Store implements AutoCloseable {
 
   ValueCache values() {
     return values;
+  }
+
+  /// Keeps the rows of a state readable until the result is closed. Thread-safe.
+  ///
+  /// @return null if a later compaction may have deleted some already
+  @Nullable PinnedState pin(CommittedState state) {
+    var pin = pins.pin(state.compactRevision());
+    if (view.compactRevision() > state.compactRevision()) {
+      pin.close();
+      return null;
+    }
+    return new PinnedState(this, state, pin);
   }
 
   /// Begins a batch. A batch that is not committed has no effect. Of several batches that are open
@@ -218,6 +233,7 @@ public final class Store implements AutoCloseable {
     int removed = slice.trims().stream().mapToInt(CompactionSweep.Trim::count).sum();
     removedRevisions.addAndGet(removed);
     if (!slice.trims().isEmpty()) {
+      pins.beforeDeletion(before.compactRevision());
       IndexEdit index = new IndexEdit(before.index());
       for (CompactionSweep.Trim trim : slice.trims()) {
         index.set(trim.key(), trim.history().dropOldest(trim.count()));

@@ -47,8 +47,19 @@ final class ValueCache {
     return pair;
   }
 
+  /// As [#get], but caches nothing.
+  @Nullable KeyValue peek(KeyRevision keyRevision) {
+    KeyValue cached = cache.getIfPresent(new Revision(keyRevision.main(), keyRevision.sub()));
+    byte[] row = cached == null ? row(keyRevision) : null;
+    return row == null ? cached : parse(row, keyRevision);
+  }
+
+  byte @Nullable [] row(KeyRevision keyRevision) {
+    return backend.get(RowKey.of(keyRevision));
+  }
+
   /// Parses the pair without copying key and value.
-  private KeyValue parse(byte[] row, KeyRevision keyRevision) {
+  KeyValue parse(byte[] row, KeyRevision keyRevision) {
     CodedInputStream in = UnsafeByteOperations.unsafeWrap(row).newCodedInput();
     in.enableAliasing(true);
     try {

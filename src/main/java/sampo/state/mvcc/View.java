@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
@@ -17,9 +17,10 @@ import sampo.etcd.etcdserverpb.ResponseOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.KeyValue;
-import sampo.memory.ReadBudget;
 import sampo.state.mvcc.index.KeyHistory;
 import sampo.state.mvcc.index.KeyRevision;
+import sampo.state.mvcc.read.RangeSelection;
+import sampo.state.mvcc.read.StoreRead;
 import sampo.storage.Backend;
 
 /// A read-only view of the store after one commit. It executes the requests of clients on a
@@ -88,16 +89,7 @@ public final class View {
   ///
   /// Fails with COMPACTED and FUTURE_REVISION.
   public RangeResponse range(RangeRequest request) {
-    return range(request, ReadBudget.Share.UNLIMITED);
-  }
-
-  /// Executes a range request.
-  ///
-  /// Fails with COMPACTED, FUTURE_REVISION and the errors of `memory`.
-  ///
-  /// @param memory limits the memory for values
-  public RangeResponse range(RangeRequest request, ReadBudget.Share memory) {
-    return read(request.getRevision() > 0, committed -> RangeRead.run(committed, request, memory));
+    return read(request.getRevision() > 0, committed -> RangeRead.run(committed, request));
   }
 
   /// Executes a transaction without writes, all of it on one revision.
@@ -106,15 +98,52 @@ public final class View {
   ///
   /// @throws IllegalArgumentException if the branch to execute has a write
   public TxnResponse readOnlyTxn(TxnRequest request) {
-    return readOnlyTxn(request, ReadBudget.Share.UNLIMITED);
+    return read(false, committed -> begin(committed, request, () -> {}).whole());
   }
 
-  /// As [#readOnlyTxn(TxnRequest)]; also fails with the errors of `memory`.
-  public TxnResponse readOnlyTxn(TxnRequest request, ReadBudget.Share memory) {
-    boolean fixed =
-        Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
-            .anyMatch(operation -> operation.getRequestRange().getRevision() > 0);
-    return read(fixed, committed -> txn(committed, request, memory));
+  /// A range or a transaction without writes, before it is read. Its reads fail with COMPACTED and
+  /// FUTURE_REVISION.
+  ///
+  /// @param <R> the response
+  public static final class Query<R> {
+    private final BiFunction<ReadState, Runnable, StoreRead<R>> begin;
+
+    private Query(BiFunction<ReadState, Runnable, StoreRead<R>> begin) {
+      this.begin = begin;
+    }
+
+    public static Query<RangeResponse> of(RangeRequest request) {
+      return new Query<>(
+          (state, close) ->
+              new StoreRead<>(
+                  List.of(RangeRead.select(state, request, state)), List::getFirst, close));
+    }
+
+    public static Query<TxnResponse> of(TxnRequest request) {
+      return new Query<>((state, close) -> begin(state, request, close));
+    }
+  }
+
+  /// The response to a query; null if it needs more than a number of keys or bytes.
+  public <R> @Nullable R readSmall(Query<R> query, int maxKeys, long maxBytes) {
+    return this.<@Nullable R>read(
+        false, committed -> query.begin.apply(committed, () -> {}).small(maxKeys, maxBytes));
+  }
+
+  /// Begins a read in slices, which no compaction affects until it is closed.
+  ///
+  /// @return null if a compaction has overtaken this view, so that the caller needs a newer one
+  public <R> @Nullable StoreRead<R> tryOpen(Query<R> query) {
+    var pinned = store.pin(state);
+    if (pinned == null) {
+      return null;
+    }
+    try {
+      return query.begin.apply(pinned, pinned::close);
+    } catch (RuntimeException | Error failed) {
+      pinned.close();
+      throw failed;
+    }
   }
 
   /// The key-value pair that a key had before a store revision; null if the key did not exist, or
@@ -235,7 +264,7 @@ public final class View {
   /// newest state.
   ///
   /// @param fixed whether the request names a revision; it then fails instead
-  private <T> T read(boolean fixed, Function<CommittedState, T> read) {
+  private <T extends @Nullable Object> T read(boolean fixed, Function<CommittedState, T> read) {
     CommittedState committed = state;
     while (true) {
       try {
@@ -249,25 +278,34 @@ public final class View {
     }
   }
 
-  private static TxnResponse txn(ReadState readState, TxnRequest request, ReadBudget.Share memory) {
-    TxnPlan plan = TxnPlan.of(readState, request, new ReadLimit());
-    plan.check(readState, LeaseCheck.NONE);
-    return new TxnRun(operation -> runOperation(readState, operation, memory))
-        .run(plan)
-        .setHeader(RangeRead.header(readState.revision()))
-        .build();
+  private static StoreRead<TxnResponse> begin(ReadState state, TxnRequest request, Runnable close) {
+    TxnPlan plan = TxnPlan.of(state, request, new ReadLimit());
+    plan.check(state, LeaseCheck.NONE);
+    var ranges = new ArrayList<RangeSelection>();
+    select(state, plan, ranges);
+    return new StoreRead<>(
+        ranges,
+        responses -> {
+          var each = responses.iterator();
+          return new TxnRun(_ -> ResponseOp.newBuilder().setResponseRange(each.next()).build())
+              .run(plan)
+              .setHeader(RangeRead.header(state.revision()))
+              .build();
+        },
+        close);
   }
 
-  private static ResponseOp runOperation(
-      ReadState readState, RequestOp operation, ReadBudget.Share memory) {
-    return switch (operation.getRequestCase()) {
-      case REQUEST_RANGE ->
-          ResponseOp.newBuilder()
-              .setResponseRange(RangeRead.run(readState, operation.getRequestRange(), memory))
-              .build();
-      case REQUEST_PUT, REQUEST_DELETE_RANGE, REQUEST_TXN, REQUEST_NOT_SET ->
-          throw new IllegalArgumentException("not read-only: " + operation.getRequestCase());
-    };
+  private static void select(ReadState state, TxnPlan plan, List<RangeSelection> ranges) {
+    var nested = plan.nested().iterator();
+    for (RequestOp operation : plan.operations()) {
+      switch (operation.getRequestCase()) {
+        case REQUEST_RANGE ->
+            ranges.add(RangeRead.select(state, operation.getRequestRange(), state));
+        case REQUEST_TXN -> select(state, nested.next(), ranges);
+        case REQUEST_PUT, REQUEST_DELETE_RANGE, REQUEST_NOT_SET ->
+            throw new IllegalArgumentException("not read-only: " + operation.getRequestCase());
+      }
+    }
   }
 
   private static int crc(ReadState readState) {

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ObjIntConsumer;
 import java.util.function.ToLongFunction;
 import sampo.etcd.KeyRange;
+import sampo.fairness.Backlog;
 import sampo.memory.ClientMemory;
 import sampo.state.mvcc.RevisionEvents;
 import sampo.state.mvcc.Store;
@@ -67,6 +68,11 @@ public final class Hub {
 
   WatchLimits limits() {
     return limits;
+  }
+
+  /// The streams that wait to read old events from the store.
+  public Backlog catchUpBacklog() {
+    return catchUps.backlog();
   }
 
   CatchUpScheduler catchUps() {

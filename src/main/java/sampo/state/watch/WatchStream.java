@@ -9,6 +9,7 @@ import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
+import sampo.fairness.Flow;
 import sampo.state.mvcc.Store;
 
 /// One watch stream of a client: executes its requests and sends events until it is closed. How
@@ -40,19 +41,21 @@ public final class WatchStream {
       LongFunction<ResponseHeader> headers,
       WatchPermission permission,
       Executor thread) {
-    this(hub, sink, headers, permission, thread, "");
+    this(hub, sink, headers, permission, thread, "", Flow.LOCAL);
   }
 
   /// Opens a stream.
   ///
   /// @param client the address of the client, for operators
+  /// @param flow by which the stream gets its share of the reads of old events
   public WatchStream(
       Hub hub,
       ResponseSink sink,
       LongFunction<ResponseHeader> headers,
       WatchPermission permission,
       Executor thread,
-      String client) {
+      String client,
+      Flow flow) {
     this.mark = new StreamMark(client, this::wake);
     this.hub = hub;
     this.store = hub.store();
@@ -60,7 +63,7 @@ public final class WatchStream {
     this.responses = new WatchResponses(sink, headers, hub.limits().fragmentBytes());
     this.permission = permission;
     this.thread = thread;
-    this.catchUp = hub.catchUps().forStream(thread, this::run, this::fail);
+    this.catchUp = hub.catchUps().forStream(flow, thread, this::run, this::fail);
     this.watchers = new StreamWatchers(hub, sink, responses, mark, catchUp, permission);
     hub.open(mark);
   }
@@ -145,6 +148,7 @@ public final class WatchStream {
   /// Ends the stream after its client has gone.
   public void close() {
     closed = true;
+    catchUp.close();
     watchers.close();
     hub.close(mark);
   }

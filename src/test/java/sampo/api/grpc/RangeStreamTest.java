@@ -123,26 +123,6 @@ final class RangeStreamTest {
   }
 
   @Test
-  void theMemoryOfALargeResponseIsReleasedAfterSending() {
-    port.fill(50, 100_000);
-    assertThat(kv.range(ALL).getKvsCount()).isEqualTo(50);
-    await().until(() -> member.budget().held() == 0);
-    var txn =
-        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(ALL)).build();
-    assertThat(kv.txn(txn).getResponses(0).getResponseRange().getKvsCount()).isEqualTo(50);
-    await().until(() -> member.budget().held() == 0);
-  }
-
-  @Test
-  void responsesOverTheMemoryLimitAreRefusedWithAdvice() {
-    port.fill(66, 1 << 20);
-    assertThatThrownBy(() -> kv.range(ALL))
-        .hasMessageStartingWith("RESOURCE_EXHAUSTED: sampo: an answer of 67 MiB is more than")
-        .hasMessageEndingWith("ask for pages (limit) or use RangeStream");
-    assertThat(kv.range(ALL.toBuilder().setLimit(2).build()).getCount()).isEqualTo(66);
-  }
-
-  @Test
   void transactionsNestedTooDeepAreRefusedBeforeTheyReachTheLog() {
     for (int depth : List.of(41, 47, 48, 49, 60, 200)) {
       assertThatThrownBy(() -> kv.txn(nested(depth))).as("depth %d", depth).isNotNull();

@@ -17,6 +17,7 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
+import sampo.fairness.Flow;
 import sampo.memory.MemoryBudget;
 import sampo.memory.RequestMemory;
 
@@ -55,12 +56,18 @@ public final class BodyFlowControl implements Http2LocalFlowController {
   /// The number of ticks without a byte after which a message is given up if others wait.
   private static final int MAX_IDLE_TICKS = 5;
 
+  /// The calls of a connection with more are the first to be rejected when memory is tight.
+  private static final int LIGHT_CALLS = 32;
+
   /// A call that can be refused before its request is complete.
   interface Call {
     void refuse(Status status);
 
     /// A request has begun to arrive. This class now limits its time.
     default void arriving() {}
+
+    /// The sender of the request.
+    Flow flow();
   }
 
   private final GrpcHttp2ConnectionHandler handler;
@@ -110,11 +117,22 @@ public final class BodyFlowControl implements Http2LocalFlowController {
 
   /// Notes the call of the newest stream. To be called when the call begins, before its first
   /// message.
-  void begin(Call call) {
+  @Nullable Http2Stream begin(Call call) {
     var stream = connection.stream(connection.remote().lastStreamCreated());
     if (stream != null) {
       stream.setProperty(callKey, call);
     }
+    return stream;
+  }
+
+  /// Whether the connection has few calls.
+  boolean isLight() {
+    return connection.numActiveStreams() <= LIGHT_CALLS;
+  }
+
+  /// The way to send frames on a stream of this connection.
+  ChunkedSend.Target target(Http2Stream stream) {
+    return new ChunkedSend.Target(context(), handler.encoder(), stream);
   }
 
   /// A client may allow any number of headers that the member keeps to repeat them by their
@@ -258,7 +276,7 @@ public final class BodyFlowControl implements Http2LocalFlowController {
         if (call != null) {
           call.arriving();
         }
-        if (memory.begin()) {
+        if (memory.begin(isLight())) {
           unfinished = true;
           large = length > WINDOW_BYTES - PREFIX_BYTES;
           startTicks();
@@ -272,9 +290,11 @@ public final class BodyFlowControl implements Http2LocalFlowController {
     /// send the message.
     private void claimMemory() throws Http2Exception {
       var loop = context().executor();
-      var open = memory.budget().claim(length, () -> loop.execute(this::grantedLater));
+      Call call = stream.getProperty(callKey);
+      var flow = call == null ? Flow.LOCAL : call.flow();
+      var open = memory.budget().claim(length, flow, () -> loop.execute(this::grantedLater));
       claim = open;
-      if (open.isGranted()) {
+      if (open.isImmediate()) {
         letSend();
       }
     }

@@ -40,8 +40,9 @@ final class CallTraces {
   /// Ends a trace.
   ///
   /// @param response null if there is none
-  static void end(Trace trace, Status status, @Nullable MessageLite response) {
-    trace.ended(response, result(status), response == null ? 0 : response.getSerializedSize());
+  /// @param bytes the size of the response
+  static void end(Trace trace, Status status, @Nullable MessageLite response, int bytes) {
+    trace.ended(response, result(status), bytes);
   }
 
   /// The text of etcd's error, or the name of the status.

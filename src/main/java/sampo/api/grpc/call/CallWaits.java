@@ -4,6 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.ServerCall;
 import org.jspecify.annotations.Nullable;
 import sampo.memory.ClientWaits;
+import sampo.service.request.LargeRead;
 
 /// The calls of gRPC that wait for their client. Calls within this process have no connection, and
 /// so nothing to end.
@@ -21,6 +22,12 @@ public final class CallWaits {
   static ClientWaits.@Nullable Wait begin(ServerCall<?, ?> call, long bytes) {
     var waits = call.getAttributes().get(OF_CONNECTION);
     return waits == null ? null : waits.begin(bytes, false);
+  }
+
+  /// Whether the client of a call's connection has more than a chunk to read.
+  static boolean isBehind(ServerCall<?, ?> call) {
+    var waits = call.getAttributes().get(OF_CONNECTION);
+    return waits != null && waits.waitingBytes() > LargeRead.CHUNK_BYTES;
   }
 
   /// Begins to wait for the client of a stream, which may be slow unless memory is scarce.

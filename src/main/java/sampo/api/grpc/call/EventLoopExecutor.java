@@ -8,18 +8,20 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.api.EventLoops;
 import sampo.raft.proposal.WakeOnce;
 
-/// Runs tasks on the thread of an event loop. Tasks from other threads are collected in a queue, so
-/// that many of them cost one wake-up of the event loop.
+/// Runs the tasks of one connection on the thread of its event loop. Tasks from other threads are
+/// collected in a queue, so that many of them cost one wake-up of the event loop. The queue is
+/// served for one turn at a time, so that thousands of responses do not hold up another connection.
 public final class EventLoopExecutor implements Executor {
 
-  /// The attribute of a connection's calls that holds the executor of its event loop.
+  /// The attribute of a connection's calls that holds its executor.
   public static final Attributes.Key<EventLoopExecutor> OF_CONNECTION =
       Attributes.Key.create("event-loop-executor");
 
   private static final Logger LOGGER = LoggerFactory.getLogger(EventLoopExecutor.class);
-  private static final int CHUNK = 1024;
+  private static final int CHUNK = 32;
 
   private final EventLoop loop;
   private final MpscUnboundedArrayQueue<Runnable> queue = new MpscUnboundedArrayQueue<>(CHUNK);
@@ -37,14 +39,24 @@ public final class EventLoopExecutor implements Executor {
     return executor == null ? Runnable::run : executor;
   }
 
+  /// As [#of], but a task always waits for the connection's next turn.
+  static Executor laterOf(ServerCall<?, ?> call) {
+    var executor = call.getAttributes().get(OF_CONNECTION);
+    return executor == null ? Runnable::run : executor::later;
+  }
+
   /// Runs a task on the event loop: immediately if called there, otherwise soon. If the event loop
   /// has ended, its connections are closed and the task is dropped.
   @Override
   public void execute(Runnable task) {
     if (loop.inEventLoop()) {
       task.run();
-      return;
+    } else {
+      later(task);
     }
+  }
+
+  private void later(Runnable task) {
     queue.add(task);
     wake.added();
   }
@@ -52,12 +64,15 @@ public final class EventLoopExecutor implements Executor {
   private void runQueued() {
     wake.beforeTake();
     // Tasks added from now on wait for the next run, so that the loop can serve its sockets.
+    long turnEnds = System.nanoTime() + EventLoops.TURN_NANOS / 2;
     for (int left = queue.size(); left > 0; left--) {
       var task = queue.poll();
       if (task == null) {
         return;
       }
       runOne(task);
+      // gRPC takes the other half of the turn to write the responses.
+      left = left > 1 && System.nanoTime() - turnEnds < 0 ? left : 0;
     }
     if (!queue.isEmpty()) {
       wake.added();

@@ -71,21 +71,32 @@ public final class ServiceBuilder {
   /// Adds a unary method.
   public <Q extends Message, R extends Message> ServiceBuilder unary(
       MethodDescriptor<Q, R> descriptor, UnaryCall.Handler<Q, R> handler) {
-    return unary(descriptor, handler, false);
+    return unary(descriptor, descriptor, handler, UnaryCall.Kind.PLAIN);
+  }
+
+  /// Adds a unary method whose large responses are sent in chunks. The handler must return the
+  /// response of its service unchanged.
+  public <Q extends Message, R extends Message> ServiceBuilder chunkedUnary(
+      MethodDescriptor<Q, R> descriptor, UnaryCall.Handler<Q, R> handler) {
+    // The same on the wire. gRPC would not let a unary call end without a message of its own.
+    var served = descriptor.toBuilder().setType(MethodDescriptor.MethodType.SERVER_STREAMING);
+    return unary(descriptor, served.build(), handler, UnaryCall.Kind.CHUNKED);
   }
 
   /// Adds a unary method whose response may wait for other clients without limit, as that of Lock
   /// does. On shutdown its calls are ended instead of awaited.
   public <Q extends Message, R extends Message> ServiceBuilder blockingUnary(
       MethodDescriptor<Q, R> descriptor, UnaryCall.Handler<Q, R> handler) {
-    return unary(descriptor, handler, true);
+    return unary(descriptor, descriptor, handler, UnaryCall.Kind.BLOCKING);
   }
 
   private <Q extends Message, R extends Message> ServiceBuilder unary(
-      MethodDescriptor<Q, R> descriptor, UnaryCall.Handler<Q, R> handler, boolean blocking) {
-    var method = new UnaryCall.MethodContext<>(handler, blocking, context, metrics(descriptor));
-    service.addMethod(
-        decoding(descriptor), (call, headers) -> new UnaryCall<>(method, call, headers));
+      MethodDescriptor<Q, R> descriptor,
+      MethodDescriptor<Q, R> served,
+      UnaryCall.Handler<Q, R> handler,
+      UnaryCall.Kind kind) {
+    var method = new UnaryCall.MethodContext<>(handler, kind, context, metrics(descriptor));
+    service.addMethod(decoding(served), (call, headers) -> new UnaryCall<>(method, call, headers));
     return this;
   }
 

@@ -8,8 +8,8 @@ import io.grpc.Status;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
+import sampo.fairness.Flow;
 import sampo.memory.ClientWaits;
-import sampo.memory.MemoryBudget;
 import sampo.metrics.GrpcMetrics;
 import sampo.service.request.Caller;
 import sampo.service.request.RequestListener;
@@ -58,6 +58,7 @@ final class StreamCall<Q extends Message, R extends MessageLite>
   private final Runnable stopped = this::onStopped;
   private final RequestListener<Q> listener;
   private final StreamTraces traces;
+  private final Caller caller;
   private boolean headersSent;
   private boolean ended;
 
@@ -67,8 +68,8 @@ final class StreamCall<Q extends Message, R extends MessageLite>
   /// The memory of the responses since the client was last known to have read most of them.
   private long taken;
 
-  /// The wait for memory, while there is none.
-  private MemoryBudget.@Nullable Claim room;
+  private final Runnable roomFound = this::onRoomFound;
+  private boolean awaitsRoom;
 
   private StreamCall(
       MethodContext<Q, R> method,
@@ -81,9 +82,9 @@ final class StreamCall<Q extends Message, R extends MessageLite>
     this.eventLoop = EventLoopExecutor.of(call);
     var connection = call.getAttributes().get(BodyFlowControl.OF_CONNECTION);
     if (connection != null) {
-      connection.begin(this);
+      var _ = connection.begin(this);
     }
-    var caller = Callers.of(call, headers, eventLoop);
+    this.caller = Callers.of(call, headers, eventLoop);
     this.traces = new StreamTraces(method.context.checks().member(), call, caller);
     this.listener = method.handler.open(this, caller);
     if (CallChecks.requiresLeader(headers)) {
@@ -147,6 +148,11 @@ final class StreamCall<Q extends Message, R extends MessageLite>
   @Override
   public void onReady() {
     giveBack();
+    // gRPC calls this while it writes, and would write all that a stream sends from here too.
+    EventLoopExecutor.laterOf(call).execute(this::resume);
+  }
+
+  private void resume() {
     if (!ended) {
       listener.ready();
     }
@@ -170,9 +176,8 @@ final class StreamCall<Q extends Message, R extends MessageLite>
 
   private void completed() {
     giveBack();
-    if (room != null) {
-      room.release();
-      room = null;
+    if (awaitsRoom) {
+      var _ = method.context.memory().calls().cancel(roomFound);
     }
     method.context.memory().endCall(true, 0);
     if (!isEndless()) {
@@ -209,28 +214,28 @@ final class StreamCall<Q extends Message, R extends MessageLite>
     return !ended && call.isReady() && hasMemory();
   }
 
-  /// Whether there is memory for another response. If not, the listener is told when there is.
+  /// Whether there is memory for another response. If not, the listener is told when there is. The
+  /// last memory is for clients that have read what they were sent.
   private boolean hasMemory() {
     var budget = method.context.memory().calls();
-    if (room == null && budget.isFull()) {
-      var claim = budget.claim(1, () -> eventLoop.execute(this::resume));
-      if (claim.isGranted()) {
-        claim.release();
-      } else {
-        room = claim;
-      }
+    if (!awaitsRoom && budget.isTight() && (budget.isFull() || CallWaits.isBehind(call))) {
+      awaitsRoom = budget.awaitRoom(roomFound);
     }
-    return room == null;
+    return !awaitsRoom;
   }
 
-  private void resume() {
-    if (room != null) {
-      room.release();
-      room = null;
-      if (!ended) {
-        listener.ready();
-      }
-    }
+  private void onRoomFound() {
+    EventLoopExecutor.laterOf(call)
+        .execute(
+            () -> {
+              awaitsRoom = false;
+              resume();
+            });
+  }
+
+  @Override
+  public Flow flow() {
+    return caller.flow(method.context.checks().member().permissions());
   }
 
   /// Counts a response unless the client reads as fast as the member sends.

@@ -6,16 +6,22 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
+import sampo.fairness.Flow;
+import sampo.fairness.Priority;
 import sampo.insight.Trace;
 import sampo.memory.ClientWaits;
 import sampo.metrics.GrpcMetrics;
 import sampo.metrics.SlowCalls;
 import sampo.service.request.Caller;
+import sampo.service.request.LargeRead;
+import sampo.state.mvcc.read.KeyValueSource;
 
 /// A unary call: one request, one response. It runs on the event loop of its connection; only the
 /// response may become ready on another thread.
@@ -27,6 +33,7 @@ import sampo.service.request.Caller;
 /// - the task that sends the response on the event loop ([#run]),
 /// - the [Caller.Completion] that tells the service when the response has left memory
 ///   ([#whenCompleted]),
+/// - the transport that takes the key-values of a large response ([#insert]),
 /// - the call that is refused when there is no memory for its request ([#refuse]).
 ///
 /// @param <Q> the request
@@ -36,6 +43,7 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
     implements BiConsumer<@Nullable R, @Nullable Throwable>,
         Runnable,
         Caller.Completion,
+        Caller.Chunks,
         BodyFlowControl.Call {
 
   /// A message up to this size is part of [ClientMemory#CALL_BYTES].
@@ -47,15 +55,24 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
     CompletableFuture<R> call(Q request, Caller caller);
   }
 
+  enum Kind {
+    PLAIN,
+    /// The response may wait for other clients without limit, as that of Lock does.
+    BLOCKING,
+    /// A large response is sent in chunks ([ChunkedSend]).
+    CHUNKED
+  }
+
   /// The objects that all calls of one method share.
-  ///
-  /// @param blocking whether the response may wait for other clients without limit, as that of Lock
-  ///   does
   record MethodContext<Q extends Message, R>(
       Handler<Q, R> handler,
-      boolean blocking,
+      Kind kind,
       ServiceBuilder.Context context,
       GrpcMetrics.Method metrics) {
+
+    boolean blocking() {
+      return kind == Kind.BLOCKING;
+    }
 
     SlowCalls slow() {
       return context.metrics().slow();
@@ -68,6 +85,12 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
   private final Executor eventLoop;
   private final long began;
   private final @Nullable Runnable stop;
+  private final @Nullable BodyFlowControl connection;
+  private final @Nullable Http2Stream stream;
+  private List<KeyValueSource> omitted = List.of();
+  private @Nullable Executor reader;
+  private @Nullable ChunkedSend sending;
+  private int sentBytes;
   private @Nullable ReceivedRequest<Q> received;
   private int receivedBytes;
   private @Nullable CompletableFuture<R> answer;
@@ -89,19 +112,19 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
     this.headers = headers;
     this.eventLoop = EventLoopExecutor.of(call);
     this.began = method.metrics.started();
-    this.stop = method.blocking ? this::closeForShutdown : null;
+    this.stop = method.blocking() ? this::closeForShutdown : null;
     if (stop == null) {
       method.context.inFlight().begin();
     } else {
       method.context.inFlight().add(stop);
     }
-    var connection = call.getAttributes().get(BodyFlowControl.OF_CONNECTION);
-    if (connection != null) {
-      connection.begin(this);
-    }
+    this.connection = call.getAttributes().get(BodyFlowControl.OF_CONNECTION);
+    this.stream = connection == null ? null : connection.begin(this);
     // One more than expected, so that a second request is noticed and refused.
     call.request(2);
-    if (method.context.memory().beginCall(method.blocking)) {
+    var memory = method.context.memory();
+    boolean isHeavy = connection != null && !connection.isLight();
+    if (memory.beginCall(method.blocking()) && !(isHeavy && memory.calls().isTight())) {
       wait = CallWaits.begin(call, 0);
     } else {
       close(GrpcStatus.of(EtcdError.TOO_MANY_REQUESTS));
@@ -111,6 +134,12 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
   @Override
   public void arriving() {
     endWait();
+  }
+
+  @Override
+  public Flow flow() {
+    var permissions = method.context.checks().member().permissions();
+    return Callers.of(call, headers, eventLoop).flow(permissions);
   }
 
   private void endWait() {
@@ -165,9 +194,12 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
   }
 
   private void serve(Q message) {
-    var caller = Callers.of(call, headers, eventLoop, this);
+    var passed =
+        method.kind == Kind.CHUNKED && stream == null ? PassedCompletion.of(headers) : null;
+    var caller = Callers.of(call, headers, eventLoop, passed == null ? this : passed);
     var member = method.context.checks().member();
-    trace = CallTraces.begin(member, call, message, caller, receivedBytes, began, method.blocking);
+    trace =
+        CallTraces.begin(member, call, message, caller, receivedBytes, began, method.blocking());
     var refused = method.context.checks().refuse(headers, message);
     if (refused != null) {
       close(GrpcStatus.of(refused));
@@ -207,6 +239,9 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
     if (answer != null) {
       answer.cancel(false);
     }
+    if (sending != null) {
+      sending.cancel();
+    }
   }
 
   /// The response has been sent, or the call has failed.
@@ -214,10 +249,10 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
   public void onComplete() {
     endWait();
     if (trace != null) {
-      CallTraces.end(trace, status, response);
+      CallTraces.end(trace, status, response, sentBytes);
       trace = null;
     }
-    method.context.memory().endCall(method.blocking, taken);
+    method.context.memory().endCall(method.blocking(), taken);
     if (stop == null) {
       method.context.inFlight().end();
     } else {
@@ -252,6 +287,18 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
     next.run();
   }
 
+  @Override
+  public Caller.@Nullable Chunks chunks() {
+    return method.kind == Kind.CHUNKED && stream != null ? this : null;
+  }
+
+  /// Called before [#accept], on the same thread.
+  @Override
+  public void insert(List<KeyValueSource> keyValues, Executor with) {
+    omitted = keyValues;
+    reader = with;
+  }
+
   /// The response is ready. Called on any thread.
   @Override
   public void accept(@Nullable R result, @Nullable Throwable broken) {
@@ -276,10 +323,44 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
       if (!isCounted()) {
         take(response.getSerializedSize());
       }
-      call.sendHeaders(new Metadata());
-      call.sendMessage(response);
-      method.metrics.sent(response.getSerializedSize());
-      close(Status.OK);
+      sentBytes = response.getSerializedSize();
+      boolean isLarge = reader != null || sentBytes > 2 * LargeRead.CHUNK_BYTES;
+      if (isLarge && method.kind == Kind.CHUNKED && connection != null && stream != null) {
+        sendInChunks(response, connection.target(stream));
+      } else {
+        call.sendHeaders(new Metadata());
+        call.sendMessage(response);
+        method.metrics.sent(sentBytes);
+        close(Status.OK);
+      }
+    }
+  }
+
+  private void sendInChunks(R outline, ChunkedSend.Target target) {
+    var chunks = new ProtobufChunks(outline, omitted, target.context().alloc());
+    omitted = List.of();
+    if (chunks.bytes() > Integer.MAX_VALUE) {
+      close(
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "grpc: trying to send message larger than max (%d vs. %d)"
+                  .formatted(chunks.bytes(), Integer.MAX_VALUE)));
+      return;
+    }
+    sentBytes = (int) chunks.bytes();
+    var threads = method.context.checks().member().bulkReads();
+    var flow = flow();
+    Executor with = reader != null ? reader : task -> threads.execute(task, flow, Priority.BULK);
+    call.sendHeaders(new Metadata());
+    sending = new ChunkedSend(call, target, with, this::closeAfterChunks);
+    sending.start(chunks);
+  }
+
+  private void closeAfterChunks(Status with) {
+    if (!ended) {
+      if (with.isOk()) {
+        method.metrics.sent(sentBytes);
+      }
+      close(with);
     }
   }
 
@@ -300,7 +381,7 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
     ended = true;
     status = with;
     endWait();
-    wait = CallWaits.begin(call, response == null ? 0 : response.getSerializedSize());
+    wait = CallWaits.begin(call, sending == null ? sentBytes : 0);
     call.close(status, new Metadata());
     method.metrics.handled(status.getCode().value(), began);
     if (method.slow().isSlow(began)) {
@@ -314,7 +395,7 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
         status.getCode().name(),
         receivedBytes,
-        response == null ? 0 : response.getSerializedSize(),
+        sentBytes,
         trace == null ? "" : trace.summary());
   }
 }

@@ -5,18 +5,14 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpScheme;
 import io.netty.util.AsciiString;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
 import sampo.api.grpc.call.BodyFlowControl;
-import sampo.api.grpc.call.EventLoopExecutor;
 import sampo.memory.ClientMemory;
 import sampo.tls.LiveTls;
 
@@ -34,7 +30,6 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
 
   private final InternalProtocolNegotiator.ProtocolNegotiator plain =
       InternalProtocolNegotiators.serverPlaintext();
-  private final Map<EventLoop, EventLoopExecutor> executors = new ConcurrentHashMap<>();
   private final @Nullable Consumer<ChannelPipeline> http1;
   private final Duration firstBytesTimeout;
   private final @Nullable LiveTls tls;
@@ -90,15 +85,11 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
             ? "gRPC " + tls + ", HTTP/1.1 has ports of its own"
             : "gRPC and HTTP/1.1 " + tls;
     return new ProtocolSniffer(
-        http2, bodies, memory, this::executor, http1, firstBytesTimeout, connections, protocols);
+        http2, bodies, memory, http1, firstBytesTimeout, connections, protocols);
   }
 
   @Override
   public void close() {
     plain.close();
-  }
-
-  private EventLoopExecutor executor(EventLoop loop) {
-    return executors.computeIfAbsent(loop, EventLoopExecutor::new);
   }
 }

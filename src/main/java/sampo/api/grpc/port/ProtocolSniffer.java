@@ -7,7 +7,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;
@@ -16,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
 import sampo.api.grpc.call.BodyFlowControl;
@@ -34,7 +32,6 @@ final class ProtocolSniffer extends FirstBytesDecoder {
   private final ChannelHandler http2;
   private final BodyFlowControl bodies;
   private final ClientMemory memory;
-  private final Function<EventLoop, EventLoopExecutor> executors;
   private final @Nullable Consumer<ChannelPipeline> http1;
   private final ConnectionLimit connections;
   private final String protocols;
@@ -42,7 +39,6 @@ final class ProtocolSniffer extends FirstBytesDecoder {
   /// @param http2 the handler for connections that speak HTTP/2
   /// @param bodies the flow control of such a connection
   /// @param memory the memory of clients
-  /// @param executors the executor of each event loop
   /// @param http1 adds the handlers for HTTP/1 to a pipeline; null to refuse HTTP/1
   /// @param timeout for the first bytes
   /// @param connections decides whether a connection is served
@@ -51,7 +47,6 @@ final class ProtocolSniffer extends FirstBytesDecoder {
       ChannelHandler http2,
       BodyFlowControl bodies,
       ClientMemory memory,
-      Function<EventLoop, EventLoopExecutor> executors,
       @Nullable Consumer<ChannelPipeline> http1,
       Duration timeout,
       ConnectionLimit connections,
@@ -61,7 +56,6 @@ final class ProtocolSniffer extends FirstBytesDecoder {
     this.http2 = http2;
     this.bodies = bodies;
     this.memory = memory;
-    this.executors = executors;
     this.http1 = http1;
     this.protocols = protocols;
   }
@@ -106,7 +100,9 @@ final class ProtocolSniffer extends FirstBytesDecoder {
     var negotiation = negotiation();
     var attributes =
         InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
-            .set(EventLoopExecutor.OF_CONNECTION, executors.apply(context.channel().eventLoop()))
+            .set(
+                EventLoopExecutor.OF_CONNECTION,
+                new EventLoopExecutor(context.channel().eventLoop()))
             .set(CallWaits.OF_CONNECTION, new ClientWaits(context.channel(), memory))
             .set(BodyFlowControl.OF_CONNECTION, bodies)
             .build();

@@ -13,11 +13,11 @@ public final class KvService {
   public static ServerServiceDefinition create(Kv kv, ServiceBuilder.Context context) {
     return new ServiceBuilder(KVGrpc.SERVICE_NAME, context)
         .count(KVGrpc.getServiceDescriptor())
-        .unary(KVGrpc.getRangeMethod(), kv::range)
+        .chunkedUnary(KVGrpc.getRangeMethod(), kv::range)
         .finiteStream(KVGrpc.getRangeStreamMethod(), kv::rangeStream)
         .unary(KVGrpc.getPutMethod(), kv::put)
-        .unary(KVGrpc.getDeleteRangeMethod(), kv::deleteRange)
-        .unary(KVGrpc.getTxnMethod(), kv::txn)
+        .chunkedUnary(KVGrpc.getDeleteRangeMethod(), kv::deleteRange)
+        .chunkedUnary(KVGrpc.getTxnMethod(), kv::txn)
         .unary(KVGrpc.getCompactMethod(), kv::compact)
         .build();
   }

@@ -1,0 +1,99 @@
+package sampo.state.mvcc.read;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import sampo.etcd.KeyRange;
+import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.state.mvcc.index.IndexNode;
+import sampo.state.mvcc.index.KeyRevision;
+
+/// One pass over the keys of a range that pass the filters of a request. It can stop after any key
+/// and continue later, as long as the index does not change.
+final class KeyWalk {
+
+  /// A key in the range, with its revision at the requested store revision.
+  ///
+  /// @param position the number of hits before it in this pass
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Hit(byte[] key, KeyRevision keyRevision, long position) {}
+
+  /// Receives the hits.
+  @FunctionalInterface
+  interface Visitor {
+    void visit(Hit hit);
+  }
+
+  private final IndexNode index;
+  private final RangeRequest request;
+  private final long revision;
+  private final boolean descending;
+  private final long most;
+  private final boolean isOneKey;
+  private byte[] from;
+  private byte @Nullable [] to;
+  private long hits;
+  private boolean done;
+
+  /// @param most the number of hits after which the pass ends
+  KeyWalk(IndexNode index, RangeRequest request, long revision, boolean descending, long most) {
+    this.index = index;
+    this.request = request;
+    this.revision = revision;
+    this.descending = descending;
+    this.most = most;
+    var range = KeyRange.of(request.getKey(), request.getRangeEnd());
+    this.isOneKey = range instanceof KeyRange.OneKey;
+    switch (range) {
+      case KeyRange.OneKey(var key) -> from = key.toByteArray();
+      case KeyRange.Span span -> {
+        from = span.fromBytes();
+        to = span.toBytes();
+      }
+    }
+  }
+
+  /// Visits keys until the effort is spent.
+  ///
+  /// @return whether the pass is complete
+  boolean proceed(Effort effort, Visitor visitor) {
+    if (done) {
+      return true;
+    }
+    if (isOneKey) {
+      var history = index.get(from);
+      var keyRevision = history == null ? null : history.at(revision);
+      done = keyRevision == null || visit(from, keyRevision, effort, visitor) || done;
+    } else {
+      IndexNode.Visitor each = (key, keyRevision) -> visit(key, keyRevision, effort, visitor);
+      boolean reachedEnd =
+          descending
+              ? index.descend(from, to, revision, each)
+              : index.ascend(from, to, revision, each);
+      done |= reachedEnd;
+    }
+    return done;
+  }
+
+  private boolean visit(byte[] key, KeyRevision keyRevision, Effort effort, Visitor visitor) {
+    if (effort.isSpent()) {
+      if (descending && !isOneKey) {
+        to = Arrays.copyOf(key, key.length + 1);
+      } else {
+        from = key;
+      }
+      return false;
+    }
+    effort.visitKey();
+    if (isWithin(keyRevision.main(), request.getMinModRevision(), request.getMaxModRevision())
+        && isWithin(
+            keyRevision.create(), request.getMinCreateRevision(), request.getMaxCreateRevision())) {
+      visitor.visit(new Hit(key, keyRevision, hits++));
+      done = hits >= most;
+    }
+    return !done;
+  }
+
+  private static boolean isWithin(long revision, long min, long max) {
+    return (min == 0 || revision >= min) && (max == 0 || revision <= max);
+  }
+}

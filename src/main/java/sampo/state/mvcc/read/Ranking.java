@@ -1,0 +1,67 @@
+package sampo.state.mvcc.read;
+
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.state.mvcc.read.KeyWalk.Hit;
+
+/// The first hits of a range in the sort order of a request. It holds no more hits than the
+/// response has. Hits that compare as equal stay in key order.
+final class Ranking {
+
+  /// @param value empty unless the request sorts by value
+  private record Entry(Hit hit, ByteString value) {}
+
+  private final long limit;
+  private final Comparator<Entry> order;
+  private final PriorityQueue<Entry> lastFirst;
+
+  Ranking(RangeRequest request, long limit) {
+    Comparator<Entry> ascending =
+        switch (request.getSortTarget()) {
+          case VERSION -> Comparator.comparingLong(entry -> entry.hit.keyRevision().version());
+          case CREATE -> Comparator.comparingLong(entry -> entry.hit.keyRevision().create());
+          case MOD -> Comparator.comparingLong(entry -> entry.hit.keyRevision().main());
+          case VALUE -> (one, other) -> compare(one.value, other.value);
+          case KEY, UNRECOGNIZED -> (_, _) -> 0;
+        };
+    Comparator<Entry> byTarget =
+        switch (request.getSortOrder()) {
+          case NONE, ASCEND -> ascending;
+          case DESCEND -> ascending.reversed();
+          case UNRECOGNIZED -> (_, _) -> 0;
+        };
+    this.limit = limit;
+    this.order = byTarget.thenComparingLong(entry -> entry.hit.position());
+    this.lastFirst = new PriorityQueue<>(order.reversed());
+  }
+
+  /// Compares unsigned bytes. Values often share a long prefix, which `mismatch` skips quickly.
+  private static int compare(ByteString one, ByteString other) {
+    ByteBuffer left = one.asReadOnlyByteBuffer().slice();
+    ByteBuffer right = other.asReadOnlyByteBuffer().slice();
+    int at = left.mismatch(right);
+    return at < 0 || at == one.size() || at == other.size()
+        ? Integer.compare(one.size(), other.size())
+        : Byte.compareUnsigned(left.get(at), right.get(at));
+  }
+
+  void add(Hit hit, ByteString value) {
+    var entry = new Entry(hit, value);
+    if (lastFirst.size() < limit) {
+      lastFirst.add(entry);
+    } else if (order.compare(entry, lastFirst.element()) < 0) {
+      lastFirst.remove();
+      lastFirst.add(entry);
+    }
+  }
+
+  /// Removes the last hit in the sort order; null if none is left.
+  @Nullable Hit pollLast() {
+    var last = lastFirst.poll();
+    return last == null ? null : last.hit;
+  }
+}

@@ -1,0 +1,46 @@
+package sampo.api.grpc.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.nio.NioIoHandler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import sampo.api.EventLoops;
+
+final class EventLoopExecutorTest {
+
+  private static void work() {
+    long began = System.nanoTime();
+    while (System.nanoTime() - began < EventLoops.TURN_NANOS / 10) {
+      Thread.onSpinWait();
+    }
+  }
+
+  /// A slower machine only makes the turn of the heavy connection end sooner.
+  @Test
+  void theResponsesOfOneConnectionDoNotHoldUpThatOfAnother() {
+    var loops = EventLoops.start("test", 1, NioIoHandler.newFactory());
+    var loop = loops.group().next();
+    var queued = new CompletableFuture<Boolean>();
+    loop.execute(queued::join);
+    var heavy = new EventLoopExecutor(loop);
+    var sent = new AtomicInteger();
+    for (int i = 0; i < 200; i++) {
+      heavy.execute(
+          () -> {
+            work();
+            sent.incrementAndGet();
+          });
+    }
+    var before = new CompletableFuture<Integer>();
+    new EventLoopExecutor(loop).execute(() -> before.complete(sent.get()));
+    var last = new CompletableFuture<Integer>();
+    heavy.execute(() -> last.complete(sent.get()));
+    queued.complete(true);
+    assertThat(before.join()).isLessThanOrEqualTo(10);
+    assertThat(last.join()).isEqualTo(200);
+    loops.close(Duration.ofSeconds(1));
+  }
+}
