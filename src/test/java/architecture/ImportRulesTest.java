@@ -80,6 +80,7 @@ final class ImportRulesTest {
           List.of("actors"),
           List.of("actors.exchange", "actors.snapshot"),
           List.of("actors.peers", "actors.runtime"),
+          List.of("sampo.archive"),
           List.of("sampo.state.backup"),
           List.of("sampo.state.apply"),
           List.of("sampo.state.integrity", "sampo.state.lease", "sampo.state.watch"),

@@ -45,6 +45,12 @@ final class MetricsDocumentTest {
           "sampo_backup_age_seconds",
           "sampo_backup_interval_seconds",
           "sampo_backup_bytes",
+          "sampo_archive_lag_seconds",
+          "sampo_archive_revision",
+          "sampo_archive_gap_open",
+          "sampo_archive_gaps_total",
+          "sampo_archive_bytes_total",
+          "sampo_archive_failures_total",
           "sampo_backup_failures_total");
 
   /// Some metrics are exported only after their first event.

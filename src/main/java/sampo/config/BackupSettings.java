@@ -13,13 +13,13 @@ import sampo.destination.Location;
 /// @param location null for none (`--backup-dir`)
 /// @param encryption of new files (`--backup-recipient`)
 /// @param interval the time between two backups (`--backup-interval`)
-/// @param keep the number of backups that stay (`--backup-keep`)
+/// @param keep which backups stay
 /// @param continuous whether the changes between backups are archived (`--backup-continuous`)
 public record BackupSettings(
     @Nullable Location location,
     Encryption encryption,
     Duration interval,
-    int keep,
+    Keep keep,
     boolean continuous) {
 
   /// @throws InvalidSettings if a value is wrong
@@ -27,8 +27,31 @@ public record BackupSettings(
     if (interval.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new InvalidSettings("--backup-interval must be at least 1s");
     }
-    if (keep < 1) {
-      throw new InvalidSettings("--backup-keep must be at least 1");
+  }
+
+  /// The rules of retention. A backup stays if any of them keeps it.
+  ///
+  /// @param newest the number of the newest backups (`--backup-keep`)
+  /// @param period how far back every time stays restorable; zero for no such rule
+  ///   (`--backup-retention`)
+  /// @param daily the number of days whose last backup stays (`--backup-keep-daily`)
+  /// @param weekly the same for weeks (`--backup-keep-weekly`)
+  public record Keep(int newest, Duration period, int daily, int weekly) {
+
+    /// @throws InvalidSettings if a value is wrong
+    public Keep {
+      if (newest < 1) {
+        throw new InvalidSettings("--backup-keep must be at least 1");
+      }
+      if (period.isNegative() || daily < 0 || weekly < 0) {
+        throw new InvalidSettings(
+            "--backup-retention, --backup-keep-daily and --backup-keep-weekly cannot be negative");
+      }
+    }
+
+    /// Keeps a number of backups, and no others.
+    public static Keep newest(int count) {
+      return new Keep(count, Duration.ZERO, 0, 0);
     }
   }
 

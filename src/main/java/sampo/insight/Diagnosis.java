@@ -21,6 +21,7 @@ public final class Diagnosis {
   private static final Duration VERY_SLOW_DISK = Duration.ofMillis(500);
   private static final Duration STALL = Duration.ofSeconds(1);
   private static final Duration LONG_DELAY = Duration.ofSeconds(1);
+  private static final Duration ARCHIVE_LAG = Duration.ofSeconds(30);
   private static final long LAG = 1000;
   private static final long WATCH_LAG = 1000;
   private static final long FEW_FILES = 4096;
@@ -332,6 +333,32 @@ public final class Diagnosis {
           "The last good backup is %s old, and there should be one every %s. The log says why."
               .formatted(text(age), text(interval)),
           "sampo snapshot save backup.db");
+    }
+  }
+
+  /// @param lag the age of the newest state in the continuous archive
+  /// @param isGapOpen whether it has a gap that no backup has closed
+  /// @param gaps the number of gaps since startup
+  public void archive(Duration lag, boolean isGapOpen, long gaps) {
+    if (lag.compareTo(ARCHIVE_LAG) > 0) {
+      add(
+          "archive-lag",
+          warning,
+          "The archive lacks the last %s: the member has no leader, or its --backup-dir is slow or"
+                  .formatted(text(lag))
+              + " fails. The log says why.",
+          "");
+    }
+    if (isGapOpen || gaps > 0) {
+      add(
+          "archive-gap",
+          isGapOpen ? warning : info,
+          isGapOpen
+              ? "The archive has a gap, and nothing after it can be restored until a backup is"
+                  + " saved. The log says if that fails."
+              : "The archive has had a gap, which a backup has closed. The times within it cannot"
+                  + " be restored from this member's files.",
+          "sampo snapshot status BACKUP-DIR");
     }
   }
 

@@ -32,8 +32,8 @@ import sampo.node.observe.InsightMetrics;
 import sampo.node.observe.MemberInsight;
 import sampo.node.observe.MemberMetrics;
 import sampo.node.tasks.DiskCompaction;
+import sampo.node.tasks.MemberBackups;
 import sampo.node.tasks.RootUser;
-import sampo.node.tasks.ScheduledBackups;
 import sampo.node.tasks.SelfPublication;
 import sampo.raft.MemberId;
 import sampo.raft.proposal.wire.Proposal;
@@ -52,7 +52,6 @@ import sampo.state.auth.Passwords;
 import sampo.state.backup.EtcdBackup;
 import sampo.state.watch.Hub;
 import sampo.threads.Threads;
-import sampo.threads.Worker;
 
 /// The running services of a member, with their threads and ports.
 public final class Frontend {
@@ -201,11 +200,8 @@ public final class Frontend {
   /// Starts the thread that saves backups by schedule, if there is a folder for them.
   private static void startBackups(
       MemberComponents parts, MemberContext member, RaftRequests requests, CloseStack open) {
-    var backups = ScheduledBackups.of(parts, member, requests::confirm, () -> members(parts));
-    if (backups != null) {
-      backups.register(parts.instruments().registry());
-      var thread = open.add(Worker.start("scheduled-backups"));
-      var _ = thread.every("a scheduled backup", ScheduledBackups.PAUSE, backups::tick);
+    if (parts.settings().service().backups().location() != null) {
+      open.add(MemberBackups.start(parts, member, requests::confirm, () -> members(parts)));
     }
   }
 

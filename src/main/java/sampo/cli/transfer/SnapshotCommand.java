@@ -7,10 +7,13 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.DoubleConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,6 +22,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import sampo.archive.ArchiveCheck;
+import sampo.cli.connect.BackupArgument;
+import sampo.cli.connect.BackupSource;
 import sampo.cli.process.ProgressBar;
 import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
@@ -42,7 +48,8 @@ public final class SnapshotCommand {
   private static final String NO_EFFECT = "Has no effect; for scripts that use etcdutl.";
 
   private static final String INPUT =
-      "The backup: a file or a pipe, plain or packed with gzip or zip; - for standard input.";
+      "The backup: a file or a pipe, plain or packed with gzip or zip; - for standard input."
+          + " Or the --backup-dir of members: a directory, or s3://BUCKET/PREFIX.";
 
   private SnapshotCommand() {}
 
@@ -65,14 +72,19 @@ public final class SnapshotCommand {
       description = {
         "Verifies a backup and prints its summary.",
         "The columns are hash, revision, number of keys, size and storage version. A pipe or an"
-            + " archive is copied to a temporary file in TMPDIR."
+            + " archive is copied to a temporary file in TMPDIR.",
+        "For a --backup-dir, it verifies all backups and the continuous archive, and prints the"
+            + " times that can be restored. It fails if a file is corrupt, or no backup has closed"
+            + " a gap."
       },
       exitCodeOnInvalidInput = 128,
       mixinStandardHelpOptions = true)
   static final class Status implements Callable<Integer> {
 
     @Parameters(paramLabel = "FILE", description = INPUT)
-    private Path file = Path.of("");
+    private String file = "";
+
+    @Mixin private BackupSource source = new BackupSource();
 
     @Option(
         names = {"-w", "--write-out"},
@@ -88,13 +100,39 @@ public final class SnapshotCommand {
 
     @Override
     public Integer call() throws IOException {
-      try (var backup = BackupFile.open(file, Digest.CHECKED)) {
-        var status = new SnapshotStatus(backup.verify().status());
-        spec.commandLine().getOut().println(status.in(format));
+      var argument = new BackupArgument(file, source);
+      try {
+        if (argument.isDirectory()) {
+          checkDirectory();
+          return 0;
+        }
+        try (var backup = argument.open(Digest.CHECKED, BackupFile.temporaryDirectory())) {
+          var status = new SnapshotStatus(backup.verify().status());
+          spec.commandLine().getOut().println(status.in(format));
+        }
       } catch (FileSystemException e) {
         throw explained(e);
       }
       return 0;
+    }
+
+    private void checkDirectory() throws IOException {
+      var progress = ProgressBar.onTerminal();
+      ArchiveStatus status;
+      try (var destination = source.open(file)) {
+        status =
+            new ArchiveStatus(
+                ArchiveCheck.run(
+                    destination,
+                    BackupFile.temporaryDirectory(),
+                    done -> progress.ifPresent(bar -> bar.show("verifying", done))));
+      } finally {
+        progress.ifPresent(ProgressBar::clear);
+      }
+      if (!status.clusters().isEmpty()) {
+        spec.commandLine().getOut().println(status.in(format));
+      }
+      status.requireIntact(file);
     }
   }
 
@@ -108,6 +146,8 @@ public final class SnapshotCommand {
             + " first startup decide.",
         "Revisions continue --bump-revision above the backup's, and all earlier ones count as"
             + " compacted, so that watches and caches reload.",
+        "From a --backup-dir with a continuous archive, --to restores the state of any second."
+            + " Give every member the same time or revision, not an age.",
         "After an interrupted restore, run it again: the member does not start until then."
       },
       exitCodeOnInvalidInput = 128,
@@ -115,7 +155,11 @@ public final class SnapshotCommand {
   static final class Restore implements Callable<Integer> {
 
     @Parameters(paramLabel = "FILE", description = INPUT)
-    private Path file = Path.of("");
+    private String file = "";
+
+    @Mixin private BackupSource source = new BackupSource();
+
+    @Mixin private PointOptions point = new PointOptions();
 
     @Option(
         names = "--data-dir",
@@ -192,36 +236,99 @@ public final class SnapshotCommand {
       }
       Path into = dataDir();
       var members = members();
-      var digest = skipsDigest ? Digest.IGNORED : Digest.REQUIRED;
+      var argument = new BackupArgument(file, source);
       var progress = ProgressBar.onTerminal();
-      BackupFile.Content content;
-      progress.ifPresent(bar -> bar.say("step 1 of 2: verifying the backup"));
-      try (var directory = RestoredDirectory.begin(into);
-          var backup = BackupFile.open(file, digest, directory.scratch())) {
-        content = backup.verify();
-        long most = Math.max(0, BackupFile.MAX_BUMPED_REVISION - content.revision());
-        if (bump > most) {
-          throw new InvalidSettings("--bump-revision can be at most " + most + " for this backup");
+      Restored restored;
+      try {
+        boolean isDirectory = argument.isDirectory();
+        if (!isDirectory) {
+          point.requireNone(file);
         }
-        progress.ifPresent(ProgressBar::clear);
-        MemoryWarning.beforeRestore(content.indexBytes(), spec.commandLine().getErr());
-        progress.ifPresent(bar -> bar.say("step 2 of 2: writing the data directory"));
-        directory.fill(backup, content, backup.digest(), bump, members);
+        progress.ifPresent(bar -> bar.say("step 1 of 2: verifying the backup"));
+        try (var directory = RestoredDirectory.begin(into)) {
+          restored =
+              isDirectory
+                  ? fromDirectory(directory, members, progress)
+                  : fromFile(argument, directory, members, progress);
+        }
       } catch (FileSystemException e) {
         throw explained(e);
       } finally {
         progress.ifPresent(ProgressBar::clear);
       }
-      spec.commandLine().getOut().println("restored " + line(content) + " into " + into);
+      restored.notes.forEach(spec.commandLine().getErr()::println);
+      spec.commandLine().getOut().println("restored " + restored + " into " + into);
       if (bump > 0) {
         spec.commandLine()
             .getErr()
             .printf(
                 "the member starts at revision %d, and all earlier ones count as compacted;"
                     + " --bump-revision=0 keeps the history readable%n",
-                content.revision() + bump);
+                restored.revision + bump);
       }
       return 0;
+    }
+
+    private Restored fromFile(
+        BackupArgument argument,
+        RestoredDirectory directory,
+        @Nullable RestoredMembers members,
+        Optional<ProgressBar> progress)
+        throws IOException {
+      var digest = skipsDigest ? Digest.IGNORED : Digest.REQUIRED;
+      try (var backup = argument.open(digest, directory.scratch())) {
+        var content = backup.verify();
+        beforeWriting(content.revision(), content.indexBytes(), progress);
+        directory.fill(backup, content, backup.digest(), bump, members);
+        return new Restored(
+            content.revision(),
+            content.compactRevision(),
+            content.rows(),
+            content.bytes(),
+            List.of());
+      }
+    }
+
+    private Restored fromDirectory(
+        RestoredDirectory directory,
+        @Nullable RestoredMembers members,
+        Optional<ProgressBar> progress)
+        throws IOException {
+      try (var destination = source.open(file)) {
+        var choice = point.choose(destination, directory.scratch());
+        DoubleConsumer reading =
+            done -> progress.ifPresent(bar -> bar.show("step 1 of 2: reading the archive", done));
+        try (var state = choice.archive().load(choice.point(), bump == 0, reading)) {
+          var content = state.summary(choice.archive().clusterId());
+          beforeWriting(content.revision(), content.indexBytes(), progress);
+          RestoredDirectory.Rows rows =
+              (store, skipped) -> {
+                // The temporary files must not become part of the member's directory.
+                try (state) {
+                  state.restore(store, skipped);
+                }
+              };
+          directory.fill(rows, content.bytes(), content.digest().toByteArray(), bump, members);
+          var notes = new ArrayList<>(List.of(choice.description()));
+          state.warnings().forEach(warning -> notes.add("warning: " + warning));
+          return new Restored(
+              content.revision(),
+              content.compactRevision(),
+              content.rows(),
+              content.bytes(),
+              notes);
+        }
+      }
+    }
+
+    private void beforeWriting(long revision, long indexBytes, Optional<ProgressBar> progress) {
+      long most = Math.max(0, BackupFile.MAX_BUMPED_REVISION - revision);
+      if (bump > most) {
+        throw new InvalidSettings("--bump-revision can be at most " + most + " for this backup");
+      }
+      progress.ifPresent(ProgressBar::clear);
+      MemoryWarning.beforeRestore(indexBytes, spec.commandLine().getErr());
+      progress.ifPresent(bar -> bar.say("step 2 of 2: writing the data directory"));
     }
 
     /// An empty flag is a variable of a script that was not set.
@@ -253,12 +360,16 @@ public final class SnapshotCommand {
     }
   }
 
-  private static String line(BackupFile.Content content) {
-    return "revision %d, readable from %d, %d rows, %d bytes"
-        .formatted(
-            content.revision(),
-            Math.max(1, content.compactRevision()),
-            content.rows(),
-            content.bytes());
+  /// The result of a restore.
+  ///
+  /// @param notes lines for the standard error
+  private record Restored(
+      long revision, long compactRevision, long rows, long bytes, List<String> notes) {
+
+    @Override
+    public String toString() {
+      return "revision %d, readable from %d, %d rows, %d bytes"
+          .formatted(revision, Math.max(1, compactRevision), rows, bytes);
+    }
   }
 }

@@ -14,6 +14,8 @@ final class BackupFlags {
 
   private static final Duration DEFAULT_INTERVAL = Duration.ofHours(6);
   private static final int DEFAULT_KEEP = 8;
+  private static final BackupSettings.Keep CONTINUOUS_KEEP =
+      new BackupSettings.Keep(DEFAULT_KEEP, Duration.ofDays(2), 7, 4);
 
   @Option(
       names = "--backup-dir",
@@ -47,6 +49,31 @@ final class BackupFlags {
       description = "Public keys of age to which the files in --backup-dir are encrypted.")
   private @Nullable String recipients;
 
+  @Option(
+      names = "--backup-retention",
+      paramLabel = "TIME",
+      converter = GoTime.class,
+      description =
+          "How far back backups and the archive stay (default: 48h with --backup-continuous and"
+              + " without --backup-keep, else 0).")
+  private @Nullable Duration retention;
+
+  @Option(
+      names = "--backup-keep-daily",
+      paramLabel = "N",
+      description =
+          "Number of days whose last backup stays too (default: 7 with --backup-continuous and"
+              + " without --backup-keep, else 0).")
+  private @Nullable Integer daily;
+
+  @Option(
+      names = "--backup-keep-weekly",
+      paramLabel = "N",
+      description =
+          "Number of weeks whose last backup stays too (default: 4 with --backup-continuous and"
+              + " without --backup-keep, else 0).")
+  private @Nullable Integer weekly;
+
   /// @throws InvalidSettings if a value is wrong, or has no effect
   BackupSettings settings() {
     if (location == null && (interval != null || keep != null)) {
@@ -65,8 +92,25 @@ final class BackupFlags {
             ? Encryption.NONE
             : parsed("--backup-recipient", recipients, Encryption::to),
         interval == null ? DEFAULT_INTERVAL : interval,
-        keep == null ? DEFAULT_KEEP : keep,
+        keep(),
         continuous);
+  }
+
+  /// `--backup-keep` alone means exactly that number of backups.
+  private BackupSettings.Keep keep() {
+    if (location == null && (retention != null || daily != null || weekly != null)) {
+      throw new InvalidSettings(
+          "--backup-retention, --backup-keep-daily and --backup-keep-weekly need --backup-dir");
+    }
+    var defaults =
+        continuous && keep == null
+            ? CONTINUOUS_KEEP
+            : BackupSettings.Keep.newest(keep == null ? DEFAULT_KEEP : keep);
+    return new BackupSettings.Keep(
+        defaults.newest(),
+        retention == null ? defaults.period() : retention,
+        daily == null ? defaults.daily() : daily,
+        weekly == null ? defaults.weekly() : weekly);
   }
 
   private static <T> T parsed(String flag, String text, Function<String, T> parser) {

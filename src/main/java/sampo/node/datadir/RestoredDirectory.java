@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
 import sampo.state.backup.BackupFile;
+import sampo.storage.Backend;
 import sampo.storage.IoFailure;
 
 /// The data directory of a member of a new cluster, made from a backup.
@@ -167,7 +168,20 @@ public final class RestoredDirectory implements Closeable {
       long bump,
       @Nullable RestoredMembers members)
       throws IOException {
-    requireSpace(content.rowBytes());
+    fill(backup::restore, content.rowBytes(), digest, bump, members);
+  }
+
+  /// The source of the rows of a store; see [BackupFile#restore].
+  @FunctionalInterface
+  public interface Rows {
+    void restore(Backend into, long bump) throws IOException;
+  }
+
+  /// The same for rows of any source.
+  public void fill(
+      Rows backup, long rowBytes, byte[] digest, long bump, @Nullable RestoredMembers members)
+      throws IOException {
+    requireSpace(rowBytes);
     try (var store = new StoreFiles(DataDirectory.store(unfinished)).open(ApplicationConf.load())) {
       backup.restore(store, bump);
     }

@@ -235,6 +235,14 @@ final class HealthChecks {
           .ifPresent(left -> found.certificate(side, Duration.ofSeconds((long) left)));
     }
     metrics
+        .value("sampo_archive_lag_seconds")
+        .ifPresent(
+            lag ->
+                found.archive(
+                    Duration.ofSeconds((long) lag),
+                    metrics.value("sampo_archive_gap_open").orElse(0) > 0,
+                    (long) metrics.value("sampo_archive_gaps").orElse(0)));
+    metrics
         .value("sampo_backup_age_seconds")
         .ifPresent(
             age ->

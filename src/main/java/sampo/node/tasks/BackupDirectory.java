@@ -1,180 +1,201 @@
 package sampo.node.tasks;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import sampo.archive.Label;
+import sampo.archive.MemberFiles;
+import sampo.archive.Owner;
+import sampo.archive.Retention;
+import sampo.archive.SavedBackup;
+import sampo.config.BackupSettings;
+import sampo.destination.Destination;
+import sampo.destination.Upload;
 import sampo.node.datadir.PrivateFiles;
 import sampo.state.backup.BackupFile;
 import sampo.state.backup.BackupFile.Digest;
 import sampo.state.backup.EtcdBackup;
 import sampo.state.mvcc.Throttle;
+import sampo.storage.IoFailure;
 
-/// The folder in which a member saves backups by itself. Members and clusters can share it: a file
-/// has the name of its member, the id of the cluster, and the time.
+/// The backups of one member in `--backup-dir`. Members and clusters can share it: a file has the
+/// name of its member, the id of the cluster, and the time. Only one thread may use it, except for
+/// [#requireSpace].
 ///
-/// A backup gets its name in these steps, so that no file with such a name is half or damaged:
+/// A backup gets its name in these steps, so that no file with such a name is partial or corrupt:
 ///
-/// 1. The disk must have the space.
-/// 2. The file is written under another name, and synced.
-/// 3. It is read again, as a restore would read it.
-/// 4. It is renamed, and the folder is synced.
-/// 5. Only then older backups of this member and cluster are deleted.
+/// 1. A local disk must have the space.
+/// 2. The file is written, invisibly.
+/// 3. If it is local and unencrypted, it is read again, as a restore would read it.
+/// 4. It is committed, and then its label is written.
+/// 5. Only then does the caller delete older backups.
 final class BackupDirectory {
 
-  private static final String SUFFIX = ".db";
-  private static final String PART = ".part";
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-  private static final Pattern TIME_FORM = Pattern.compile("\\d{8}T\\d{6}Z");
-  private static final Pattern UNUSUAL = Pattern.compile("[^\\p{Alnum}._-]");
-
-  /// The bytes between two syncs of a file. If the disk had to write all of it at once, the journal
-  /// would wait for that.
-  private static final long SYNC_BYTES = 8 << 20;
-
-  /// The most bytes of one write. The JDK copies them to a direct buffer, and keeps it.
-  private static final int WRITE_BYTES = 1 << 20;
-
-  private final Path folder;
-  private final String prefix;
+  private final BackupSettings settings;
+  private final Destination destination;
+  private final Owner owner;
   private final Path dataDir;
   private final long reserve;
 
-  /// A backup in the folder.
-  ///
-  /// @param at the time of its data
-  record Saved(Path file, Instant at, long bytes) {}
+  /// Whether backups without a label have keys, by their time.
+  private final Map<Instant, Boolean> hasKeys = new HashMap<>();
 
-  /// @param dataDir the folder of the member's data
+  /// @param dataDir the directory of the member's data
   /// @param reserve the bytes that must stay free if the data are on the same disk
-  BackupDirectory(Path folder, String member, long clusterId, Path dataDir, long reserve) {
-    this.folder = folder.toAbsolutePath();
-    this.prefix = UNUSUAL.matcher(member).replaceAll("_") + "-%016x-".formatted(clusterId);
+  BackupDirectory(
+      BackupSettings settings, Destination destination, Owner owner, Path dataDir, long reserve) {
+    this.settings = settings;
+    this.destination = destination;
+    this.owner = owner;
     this.dataDir = dataDir;
     this.reserve = reserve;
   }
 
   @Override
   public String toString() {
-    return folder.toString();
+    return destination.toString();
   }
 
-  /// The backups of this member and cluster, the newest one first.
-  List<Saved> all() throws IOException {
-    if (!Files.isDirectory(folder)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      var found = files.filter(file -> isOwn(file, SUFFIX)).toList();
-      var all = new ArrayList<Saved>();
-      for (Path file : found) {
-        all.add(new Saved(file, at(file), Files.size(file)));
-      }
-      all.sort(Comparator.comparing(Saved::at).reversed());
-      return all;
-    }
+  long clusterId() {
+    return owner.clusterId();
   }
 
-  private boolean isOwn(Path file, String suffix) {
-    String name = file.getFileName().toString();
-    return name.startsWith(prefix)
-        && name.endsWith(suffix)
-        && TIME_FORM.matcher(time(name, suffix)).matches();
+  MemberFiles list() throws IOException {
+    return MemberFiles.list(destination, owner);
   }
 
-  private String time(String name, String suffix) {
-    int end = name.length() - suffix.length();
-    return end < prefix.length() ? "" : name.substring(prefix.length(), end);
-  }
-
-  private Instant at(Path file) {
-    return TIME.parse(time(file.getFileName().toString(), SUFFIX), Instant::from);
-  }
-
-  /// Saves a backup, and deletes the oldest ones.
+  /// Saves a backup.
   ///
-  /// @param at the time of its data
-  /// @param keep the number of backups that stay, with this one
+  /// @param label describes it. It is written if an archive needs it, or if the member cannot read
+  ///   the backup again
   /// @param throttle slows down writing and reading
-  Saved save(EtcdBackup backup, Instant at, int keep, Throttle throttle) throws IOException {
-    PrivateFiles.createFolder(folder);
-    deleteParts();
-    requireSpace(backup.length());
-    Path file = folder.resolve(prefix + TIME.format(at) + SUFFIX);
-    Path part = folder.resolve(file.getFileName() + PART);
+  SavedBackup save(EtcdBackup backup, Label label, Throttle throttle) throws IOException {
+    destination.discardUnfinished(owner.backups());
+    requireSpace(backup.length(), 1);
+    String name = new SavedBackup(owner, label.backup(), 0, null, false).name();
+    long bytes = 0;
+    Optional<Path> written;
+    try (Upload upload = destination.create(name, backup.length())) {
+      long begun = System.nanoTime();
+      for (byte[] chunk = backup.next(); chunk != null; chunk = backup.next()) {
+        upload.write(chunk);
+        bytes += chunk.length;
+        throttle.rest(System.nanoTime() - begun);
+        begun = System.nanoTime();
+      }
+      written = upload.written();
+      if (written.isPresent()) {
+        var _ = verify(written.get(), throttle);
+      }
+      upload.commit();
+    }
+    if (label.history() > 0 || written.isEmpty()) {
+      destination.write(owner.directory() + label.name(), new byte[0]);
+    } else {
+      hasKeys.put(label.backup(), label.hasKeys());
+    }
+    return new SavedBackup(owner, label.backup(), bytes, label, false);
+  }
+
+  private static BackupFile.Content verify(Path file, Throttle throttle) throws IOException {
+    try (var backup = BackupFile.open(file, Digest.REQUIRED)) {
+      return backup.verify(throttle);
+    }
+  }
+
+  /// The content of a backup; empty if the member cannot read it.
+  private Optional<BackupFile.Content> content(SavedBackup backup, Throttle throttle) {
+    Optional<Path> file = destination.inPlace(backup.name());
     try {
-      write(backup, part, throttle);
-      try (var written = BackupFile.open(part, Digest.REQUIRED)) {
-        var _ = written.verify(throttle);
-      }
-      Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-      PrivateFiles.sync(folder);
-    } finally {
-      Files.deleteIfExists(part);
-    }
-    for (Saved older :
-        all().stream().filter(each -> !each.file.equals(file)).skip(keep - 1).toList()) {
-      Files.deleteIfExists(older.file);
-    }
-    return new Saved(file, at, Files.size(file));
-  }
-
-  /// Deletes what a member that was killed has left.
-  private void deleteParts() throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path part : files.filter(file -> isOwn(file, SUFFIX + PART)).toList()) {
-        Files.deleteIfExists(part);
-      }
+      return file.isPresent() ? Optional.of(verify(file.get(), throttle)) : Optional.empty();
+    } catch (IOException corrupt) {
+      return Optional.empty();
     }
   }
 
-  private void requireSpace(long bytes) throws IOException {
+  /// Deletes the files that [Retention] does not keep.
+  ///
+  /// @param saved the time in the name of the backup that was just saved; null for none
+  void deleteObsolete(@Nullable Instant saved, Instant now, Throttle throttle) throws IOException {
+    MemberFiles files = list();
+    hasKeys.keySet().retainAll(files.backups().stream().map(SavedBackup::at).toList());
+    Retention.Content content =
+        backup ->
+            backup.label() != null
+                ? backup.label().hasKeys()
+                : hasKeys.computeIfAbsent(
+                    backup.at(),
+                    _ -> content(backup, throttle).map(c -> c.status().keys() > 0).orElse(true));
+    for (String name : Retention.obsolete(files, settings.keep(), saved, now, content)) {
+      destination.delete(name);
+    }
+  }
+
+  /// Exempts a backup from retention if the cluster was emptied after it. An archive does that for
+  /// the backups of its histories.
+  ///
+  /// @param revision the revision of the cluster at the startup of this member
+  /// @param storeBytes the size of the store then
+  /// @return whether the cluster was emptied
+  boolean keepIfEmptied(SavedBackup backup, long revision, long storeBytes, Throttle throttle)
+      throws IOException {
+    Label label = backup.label();
+    if (backup.isLast() || (label != null && label.history() > 0 && settings.continuous())) {
+      return false;
+    }
+    // Reading a backup takes long, and is needless if the store is about as large.
+    boolean isEmptied =
+        label != null
+            ? label.position().revision() > revision
+            : storeBytes < backup.bytes() / 2
+                && content(backup, throttle).filter(c -> c.revision() > revision).isPresent();
+    if (isEmptied) {
+      destination.write(
+          backup.name() + SavedBackup.LAST,
+          "The cluster was emptied after this backup, which stays until this file is deleted.\n"
+              .getBytes(StandardCharsets.US_ASCII));
+    }
+    return isEmptied;
+  }
+
+  /// Requires free space on a local disk. Thread-safe.
+  ///
+  /// @param reserves how many times the reserve must stay free if the data are on that disk
+  void requireSpace(long bytes, int reserves) throws IOException {
+    Path folder = settings.folder();
+    if (folder == null) {
+      return;
+    }
+    PrivateFiles.createFolder(folder.toAbsolutePath());
     FileStore disk = Files.getFileStore(folder);
-    long needed = bytes + (disk.equals(Files.getFileStore(dataDir)) ? reserve : 0);
+    long needed = bytes + (disk.equals(Files.getFileStore(dataDir)) ? reserves * reserve : 0);
     long free = disk.getUsableSpace();
     if (free < needed) {
       throw new IOException(
           ("the disk of %s has %d MiB free, and the backup needs %d MiB: free some space, or keep"
                   + " fewer backups (--backup-keep)")
-              .formatted(folder, free >> 20, (needed >> 20) + 1));
+              .formatted(this, free >> 20, (needed >> 20) + 1));
     }
   }
 
-  private static void write(EtcdBackup backup, Path into, Throttle throttle) throws IOException {
-    try (FileChannel out =
-        FileChannel.open(
-            into,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-      long begun = System.nanoTime();
-      long synced = 0;
-      for (byte[] piece = backup.next(); piece != null; piece = backup.next()) {
-        for (int at = 0; at < piece.length; ) {
-          at += out.write(ByteBuffer.wrap(piece, at, Math.min(piece.length - at, WRITE_BYTES)));
-        }
-        if (out.position() - synced >= SYNC_BYTES) {
-          out.force(false);
-          synced = out.position();
-        }
-        throttle.rest(System.nanoTime() - begun);
-        begun = System.nanoTime();
-      }
-      out.force(true);
-    }
+  /// The cause of a failure in words, with what an operator can do.
+  static String reason(Throwable failure) {
+    return switch (IoFailure.of(failure)) {
+      case NO_SPACE -> "the disk is full: free some space, or keep fewer backups (--backup-keep)";
+      case READ_ONLY ->
+          "the folder is read-only for this process: mount it for writing, and allow it in the unit"
+              + " of systemd (ReadWritePaths)";
+      case NOT_PERMITTED -> "the folder must belong to the user of the member";
+      case NOT_A_FOLDER -> "it is no folder: give another --backup-dir";
+      case DISK_FAILED -> "the disk fails, see the log of the operating system";
+      case TOO_MANY_FILES, IN_USE, DAMAGED, OTHER -> IoFailure.text(failure);
+    };
   }
 }

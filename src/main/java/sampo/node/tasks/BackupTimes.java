@@ -18,6 +18,9 @@ final class BackupTimes {
 
   private static final Duration LONGEST_RETRY = Duration.ofHours(1);
 
+  /// The least time from a backup to one that the archive needs, however often it has gaps.
+  private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(10);
+
   private final Duration interval;
   private final Instant started;
   private @Nullable Instant last;
@@ -38,6 +41,12 @@ final class BackupTimes {
   void saved(Instant at) {
     last = at;
     retry = null;
+    failures = 0;
+  }
+
+  /// Asks for a backup at once, or shortly after the last one.
+  void needed(Instant now) {
+    retry = last == null || last.isAfter(now) ? now : last.plus(SHORTEST_INTERVAL);
     failures = 0;
   }
 

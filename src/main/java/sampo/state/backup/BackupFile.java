@@ -2,6 +2,7 @@ package sampo.state.backup;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -59,9 +60,13 @@ public abstract sealed class BackupFile implements Closeable permits EtcdFile, R
 
   /// Opens a backup, with the system's directory for temporary files.
   public static BackupFile open(Path file, Digest digest) throws IOException {
+    return open(file, digest, temporaryDirectory());
+  }
+
+  /// The system's directory for temporary files.
+  public static Path temporaryDirectory() {
     String chosen = System.getenv().getOrDefault("TMPDIR", "");
-    return open(
-        file, digest, Path.of(chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen));
+    return Path.of(chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen);
   }
 
   /// Opens a backup.
@@ -70,7 +75,20 @@ public abstract sealed class BackupFile implements Closeable permits EtcdFile, R
   /// @param scratch the directory for a temporary copy of anything but a plain file
   public static BackupFile open(Path file, Digest digest, Path scratch) throws IOException {
     var input = new BackupInput(file, scratch);
-    FileChannel bytes = input.open();
+    return of(input, input.open(), digest);
+  }
+
+  /// Opens a backup in a stream, which is copied to a temporary file in `scratch`.
+  ///
+  /// @param name names the stream in messages
+  public static BackupFile open(InputStream in, String name, Digest digest, Path scratch)
+      throws IOException {
+    var input = new BackupInput(name, scratch);
+    return of(input, input.open(in), digest);
+  }
+
+  private static BackupFile of(BackupInput input, FileChannel bytes, Digest digest)
+      throws IOException {
     try {
       return ReleasedFile.isOne(read(bytes, 0, Long.BYTES))
           ? new ReleasedFile(bytes, input.name())

@@ -68,18 +68,33 @@ final class BackupInput {
           new Archive("compress", 0, "1f9d"));
 
   private final Path file;
+  private final String name;
   private final Path scratch;
 
   /// @param file `-` for the standard input
   /// @param scratch the directory for the temporary file
   BackupInput(Path file, Path scratch) {
+    this(file, file.toString().equals("-") ? "the standard input" : file.toString(), scratch);
+  }
+
+  /// For [#open(InputStream)].
+  BackupInput(String name, Path scratch) {
+    this(Path.of("-"), name, scratch);
+  }
+
+  private BackupInput(Path file, String name, Path scratch) {
     this.file = file;
+    this.name = name;
     this.scratch = scratch;
   }
 
   /// The name of the input in messages.
   String name() {
-    return file.toString().equals("-") ? "the standard input" : file.toString();
+    return name;
+  }
+
+  FileChannel open(InputStream in) throws IOException {
+    return unpack(in, 0);
   }
 
   FileChannel open() throws IOException {

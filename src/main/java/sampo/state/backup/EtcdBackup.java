@@ -103,6 +103,11 @@ public final class EtcdBackup implements AutoCloseable {
     return image.revision();
   }
 
+  /// The index of the last entry that is applied in the backup. The file does not have it.
+  public long appliedIndex() {
+    return image.appliedIndex();
+  }
+
   /// The size of the backup in bytes, without its digest.
   public long length() {
     return file.length();

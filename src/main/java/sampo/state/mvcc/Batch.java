@@ -47,6 +47,7 @@ public final class Batch {
   private final LeaseCheck leases;
   private final Writer writer;
   private final List<Backend.Rows> tableChanges = new ArrayList<>();
+  private final List<StoreTail.TableChange> forTail = new ArrayList<>();
   private boolean synced;
   private OpenMark time;
   private final List<Runnable> undo = new ArrayList<>();
@@ -220,6 +221,7 @@ public final class Batch {
       throw EtcdError.FUTURE_REVISION.exception();
     }
     writer.compact(request.getRevision());
+    noteForTail(StoreTail.COMPACTION, ByteString.EMPTY, RowKey.ofId(request.getRevision()));
     return CompactionResponse.newBuilder().setHeader(RangeRead.header(writer.revision())).build();
   }
 
@@ -229,6 +231,11 @@ public final class Batch {
   public void putRow(String table, ByteString key, ByteString value) {
     synced = true;
     putUnsyncedRow(table, key, value);
+    noteForTail(table, key, value);
+  }
+
+  private void noteForTail(String table, ByteString key, @Nullable ByteString value) {
+    forTail.add(new StoreTail.TableChange(0, revision(), 0, table, key, value));
   }
 
   /// Writes a row as [#putRow], but does not sync the batch to the disk. This is for rows that
@@ -241,6 +248,7 @@ public final class Batch {
   public void deleteRow(String table, ByteString key) {
     synced = true;
     deleteUnsyncedRow(table, key);
+    noteForTail(table, key, null);
   }
 
   /// Deletes a row as [#deleteRow], but does not sync the batch to the disk.
@@ -253,6 +261,9 @@ public final class Batch {
   /// @param before the revision before that proposal
   /// @param millis the time at which the leader appended it, since the epoch
   public void recordTime(long before, long millis, String user) {
+    for (int i = forTail.size() - 1; i >= 0 && forTail.get(i).millis() == 0; i--) {
+      forTail.set(i, forTail.get(i).at(0, millis));
+    }
     OpenMark previous = time;
     OpenMark next = previous.next(before, revision(), millis, user, deletionsAfter(before));
     if (next.number() != previous.number()) {
@@ -293,6 +304,7 @@ public final class Batch {
     StoreHead head = new StoreHead(revision(), compactRevision, appliedIndex, appliedTerm);
     CommittedState next = new CommittedState(store, writer.index(), head);
     store.commit(base, next, this::write, time, synced);
+    store.tail().committed(head, forTail);
     store.events().append(writer.changes());
   }
 

@@ -29,6 +29,7 @@ public final class Store implements AutoCloseable {
   private final CompactionSweep sweep = new CompactionSweep();
   private final EventLog events;
   private final RevisionTimes times;
+  private final StoreTail tail;
 
   /// The head of the last synced write. After a crash of the machine the store recovers to this
   /// head or to a later one.
@@ -52,6 +53,7 @@ public final class Store implements AutoCloseable {
     this.durable = recovery.durable();
     this.view = new View(this, new CommittedState(this, recovery.index(), recovery.head()));
     this.events = new EventLog(limits.eventLogBytes(), view.revision());
+    this.tail = new StoreTail(backend, recovery.head());
     this.times = new RevisionTimes(backend, () -> view.revision());
   }
 
@@ -163,6 +165,11 @@ public final class Store implements AutoCloseable {
   /// The times at which revisions were written.
   public RevisionTimes times() {
     return times;
+  }
+
+  /// The changes for the archive.
+  public StoreTail tail() {
+    return tail;
   }
 
   /// The log of the newest events.

@@ -35,6 +35,11 @@ public final class StoreImage implements AutoCloseable {
     return state.revision();
   }
 
+  /// The index of the last entry that is applied.
+  public long appliedIndex() {
+    return state.head().appliedIndex();
+  }
+
   /// The revision of the last compaction; -1 if there was none.
   public long compactRevision() {
     return state.compactRevision();

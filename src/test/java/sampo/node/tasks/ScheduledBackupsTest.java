@@ -1,7 +1,6 @@
 package sampo.node.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,12 +14,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sampo.archive.Owner;
 import sampo.config.BackupSettings;
 import sampo.destination.Encryption;
 import sampo.destination.Location;
+import sampo.etcd.KeyRange;
+import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.state.backup.BackupFile;
 import sampo.state.backup.BackupFile.Digest;
-import sampo.state.backup.EtcdBackup;
 import sampo.state.mvcc.RandomStore;
 import sampo.state.mvcc.Throttle;
 
@@ -32,13 +33,25 @@ final class ScheduledBackupsTest {
 
   @TempDir private Path folder;
 
-  private final RandomStore random = new RandomStore(1);
+  private RandomStore random = new RandomStore(1);
   private Instant now = MIDNIGHT.plus(Duration.ofHours(1));
   private boolean hasLeader = true;
   private boolean isCorrupt;
 
+  private BackupSettings settings(int keep) {
+    var location = new Location.Directory(folder.resolve("saved"));
+    return new BackupSettings(
+        location, Encryption.NONE, INTERVAL, BackupSettings.Keep.newest(keep), false);
+  }
+
   private ScheduledBackups member(int position, int keep) {
-    var files = new BackupDirectory(folder.resolve("saved"), "m/" + position, 7, folder, 0);
+    return member(position, keep, 0);
+  }
+
+  private ScheduledBackups member(int position, int keep, long reserve) {
+    var settings = settings(keep);
+    var owner = new Owner("m/" + position, 7);
+    var files = new BackupDirectory(settings, settings.open(), owner, folder, reserve);
     var member =
         new ScheduledBackups.Member(
             () -> new BackupTimes.Turn(position, 3),
@@ -47,16 +60,9 @@ final class ScheduledBackupsTest {
                     ? CompletableFuture.completedFuture(true)
                     : CompletableFuture.failedFuture(new IOException("no leader")),
             () -> isCorrupt,
-            () -> new EtcdBackup(random.store()),
+            random.store(),
             Throttle.FULL);
-    var settings =
-        new BackupSettings(
-            new Location.Directory(folder.resolve("saved")),
-            Encryption.NONE,
-            INTERVAL,
-            keep,
-            false);
-    return new ScheduledBackups(settings, files, member, () -> now);
+    return new ScheduledBackups(settings, files, member, null, () -> now);
   }
 
   private void pass(Duration time, List<ScheduledBackups> members) throws InterruptedException {
@@ -164,12 +170,39 @@ final class ScheduledBackupsTest {
 
   @Test
   void aBackupIsNotBegunWithoutSpace() throws Exception {
-    var full = new BackupDirectory(folder.resolve("saved"), "m", 7, folder, Long.MAX_VALUE / 2);
-    try (var backup = new EtcdBackup(random.store())) {
-      assertThatThrownBy(() -> full.save(backup, now, 1, Throttle.FULL))
-          .isInstanceOf(IOException.class)
-          .hasMessageContaining("free some space, or keep fewer backups (--backup-keep)");
-    }
+    var member = member(0, 1, Long.MAX_VALUE / 2);
+    pass(Duration.ofMinutes(2), List.of(member));
+    assertThat(member.failure()).contains("free some space, or keep fewer backups (--backup-keep)");
     assertThat(saved("")).isEmpty();
+  }
+
+  @Test
+  void anEmptiedClusterDoesNotDisplaceTheLastBackupBeforeIt() throws Exception {
+    random.write(50);
+    pass(Duration.ofHours(12), List.of(member(0, 2)));
+    String last = saved("").getLast();
+    for (int restart = 0; restart < 2; restart++) {
+      random = new RandomStore(2);
+      var emptied = member(0, 2);
+      emptied.tick();
+      random.write(100);
+      pass(Duration.ofHours(24), List.of(emptied));
+    }
+    assertThat(saved("")).startsWith(last, last + ".last").hasSize(2 + 2 + 2);
+  }
+
+  @Test
+  void backupsWithoutKeysDoNotDisplaceTheLastOneWithKeys() throws Exception {
+    random.write(50);
+    pass(Duration.ofHours(12), List.of(member(0, 2)));
+    String last = saved("").getLast();
+    var batch = random.store().begin();
+    var all = KeyRange.ZERO_BYTE;
+    batch.deleteRange(DeleteRangeRequest.newBuilder().setKey(all).setRangeEnd(all).build());
+    batch.commit(1000, 1);
+    for (int restart = 0; restart < 2; restart++) {
+      pass(Duration.ofHours(24), List.of(member(0, 2)));
+      assertThat(saved("")).startsWith(last).hasSize(3);
+    }
   }
 }

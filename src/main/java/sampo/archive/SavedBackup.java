@@ -1,0 +1,107 @@
+package sampo.archive;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import sampo.destination.Destination;
+import sampo.state.backup.BackupFile;
+import sampo.state.backup.BackupFile.Digest;
+
+/// A scheduled backup in a destination.
+///
+/// @param at the second in which it was begun
+/// @param label null if it has none
+/// @param isLast whether it has a file with the suffix [#LAST]
+public record SavedBackup(
+    Owner owner, Instant at, long bytes, @Nullable Label label, boolean isLast) {
+
+  /// Appended to the name of a backup, it names a file which says that the cluster was emptied
+  /// after this backup. Retention keeps such a backup.
+  public static final String LAST = ".last";
+
+  static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+  private static final Pattern NAME =
+      Pattern.compile("([\\p{Alnum}._-]*)-([0-9a-f]{16})-(\\d{8}T\\d{6}Z)\\.db");
+
+  public String name() {
+    return owner.backups() + TIME.format(at) + ".db";
+  }
+
+  /// The backup that a file is, without label; empty for any other file.
+  static Optional<SavedBackup> parse(Destination.Entry file) {
+    var parts = NAME.matcher(file.name());
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    var owner = new Owner(parts.group(1), Long.parseUnsignedLong(parts.group(2), 16));
+    return time(parts.group(3)).map(at -> new SavedBackup(owner, at, file.bytes(), null, false));
+  }
+
+  static Optional<Instant> time(String text) {
+    try {
+      return Optional.of(TIME.parse(text, Instant::from))
+          .filter(at -> TIME.format(at).equals(text));
+    } catch (DateTimeParseException foreign) {
+      return Optional.empty();
+    }
+  }
+
+  /// The history of its label; 0 for none.
+  int history() {
+    return label == null ? 0 : label.history();
+  }
+
+  /// The index of its label; -1 for none.
+  long index() {
+    return label == null ? -1 : label.position().index();
+  }
+
+  /// The revision of its label; -1 for none.
+  long revision() {
+    return label == null ? -1 : label.position().revision();
+  }
+
+  /// The time of its data, as exactly as it is known, in milliseconds since the epoch.
+  long millis() {
+    return label == null ? at.toEpochMilli() : label.millis();
+  }
+
+  /// Verifies the opened file, and that it is the one of the label.
+  BackupFile.Content verify(BackupFile file, Destination destination) throws IOException {
+    BackupFile.Content content = file.verify();
+    long cluster = file.origin().clusterId();
+    if (cluster != 0 && cluster != owner.clusterId()) {
+      throw new IOException(
+          "%s/%s is a backup of another cluster, %016x: remove it"
+              .formatted(destination, name(), cluster));
+    }
+    if (label != null && content.revision() != revision()) {
+      throw new IOException(
+          "%s/%s has revision %d, but was saved with revision %d: it is another backup"
+              .formatted(destination, name(), content.revision(), revision()));
+    }
+    return content;
+  }
+
+  /// Opens the file.
+  ///
+  /// @param scratch the directory for a temporary copy, unless the file is local and unencrypted
+  public BackupFile open(Destination destination, Path scratch) throws IOException {
+    Optional<Path> local = destination.inPlace(name());
+    if (local.isPresent()) {
+      return BackupFile.open(local.get(), Digest.REQUIRED, scratch);
+    }
+    try (InputStream in = destination.read(name())) {
+      return BackupFile.open(in, destination + "/" + name(), Digest.REQUIRED, scratch);
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package sampo.cli.transfer;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import sampo.archive.Archive;
+import sampo.archive.Point;
+import sampo.destination.Destination;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.Times;
+
+/// The options that choose the state that is restored from a `--backup-dir`.
+final class PointOptions {
+
+  @Option(
+      names = "--to",
+      paramLabel = "TIME",
+      description = "With a directory: " + Moment.FORMS + " (default: the newest state).")
+  private @Nullable String to;
+
+  @Option(
+      names = "--cluster-id",
+      paramLabel = "HEX",
+      description = "With a directory that has the files of several clusters: the one to restore.")
+  private @Nullable String cluster;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command = CommandSpec.create();
+
+  /// A state in an archive.
+  ///
+  /// @param description names the state for the user
+  record Choice(Archive archive, Point point, String description) {}
+
+  /// Rejects the options for a single backup.
+  void requireNone(String file) {
+    if (to != null || cluster != null) {
+      throw misuse(
+          "--to and --cluster-id need the --backup-dir of a member, and %s is no directory with backups"
+              .formatted(file));
+    }
+  }
+
+  /// @throws HistoryException if the files do not have the state
+  Choice choose(Destination destination, Path scratch) throws IOException {
+    var now = ZonedDateTime.now(ZoneId.systemDefault());
+    Moment moment = moment(now);
+    var archive = Archive.open(destination, clusterId(), scratch);
+    Point point = moment == null ? archive.newest() : archive.find(moment, now.toInstant());
+    String state =
+        switch (moment) {
+          case null -> "the newest state";
+          case Moment.Revision _ -> "the requested state";
+          case Moment.At(var time) -> Times.format(time);
+          case Moment.Ago(var age) -> Times.format(now.toInstant().minus(age));
+        };
+    if (point.earlierBackup().isPresent()) {
+      throw new HistoryException(
+          "no archive in %s covers %s. For the last backup before that, give --to %s"
+              .formatted(destination, state, Times.format(point.earlierBackup().get())));
+    }
+    return new Choice(
+        archive,
+        point,
+        "%s of cluster %016x is revision %d"
+            .formatted(state, archive.clusterId(), point.revision()));
+  }
+
+  private @Nullable Moment moment(ZonedDateTime now) {
+    try {
+      return to == null ? null : Moment.parse(to, now);
+    } catch (IllegalArgumentException invalid) {
+      throw misuse("--to: " + invalid.getMessage());
+    }
+  }
+
+  private long clusterId() {
+    if (cluster != null && !cluster.matches("(?!0*$)\\p{XDigit}{1,16}")) {
+      throw misuse(
+          "--cluster-id is the hexadecimal id in the names of the backups, not " + cluster);
+    }
+    return cluster == null ? 0 : Long.parseUnsignedLong(cluster, 16);
+  }
+
+  private ParameterException misuse(String message) {
+    return new ParameterException(command.commandLine(), message);
+  }
+}

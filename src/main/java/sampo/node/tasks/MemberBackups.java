@@ -1,0 +1,151 @@
+package sampo.node.tasks;
+
+import com.google.gson.Gson;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import sampo.api.dashboard.Reports;
+import sampo.archive.Owner;
+import sampo.config.BackupSettings;
+import sampo.destination.Destination;
+import sampo.etcd.etcdserverpb.AlarmMember;
+import sampo.etcd.etcdserverpb.AlarmType;
+import sampo.etcd.etcdserverpb.Member;
+import sampo.insight.BackupState;
+import sampo.node.components.MemberComponents;
+import sampo.service.request.MemberContext;
+import sampo.state.mvcc.Throttle;
+import sampo.threads.Worker;
+
+/// The threads that fill a member's `--backup-dir`. The archive has its own, because a backup can
+/// take hours.
+public final class MemberBackups implements AutoCloseable {
+
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /// The archive checks more often, because it must also keep up with compactions.
+  private static final Duration ARCHIVE_TICK = Duration.ofMillis(250);
+
+  /// How long a member that stops waits for its last segment.
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(3);
+
+  private final BackupSettings settings;
+  private final Destination destination;
+  private final ScheduledBackups backups;
+  private final @Nullable ContinuousArchive archive;
+  private final Worker backupThread = Worker.start("scheduled-backups");
+  private final Worker archiveThread = Worker.start("archive");
+
+  private MemberBackups(MemberComponents parts, Owner owner, ScheduledBackups.Member member) {
+    var config = parts.config();
+    var clock = InstantSource.system();
+    this.settings = parts.settings().service().backups();
+    this.destination = settings.open();
+    var directory =
+        new BackupDirectory(
+            settings, destination, owner, config.memberDir(), config.journal().diskReserve());
+    this.archive =
+        settings.continuous()
+            ? new ContinuousArchive(destination, owner, directory, member, clock, System::nanoTime)
+            : null;
+    this.backups =
+        new ScheduledBackups(
+            settings, directory, member, archive == null ? null : archive.archiver(), clock);
+  }
+
+  /// Starts the backups of a member that has a `--backup-dir`.
+  ///
+  /// @param current waits until the member has all that is committed; fails without a leader
+  /// @param members the members of the cluster
+  public static MemberBackups start(
+      MemberComponents parts,
+      MemberContext context,
+      Supplier<CompletableFuture<Boolean>> current,
+      Supplier<List<Member>> members) {
+    var member =
+        new ScheduledBackups.Member(
+            () -> turn(context.memberId(), members.get()),
+            current,
+            () -> parts.state().alarms().effective().stream().anyMatch(isAbout(context.memberId())),
+            parts.state().store(),
+            Throttle.of(parts.config().file().getDouble("sampo.integrity.walk-share")));
+    var started =
+        new MemberBackups(parts, new Owner(parts.settings().name(), context.clusterId()), member);
+    started.run(parts);
+    return started;
+  }
+
+  private void run(MemberComponents parts) {
+    var metrics = parts.instruments().registry();
+    parts
+        .instruments()
+        .reports()
+        .with("backups", Reports.Readers.ROOT, () -> new Gson().toJsonTree(state()));
+    backups.register(metrics);
+    var _ =
+        backupThread.every(
+            "a scheduled backup", archive == null ? TICK : ARCHIVE_TICK, backups::tick);
+    if (archive != null) {
+      archive.register(metrics);
+      var _ = archiveThread.every("the archive", Duration.ZERO, ARCHIVE_TICK, archive::tick);
+    }
+  }
+
+  private static BackupTimes.Turn turn(long self, List<Member> members) {
+    long before = members.stream().filter(each -> each.getID() < self).count();
+    return new BackupTimes.Turn((int) before, Math.max((int) before + 1, members.size()));
+  }
+
+  /// An alarm without a member says that some member is wrong.
+  private static Predicate<AlarmMember> isAbout(long self) {
+    return alarm ->
+        alarm.getAlarm() == AlarmType.CORRUPT
+            && (alarm.getMemberID() == 0 || alarm.getMemberID() == self);
+  }
+
+  private BackupState state() {
+    String failure = archive == null ? "" : archive.failure();
+    return new BackupState(
+        destination.toString(),
+        backups.lastMillis(),
+        backups.bytes(),
+        settings.interval().toMillis(),
+        archive != null,
+        archive == null ? 0 : archive.archiver().archivedMillis(),
+        archive == null ? 0 : archive.archiver().archivedRevision(),
+        backups.oldestMillis(),
+        archive != null && archive.hasOpenGap(),
+        failure.isEmpty() ? backups.failure() : failure);
+  }
+
+  /// Stops, after a last segment.
+  @Override
+  public void close() {
+    backupThread.close();
+    try (destination;
+        archiveThread) {
+      if (archive != null) {
+        var flushed = new CountDownLatch(1);
+        archiveThread.execute(archiveThread.guarded("the archive", archive::flush));
+        archiveThread.execute(flushed::countDown);
+        var _ = flushed.await(FLUSH_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    } catch (IOException failed) {
+      LoggerFactory.getLogger("sampo.node").debug("{} was not closed", destination, failed);
+    } finally {
+      if (archive != null) {
+        archive.archiver().stop();
+      }
+    }
+  }
+}
