@@ -31,6 +31,7 @@ public final class Delays {
   public enum Queue {
     PROPOSALS("room in the log"),
     BULK_READS("a thread for large reads"),
+    WATCH_CATCH_UP("a turn to read old events"),
     RESPONSE_MEMORY("memory for large responses"),
     REQUEST_MEMORY("memory for large requests"),
     PASSWORDS("a thread for password checks");

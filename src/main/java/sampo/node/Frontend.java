@@ -123,7 +123,7 @@ public final class Frontend {
     open.add(services.watches());
     var timeouts = open.add(startTimeouts(core, member, requests, services, quota, transfers));
     timeouts.with("the return of disk space", compaction::tick);
-    observe(parts, hub, delays(requests, passwords), timeouts);
+    observe(parts, hub, delays(member, requests, hub, passwords), timeouts);
     open.add(requests::stop);
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, open);
@@ -205,10 +205,15 @@ public final class Frontend {
     }
   }
 
-  private static Delays delays(RaftRequests requests, Passwords passwords) {
+  private static Delays delays(
+      MemberContext member, RaftRequests requests, Hub hub, Passwords passwords) {
     return new Delays(
         Map.of(
             Delays.Queue.PROPOSALS, requests::backlog,
+            Delays.Queue.BULK_READS, member.bulkReads()::backlog,
+            Delays.Queue.WATCH_CATCH_UP, hub::catchUpBacklog,
+            Delays.Queue.RESPONSE_MEMORY, member.memory().calls()::backlog,
+            Delays.Queue.REQUEST_MEMORY, member.memory().requests().budget()::backlog,
             Delays.Queue.PASSWORDS, passwords::backlog),
         System::nanoTime);
   }

@@ -193,9 +193,8 @@ public final class Kv {
   }
 
   /// Reads the large ranges of a write that has been applied. Called on the applier's thread.
-  @SuppressWarnings("UnusedVariable")
   private CompletableFuture<Message> finishLater(LateReads late, Caller caller) {
-    return CompletableFuture.completedFuture(late.readNow());
+    return LargeRead.finish(member, caller, late.open());
   }
 
   /// A range, or a transaction that only reads.

@@ -238,7 +238,7 @@ final class TopScreen {
             text("DELAYED CLIENTS", KEY),
             number("WAITING", 8),
             number("MS", 8),
-            text("WAITS FOR", 27),
+            text("WAITS FOR", 28),
             text("MEMBER", 0).optional());
     loads.stream()
         .flatMap(load -> load.delays().stream().map(one -> Map.entry(load.member(), one)))

@@ -90,11 +90,11 @@ public final class Batch {
 
   /// The response to the last proposal with the ranges that it lacks, to be read after [#commit].
   public LateReads lateReads(Message response) {
-    return new LateReads(response, List.copyOf(late));
+    return new LateReads(store, response, List.copyOf(late));
   }
 
   /// The state for a range that is left for later; null if it is read now.
-  private @Nullable ReadState defer(RangeRequest range) {
+  private @Nullable CommittedState defer(RangeRequest range) {
     try {
       return responding && allowance != null && allowance.defers(writer, range)
           ? writer.freeze(store)

@@ -1,14 +1,15 @@
 package sampo.state.mvcc;
 
 import com.google.protobuf.Message;
+import java.util.IdentityHashMap;
 import java.util.List;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.DeleteRangeResponse;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
-import sampo.etcd.etcdserverpb.ResponseOp;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.raft.proposal.PartialResponse;
+import sampo.state.mvcc.read.StoreRead;
 
 /// The response to a transaction or deletion whose large ranges are read after its batch has been
 /// committed, so that later entries do not wait for them. Each range has the index as its operation
@@ -19,7 +20,7 @@ public final class LateReads implements PartialResponse {
   ///
   /// @param placeholder the instance that stands for it in the outline: an empty [RangeResponse],
   ///   or a [DeleteRangeResponse] without its previous key-values
-  record Range(Message placeholder, ReadState state, RangeRequest request) {}
+  record Range(Message placeholder, CommittedState state, RangeRequest request) {}
 
   /// The keys and bytes that the applier may still read itself for one proposal.
   static final class Allowance {
@@ -84,57 +85,72 @@ public final class LateReads implements PartialResponse {
     }
   }
 
+  private final Store store;
   private final Message outline;
   private final List<Range> ranges;
 
-  LateReads(Message outline, List<Range> ranges) {
+  /// @param ranges at least one, in the order of their placeholders
+  LateReads(Store store, Message outline, List<Range> ranges) {
+    this.store = store;
     this.outline = outline;
     this.ranges = ranges;
   }
 
-  /// The response with placeholders.
-  public Message outline() {
-    return outline;
+  /// Begins the read, which no compaction affects until it is closed. To be called on the applier's
+  /// thread after the commit, before it removes compacted revisions.
+  public StoreRead<Message> open() {
+    var rows = store.pinUnswept(ranges.getFirst().state());
+    try {
+      var selections =
+          ranges.stream().map(one -> RangeRead.select(one.state(), one.request(), rows)).toList();
+      return new StoreRead<>(selections, this::fill, rows::close);
+    } catch (RuntimeException | Error failed) {
+      rows.close();
+      throw failed;
+    }
   }
 
-  List<Range> ranges() {
-    return ranges;
+  private Message fill(List<RangeResponse> responses) {
+    // By identity, because placeholders are equal to each other.
+    var read = new IdentityHashMap<Message, RangeResponse>();
+    for (int i = 0; i < ranges.size(); i++) {
+      read.put(ranges.get(i).placeholder(), responses.get(i));
+    }
+    return outline instanceof TxnResponse txn
+        ? fill(txn, read)
+        : fill((DeleteRangeResponse) outline, read);
   }
 
-  @Override
-  public Message readNow() {
-    return outline instanceof TxnResponse txn ? fill(txn) : fill((DeleteRangeResponse) outline);
-  }
-
-  private TxnResponse fill(TxnResponse txn) {
+  private static TxnResponse fill(TxnResponse txn, IdentityHashMap<Message, RangeResponse> read) {
     var filled = txn.toBuilder().clearResponses();
     for (var op : txn.getResponsesList()) {
-      var one = ResponseOp.newBuilder();
+      var one = op.toBuilder();
       filled.addResponses(
           switch (op.getResponseCase()) {
             case RESPONSE_RANGE ->
-                one.setResponseRange(read(op.getResponseRange(), op.getResponseRange())).build();
+                one.setResponseRange(
+                    read.getOrDefault(op.getResponseRange(), op.getResponseRange()));
             case RESPONSE_DELETE_RANGE ->
-                one.setResponseDeleteRange(fill(op.getResponseDeleteRange())).build();
-            case RESPONSE_TXN -> one.setResponseTxn(fill(op.getResponseTxn())).build();
-            case RESPONSE_PUT, RESPONSE_NOT_SET -> op;
+                one.setResponseDeleteRange(fill(op.getResponseDeleteRange(), read));
+            case RESPONSE_TXN -> one.setResponseTxn(fill(op.getResponseTxn(), read));
+            case RESPONSE_PUT, RESPONSE_NOT_SET -> one;
           });
     }
     return filled.build();
   }
 
-  private DeleteRangeResponse fill(DeleteRangeResponse delete) {
-    var previous = read(delete, RangeResponse.getDefaultInstance());
-    return delete.toBuilder().addAllPrevKvs(previous.getKvsList()).build();
+  private static DeleteRangeResponse fill(
+      DeleteRangeResponse delete, IdentityHashMap<Message, RangeResponse> read) {
+    var previous = read.get(delete);
+    return previous == null
+        ? delete
+        : delete.toBuilder().addAllPrevKvs(previous.getKvsList()).build();
   }
 
-  @SuppressWarnings("ReferenceEquality") // placeholders are equal to each other
-  private RangeResponse read(Message placeholder, RangeResponse otherwise) {
-    for (var range : ranges) {
-      if (range.placeholder() == placeholder) {
-        return RangeRead.run(range.state(), range.request());
-      }
+  @Override
+  public Message readNow() {
+    try (var read = open()) {
+      return read.whole();
     }
-    return otherwise;
   }
 }

@@ -123,12 +123,17 @@ public final class Store implements AutoCloseable {
   ///
   /// @return null if a later compaction may have deleted some already
   @Nullable PinnedState pin(CommittedState state) {
-    var pin = pins.pin(state.compactRevision());
+    var pinned = pinUnswept(state);
     if (view.compactRevision() > state.compactRevision()) {
-      pin.close();
+      pinned.close();
       return null;
     }
-    return new PinnedState(this, state, pin);
+    return pinned;
+  }
+
+  /// As [#pin], for a state since which [#compactSlice] has not been called.
+  PinnedState pinUnswept(CommittedState state) {
+    return new PinnedState(this, state, pins.pin(state.compactRevision()));
   }
 
   /// Begins a batch. A batch that is not committed has no effect. Of several batches that are open

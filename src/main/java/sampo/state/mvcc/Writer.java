@@ -89,7 +89,7 @@ final class Writer implements ReadState {
   }
 
   /// The keys as they are now, for a read after the batch has been committed.
-  ReadState freeze(Store store) {
+  CommittedState freeze(Store store) {
     var root = index.root();
     // A new edit copies the nodes that it changes.
     index = new IndexEdit(root);

@@ -1,7 +1,9 @@
 package sampo.state.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static sampo.etcd.KeyRange.ZERO_BYTE;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +11,12 @@ import java.util.Random;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdException;
+import sampo.etcd.etcdserverpb.CompactionRequest;
+import sampo.etcd.etcdserverpb.DeleteRangeRequest;
+import sampo.etcd.etcdserverpb.DeleteRangeResponse;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.etcdserverpb.RequestOp;
+import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.storage.MemoryBackend;
 
 /// Ranges that are read after their batch must give the responses of the model, which reads at
@@ -47,6 +55,56 @@ final class LateReadsTest {
       assertThat(responses).as("seed %d", seed).isEqualTo(expected);
     }
     assertThat(late).isGreaterThan(200);
+  }
+
+  @Test
+  void aCompactionInTheSameBatchDoesNotTakeTheValuesAway() {
+    var store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var batch = store.begin();
+    for (int i = 0; i < 300; i++) {
+      var key = ByteString.copyFromUtf8("k" + i);
+      batch.put(PutRequest.newBuilder().setKey(key).setValue(key).build());
+    }
+    batch.deferLargeReads(false);
+    var all = DeleteRangeRequest.newBuilder().setKey(ZERO_BYTE).setRangeEnd(ZERO_BYTE);
+    var outline = batch.deleteRange(all.setPrevKv(true).build());
+    assertThat(outline.getPrevKvsList()).isEmpty();
+    var response = batch.lateReads(outline);
+    batch.put(PutRequest.newBuilder().setKey(ZERO_BYTE).build());
+    batch.compact(CompactionRequest.newBuilder().setRevision(batch.revision()).build());
+    batch.commit(1, 1);
+    try (var read = response.open()) {
+      while (store.compactSlice(100)) {}
+      assertThat(store.removedRevisions()).isEqualTo(600);
+      assertThat(((DeleteRangeResponse) read.whole()).getPrevKvsList())
+          .hasSize(300)
+          .allMatch(previous -> previous.getValue().equals(previous.getKey()));
+    }
+  }
+
+  /// Members that read it at once, as released ones do, record a response above 1 KiB as lost.
+  @Test
+  void aResponseThatMayBeRecordedIsDeferredOnlyIfItIsTooLargeForThat() {
+    var random = new Random(1);
+    var store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var fill = store.begin();
+    for (int i = 0; i < 600; i++) {
+      byte[] key = {(byte) ('a' + i % 3), (byte) (i / 3)};
+      fill.put(PutRequest.newBuilder().setKey(ByteString.copyFrom(key)).build());
+    }
+    fill.commit(1, 1);
+    var requests = new RandomRequests(random);
+    for (int i = 0; i < 1000; i++) {
+      var range = RequestOp.newBuilder().setRequestRange(requests.range(601));
+      var batch = store.begin();
+      batch.deferLargeReads(true);
+      var outcome = outcome(() -> batch.txn(TxnRequest.newBuilder().addSuccess(range).build()));
+      if (outcome instanceof Message outline && batch.hasLateReads()) {
+        late++;
+        assertThat(batch.lateReads(outline).readNow().getSerializedSize()).isGreaterThan(1 << 10);
+      }
+    }
+    assertThat(late).isPositive();
   }
 
   private Supplier<Object> apply(Batch batch, Random random, Supplier<Message> proposal) {
