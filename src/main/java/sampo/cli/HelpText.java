@@ -36,6 +36,8 @@ final class HelpText {
           Map.entry("sampo del", "--prefix config/old/"),
           Map.entry("sampo txn", "<transaction.txt"),
           Map.entry("sampo watch", "--prefix config/ -- ./reload"),
+          Map.entry("sampo history", "config/ --since 13:30"),
+          Map.entry("sampo undo", "config/ --to 14:01"),
           Map.entry("sampo lease", "grant 60"),
           Map.entry("sampo lease grant", "60"),
           Map.entry("sampo lease revoke", "694d81417acd4754"),
@@ -104,7 +106,7 @@ final class HelpText {
   private static final List<Map.Entry<String, String>> GROUPS =
       List.of(
           Map.entry("Server commands", "server gateway grpc-proxy application-secret"),
-          Map.entry("Key-value commands", "get put del txn watch lease compaction"),
+          Map.entry("Key-value commands", "get put del txn watch history undo lease compaction"),
           Map.entry("Concurrency commands", "lock elect"),
           Map.entry(
               "Cluster maintenance commands",

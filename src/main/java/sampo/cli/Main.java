@@ -28,10 +28,12 @@ import sampo.cli.kv.Compaction;
 import sampo.cli.kv.Del;
 import sampo.cli.kv.ElectCommand;
 import sampo.cli.kv.Get;
+import sampo.cli.kv.HistoryCommand;
 import sampo.cli.kv.LeaseCommand;
 import sampo.cli.kv.LockCommand;
 import sampo.cli.kv.Put;
 import sampo.cli.kv.Txn;
+import sampo.cli.kv.UndoCommand;
 import sampo.cli.kv.Watch;
 import sampo.cli.process.Invocation;
 import sampo.cli.process.Logging;
@@ -63,6 +65,8 @@ import sampo.config.flags.UnsupportedFlags;
       Del.class,
       Txn.class,
       Watch.class,
+      HistoryCommand.class,
+      UndoCommand.class,
       LeaseCommand.class,
       LockCommand.class,
       ElectCommand.class,

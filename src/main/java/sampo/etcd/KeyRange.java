@@ -63,6 +63,14 @@ public sealed interface KeyRange permits KeyRange.OneKey, KeyRange.Span {
             .concat(ByteString.copyFrom(new byte[] {(byte) (prefix.byteAt(last) + 1)}));
   }
 
+  /// The `range_end` of a request for these keys.
+  default ByteString rangeEnd() {
+    if (this instanceof Span span) {
+      return span.to == null ? ZERO_BYTE : span.to;
+    }
+    return ByteString.EMPTY;
+  }
+
   /// Whether the range contains no key, because it ends at or before its begin.
   default boolean isEmpty() {
     return this instanceof Span span && span.to != null && !isLess(span.from, span.to);

@@ -1,6 +1,6 @@
 package sampo.undo;
 
-/// What an undo does with a key that differs from its past state.
+/// The treatment of a key that differs from its past state.
 public enum Action {
   /// The key is gone, and is written again.
   RESTORE,

@@ -28,13 +28,9 @@ public final class StoredKeys implements PastKeys {
 
   /// @param revision 0 for the one that is current when the first page is read
   public StoredKeys(Keyspace keyspace, KeyRange range, long revision) {
-    var span = range.toSpan();
     this.keyspace = keyspace;
-    this.from = span.from();
-    this.end =
-        range instanceof KeyRange.OneKey
-            ? ByteString.EMPTY
-            : span.to() == null ? KeyRange.ZERO_BYTE : span.to();
+    this.from = range.toSpan().from();
+    this.end = range.rangeEnd();
     this.bounds = new PageBounds(end);
     this.revision = revision;
   }

@@ -21,7 +21,7 @@ import sampo.history.PastKeys;
 /// An undo is not atomic. It holds one page of each side in memory.
 public final class Undo {
 
-  /// What is written besides the keys that are gone.
+  /// The writes besides those of the keys that are gone.
   ///
   /// @param revertChanged whether changed keys get their past value and lease
   /// @param removeNewer whether keys that did not exist are deleted

@@ -26,6 +26,8 @@ import sampo.cli.process.Logging;
 import sampo.cli.process.NoMemberResponds;
 import sampo.config.InvalidSettings;
 import sampo.config.flags.Environment;
+import sampo.etcd.EtcdException;
+import sampo.history.HistoryException;
 import sampo.text.Characters;
 
 /// Turns every error into one line of text and an exit code. The codes are those of etcdctl.
@@ -68,6 +70,7 @@ public final class ExitCodes {
         report(command, "Error: " + oneLine(reason));
         return reason.exitCode();
       }
+      case EtcdException _, HistoryException _ -> report(command, "Error: " + oneLine(failure));
       case StatusRuntimeException refused -> report(command, "Error: " + reason(refused));
       default -> report(command, name(command) + ": " + reason(failure));
     }

@@ -1,22 +1,30 @@
 package sampo.cli.kv;
 
+import java.io.IOException;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 import sampo.cli.connect.ClientOptions;
 import sampo.cli.connect.Connection;
 import sampo.cli.connect.Keys;
 import sampo.cli.connect.ResponseLimit;
 import sampo.cli.output.RangeView;
+import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeRequest.SortOrder;
 import sampo.etcd.etcdserverpb.RangeRequest.SortTarget;
 import sampo.etcd.etcdserverpb.RangeResponse;
+import sampo.history.Moment;
 
 /// `sampo get`.
 @Command(
@@ -35,6 +43,15 @@ public final class Get implements Callable<Integer> {
   @Option(names = "--stream", description = "No effect: ranges are always read in chunks.")
   @SuppressWarnings("UnusedVariable") // accepted for scripts that are written for etcdctl
   private boolean stream;
+
+  @Option(
+      names = "--at",
+      paramLabel = "WHEN",
+      description = "Read at a time: RFC 3339, 14:01, 10m.")
+  private @Nullable String at;
+
+  @Mixin private PastSource source = new PastSource();
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   /// The arguments of the command, and of a `get` in a transaction.
   static final class Arguments {
@@ -147,12 +164,44 @@ public final class Get implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     var request = options.checked(arguments::request);
+    boolean isPast = options.checked(source::isGiven) || at != null;
+    boolean isFile = source.isFile();
+    Moment moment = isPast ? options.checked(() -> moment(request, isFile)) : null;
     try (Connection cluster = options.connect()) {
-      options.output().get(chunks(cluster, request), show());
+      if (isPast) {
+        printPast(cluster, request, moment);
+      } else {
+        options.output().get(chunks(cluster, request), show());
+      }
     }
     return 0;
+  }
+
+  private @Nullable Moment moment(RangeRequest request, boolean isFile) {
+    if (request.getRevision() > 0 || (at == null && !isFile)) {
+      throw new IllegalArgumentException("give the time or the revision with --at, and no --rev");
+    }
+    return at == null ? null : Moment.parse(at, ZonedDateTime.now(ZoneId.systemDefault()));
+  }
+
+  private void printPast(Connection cluster, RangeRequest request, @Nullable Moment moment)
+      throws IOException {
+    var store = new ClusterHistory(cluster, KeyRange.of(request.getKey(), request.getRangeEnd()));
+    try (var past = source.find(store, moment)) {
+      past.notes().forEach(spec.commandLine().getErr()::println);
+      if (past.isInStore()) {
+        options
+            .output()
+            .get(chunks(cluster, request.toBuilder().setRevision(past.revision()).build()), show());
+      } else if (request.getSortOrder() == SortOrder.NONE) {
+        options.output().get(new PastChunks(past.keys(), request, store.header()), show());
+      } else {
+        throw options.misuse(
+            "keys from a backup are in ascending order: leave out --sort-by and --order");
+      }
+    }
   }
 
   private static Iterator<RangeResponse> chunks(Connection cluster, RangeRequest request) {

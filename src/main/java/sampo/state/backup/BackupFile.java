@@ -128,7 +128,7 @@ public abstract sealed class BackupFile implements Closeable permits EtcdFile, R
   /// @param throttle slows it down
   public abstract Content verify(Throttle throttle) throws IOException;
 
-  /// What a backup says about its cluster.
+  /// The cluster that a backup names.
   ///
   /// @param clusterId 0 in backups of etcd, and of Sampo up to 0.2
   /// @param memberIds the members, which only backups of etcd name

@@ -1,0 +1,126 @@
+package sampo.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import process.fixture.Bytes;
+import process.fixture.Member;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.state.backup.EtcdBackup;
+import sampo.state.mvcc.Store;
+import sampo.state.mvcc.StoreLimits;
+import sampo.storage.MemoryBackend;
+
+/// `undo`, `history` and `get --at` against members in this JVM.
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init")
+final class UndoCommandTest extends UndoScenarios {
+
+  private UndoCluster cluster;
+  private UndoCluster other;
+
+  @BeforeAll
+  void start() throws Exception {
+    cluster = new UndoCluster(1);
+    other = new UndoCluster(1);
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+    other.close();
+  }
+
+  @Override
+  UndoCluster cluster() {
+    return cluster;
+  }
+
+  @Override
+  UndoCluster other() {
+    return other;
+  }
+
+  /// A time after all earlier writes, and before all later ones.
+  private static Instant between() {
+    var time = Instant.now().plusMillis(1);
+    await().until(() -> Instant.now().isAfter(time.plusMillis(1)));
+    return time;
+  }
+
+  @Test
+  void timeNamesItsRevision() throws Exception {
+    cluster.ok("put t/1 old");
+    long revision = cluster.revision();
+    Instant time = between();
+    cluster.ok("del t/1");
+    var got = cluster.run("get t/1 --at " + time);
+    assertThat(got.out()).isEqualTo("t/1\nold\n");
+    assertThat(got.err())
+        .containsPattern(
+            "Time: +\\S+T\\S+(Z|[+-]\\d\\d:\\d\\d)\nState: +revision " + revision + " ");
+    assertThat(cluster.get("t/1 --at 0s")).isEmpty();
+    assertThat(cluster.ok("history t/ --since " + time)).matches("TIME.*\n\\d{4}-.* 0 +1 .*\n");
+    assertRejected("undo t/ --to 1d", "older than the recorded times");
+    cluster.ok("undo t/1 --exact --yes --to " + time);
+    assertThat(cluster.get("t/1")).containsValue("old");
+  }
+
+  @Test
+  void olderBackupStandsInOnlyForDeletedKeys() throws Exception {
+    var file = cluster.directory.resolve("s.db");
+    cluster.ok("put s/1 old", "snapshot save " + file, "put s/2 later");
+    String undo = "undo s/ --from %s --to %s".formatted(file, between());
+    cluster.ok("del s/1");
+    assertThat(cluster.ok(undo + " --dry-run")).contains("Source: the store");
+    cluster.compact();
+    assertRejected(undo + " --remove-newer", "would also discard");
+    assertThat(cluster.ok(undo + " --yes")).contains("Warning");
+    assertThat(cluster.get("--prefix s/")).isEqualTo(Map.of("s/1", "old", "s/2", "later"));
+  }
+
+  @Test
+  void archiveIsFoundAndAwaitedRightAfterCompaction() throws Exception {
+    try (var c = new UndoCluster(1, "--backup-dir=DIR/backups", "--backup-continuous")) {
+      String from = " --from " + c.directory.resolve("backups");
+      await().atMost(Member.TIMEOUT).until(() -> c.run("get any --at 1" + from).exit() == 0);
+      c.ok("put r/1 old");
+      Instant time = between();
+      c.ok("del r/1", "put other x");
+      c.compact();
+      assertThat(c.ok("undo r/ --yes --to " + time)).contains("the archive in", "Restored 1,");
+      assertThat(c.ok("history r/ --since " + time).lines()).hasSize(3);
+      assertRejected("undo r/ --to 1" + from, "another cluster");
+    }
+  }
+
+  /// Such a file is one of an older release, or of a cluster with the same flags.
+  @Test
+  void backupWithoutIdIsRecognizedByItsKeys() throws Exception {
+    cluster.ok("put own 1", "put own 2");
+    cluster.compact();
+    var store = Store.open(new MemoryBackend(), StoreLimits.defaults());
+    var batch = store.begin();
+    while (batch.revision() < cluster.revision()) {
+      var _ = batch.put(PutRequest.newBuilder().setKey(Bytes.of("own")).build());
+    }
+    batch.commit(1, 1);
+    var file = cluster.directory.resolve("unnamed.db");
+    try (var backup = new EtcdBackup(store);
+        var out = Files.newOutputStream(file)) {
+      for (byte[] chunk = backup.next(); chunk != null; chunk = backup.next()) {
+        out.write(chunk);
+      }
+    }
+    assertRejected("undo own --from " + file, "has another history");
+  }
+}
