@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 final class ChunkWindow {
 
   private static final int MIN_CHUNKS = 2;
-  static final int MAX_CHUNKS = 32;
+  static final int MAX_CHUNKS = 24;
 
   /// The window shrinks if a response takes this much longer than the fastest one.
   private static final long MAX_QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -9,8 +9,10 @@ import actors.snapshot.SnapshotTransfer.RequestChunk;
 import actors.snapshot.SnapshotTransfer.Status;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -165,12 +167,15 @@ final class FileSender {
       return open.listing().substring((int) offset, (int) end);
     }
     FileListing.File file = open.image().listing().files().get(number - 1);
-    byte[] bytes = new byte[Math.clamp(file.size() - offset, 0, FileTransfer.CHUNK_BYTES)];
-    try (var in = new RandomAccessFile(open.image().pathOf(file).toFile(), "r")) {
-      in.seek(offset);
-      in.readFully(bytes);
+    var bytes = ByteBuffer.allocate(Math.clamp(file.size() - offset, 0, FileTransfer.CHUNK_BYTES));
+    try (FileChannel in = FileChannel.open(open.image().pathOf(file))) {
+      while (bytes.hasRemaining()) {
+        if (in.read(bytes, offset + bytes.position()) < 0) {
+          throw new EOFException(file.name() + " has become shorter");
+        }
+      }
     }
-    return UnsafeByteOperations.unsafeWrap(bytes);
+    return UnsafeByteOperations.unsafeWrap(bytes.array());
   }
 
   private void reject(MemberId to, long id, Reason reason) {

@@ -48,8 +48,9 @@ public record FileTransfer(
   /// The number of a piece that no snapshot has.
   static final long PROBE = 1L << 62;
 
-  /// The maximum size of a chunk. The thread of the Raft actor copies and encrypts one at a time.
-  static final int CHUNK_BYTES = 256 << 10;
+  /// The maximum size of a chunk. Remoting needs CPU time for each message, but the thread of the
+  /// Raft actor is busy for a whole chunk, and G1 treats arrays from 512 KiB on as humongous.
+  static final int CHUNK_BYTES = 500 << 10;
 
   /// The files that this member sends.
   @FunctionalInterface

@@ -1,5 +1,6 @@
 package sampo.service;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +45,9 @@ final class Backups {
   /// The bytes that are read from the store before they are sent.
   private static final int BATCH_BYTES = 1 << 20;
 
-  private static final int MESSAGE_BYTES = 32 << 10;
+  /// etcd sends 32 KiB. Member and client need CPU time for each message, and gRPC's clients accept
+  /// 4 MiB by default.
+  private static final int MESSAGE_BYTES = 256 << 10;
 
   private final MemberContext member;
   private final RaftRequests raftRequests;
@@ -181,29 +184,32 @@ final class Backups {
     @Override
     public List<SnapshotResponse> next() {
       permitted.run();
+      ByteString batch = ByteString.EMPTY;
+      for (byte[] chunk; batch.size() < BATCH_BYTES && (chunk = nextOfFile()) != null; ) {
+        batch = batch.concat(UnsafeByteOperations.unsafeWrap(chunk));
+      }
       var messages = new ArrayList<SnapshotResponse>();
-      for (int bytes = 0; bytes < BATCH_BYTES; ) {
-        boolean isDigest = source.isAtDigest();
-        byte[] piece = source.next();
-        if (piece == null) {
-          break;
-        }
-        for (int from = 0; from < piece.length; from += MESSAGE_BYTES) {
-          messages.add(message(piece, from, isDigest));
-        }
-        bytes += piece.length;
+      for (int from = 0; from < batch.size(); from += MESSAGE_BYTES) {
+        ByteString blob = batch.substring(from, Math.min(batch.size(), from + MESSAGE_BYTES));
+        left -= blob.size();
+        messages.add(message(blob));
+      }
+      if (source.isAtDigest()) {
+        messages.add(message(UnsafeByteOperations.unsafeWrap(source.next())));
       }
       return messages;
     }
 
-    /// Creates a message with a part of a piece.
-    private SnapshotResponse message(byte[] piece, int from, boolean isDigest) {
-      int length = Math.min(piece.length - from, MESSAGE_BYTES);
-      left -= isDigest ? 0 : length;
+    /// The next chunk before the digest; null if there is none.
+    private byte @Nullable [] nextOfFile() {
+      return source.isAtDigest() ? null : source.next();
+    }
+
+    private SnapshotResponse message(ByteString blob) {
       return SnapshotResponse.newBuilder()
           .setHeader(new Headers(member).at(0))
           .setVersion(EtcdVersion.STORAGE)
-          .setBlob(UnsafeByteOperations.unsafeWrap(piece, from, length))
+          .setBlob(blob)
           .setRemainingBytes(left)
           .build();
     }

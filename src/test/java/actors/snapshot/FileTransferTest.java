@@ -365,7 +365,7 @@ final class FileTransferTest {
     startReceiver(random.nextBoolean());
     long old = member(NEW).content();
     for (int interruption = 0; interruption < 6; interruption++) {
-      AtomicInteger left = allowChunks(random.nextInt(32));
+      AtomicInteger left = allowChunks(random.nextInt(20));
       fetchUntil(() -> left.get() < 0 || member(NEW).hasReceived());
       member(LEADER).write(random.nextInt(100));
       if (random.nextInt(3) == 0) {

@@ -113,11 +113,13 @@ final class MemberAdd extends MemberChange {
     command.say("waiting until it has joined; this command may be stopped");
     long id = added.response().getMember().getID();
     boolean asLearner = added.request().getIsLearner();
+    var before = status(cluster, cluster.endpoints());
+    long addedAt = before == null ? 0 : before.getRaftAppliedIndex();
     long progressDue = System.nanoTime();
     while (true) {
       var members = members(cluster);
       var member = command.find(members, Long.toHexString(id), CommandFailed.FAILED);
-      if (runs(cluster, member, asLearner)) {
+      if (runs(cluster, member, asLearner) && hasApplied(cluster, member, addedAt)) {
         command.say(added.name() + (asLearner ? " has the log, and is a learner" : " votes"));
         return;
       }
@@ -127,6 +129,13 @@ final class MemberAdd extends MemberChange {
       }
       Connection.pause();
     }
+  }
+
+  /// Whether a member has applied the log up to an index. A learner responds long before, while it
+  /// fetches the store.
+  private static boolean hasApplied(Connection cluster, Member member, long index) {
+    var status = status(cluster, endpoints(member));
+    return status != null && status.getRaftAppliedIndex() >= index;
   }
 
   private static void sayProgress(MemberChange command, List<Member> members, long id)

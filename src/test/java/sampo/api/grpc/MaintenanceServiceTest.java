@@ -99,7 +99,7 @@ final class MaintenanceServiceTest {
     }
     assertThat(all.getLast().getBlob().size()).isEqualTo(32);
     assertThat(all.getLast().getRemainingBytes()).isZero();
-    assertThat(all.subList(0, all.size() - 1)).allMatch(part -> part.getBlob().size() <= 32 << 10);
+    assertThat(all.subList(0, all.size() - 1)).allMatch(part -> part.getBlob().size() <= 256 << 10);
     assertThat(all).allMatch(part -> part.getVersion().equals("3.7.0") && part.hasHeader());
   }
 
@@ -128,7 +128,7 @@ final class MaintenanceServiceTest {
     await().until(() -> received.get() > 0);
     assertThat(port.scrape())
         .as("sent so far")
-        .containsPattern("grpc_server_msg_sent_total\\{[^}]*Snapshot[^}]*} 1?\\d{1,2}\n");
+        .containsPattern("grpc_server_msg_sent_total\\{[^}]*Snapshot[^}]*} [12]?\\d\n");
     call.request(100_000);
     await().until(() -> ended.get() == 1);
     assertThat(received.get()).isGreaterThan(30_000_000);
