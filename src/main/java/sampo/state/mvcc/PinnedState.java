@@ -40,24 +40,25 @@ final class PinnedState implements ReadState, AutoCloseable {
 
   @Override
   public KeyValue keyValue(byte[] key, KeyRevision keyRevision) {
-    return orDeleted(store.values().get(keyRevision), keyRevision);
+    var cached = store.values().get(keyRevision);
+    return cached != null ? cached : store.values().parse(deleted(keyRevision), keyRevision);
   }
 
   @Override
   public KeyValue scan(byte[] key, KeyRevision keyRevision) {
-    return orDeleted(store.values().peek(keyRevision), keyRevision);
+    return store.values().parse(row(keyRevision), keyRevision);
   }
 
-  private KeyValue orDeleted(@Nullable KeyValue found, KeyRevision keyRevision) {
-    return found != null ? found : store.values().parse(deleted(keyRevision), keyRevision);
+  private byte[] row(KeyRevision keyRevision) {
+    byte[] row = store.values().row(keyRevision);
+    return row != null ? row : deleted(keyRevision);
   }
 
   /// A message without known fields keeps all that it has parsed.
   @Override
   public MessageLite stored(byte[] key, KeyRevision keyRevision) {
-    byte[] row = store.values().row(keyRevision);
     try {
-      return Empty.parseFrom(row != null ? row : deleted(keyRevision));
+      return Empty.parseFrom(row(keyRevision));
     } catch (InvalidProtocolBufferException malformed) {
       throw store.damaged("revision " + keyRevision.main() + " is unreadable");
     }

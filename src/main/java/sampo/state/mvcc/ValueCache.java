@@ -47,13 +47,6 @@ final class ValueCache {
     return pair;
   }
 
-  /// As [#get], but caches nothing.
-  @Nullable KeyValue peek(KeyRevision keyRevision) {
-    KeyValue cached = cache.getIfPresent(new Revision(keyRevision.main(), keyRevision.sub()));
-    byte[] row = cached == null ? row(keyRevision) : null;
-    return row == null ? cached : parse(row, keyRevision);
-  }
-
   byte @Nullable [] row(KeyRevision keyRevision) {
     return backend.get(RowKey.of(keyRevision));
   }

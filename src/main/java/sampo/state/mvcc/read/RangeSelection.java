@@ -36,7 +36,7 @@ public final class RangeSelection implements KeyValueSource {
   /// The memory of a hit or a key-value beside the bytes of its key and value.
   private static final int OBJECT_BYTES = 160;
 
-  /// A read of more bytes does not put its rows into the cache.
+  /// A read of more bytes bypasses the cache.
   private static final long SCAN_BYTES = 16L << 20;
 
   private final IndexNode index;

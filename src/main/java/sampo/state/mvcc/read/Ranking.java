@@ -41,6 +41,9 @@ final class Ranking {
 
   /// Compares unsigned bytes. Values often share a long prefix, which `mismatch` skips quickly.
   private static int compare(ByteString one, ByteString other) {
+    if (!one.isEmpty() && !other.isEmpty() && one.byteAt(0) != other.byteAt(0)) {
+      return Byte.compareUnsigned(one.byteAt(0), other.byteAt(0));
+    }
     ByteBuffer left = one.asReadOnlyByteBuffer().slice();
     ByteBuffer right = other.asReadOnlyByteBuffer().slice();
     int at = left.mismatch(right);
