@@ -39,7 +39,9 @@ final class EventPoll implements ResponseSink {
     this.member = member;
     this.headers = headers;
     var rights = new ReadRights(member.permissions(), caller);
-    this.stream = new WatchStream(hub, this, headers::at, rights, caller.thread(), "", caller.flow(member.permissions()));
+    this.stream =
+        new WatchStream(
+            hub, this, headers::at, rights, caller.thread(), "", caller.flow(member.permissions()));
     // The stream must not be closed while it sends.
     var _ = answer.whenComplete((_, _) -> caller.thread().execute(stream::close));
   }

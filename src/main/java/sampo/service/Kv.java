@@ -105,7 +105,7 @@ public final class Kv {
   ///
   /// A small serializable read runs on the calling thread before this method returns. A small
   /// linearizable read runs on the thread of the caller's connection, once its read index is
-  /// applied. All other reads run on the threads for bulk reads.
+  /// applied. All other reads are a [LargeRead].
   public CompletableFuture<RangeResponse> range(RangeRequest request, Caller caller) {
     try {
       RequestChecks.check(request);

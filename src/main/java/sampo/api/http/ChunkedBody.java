@@ -5,6 +5,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ final class ChunkedBody implements ResponseStream<ByteBuf> {
       ChannelHandlerContext context, Response.Chunked body, Consumer<ChannelFuture> ended) {
     this.context = context;
     this.ended = ended;
-    this.pump = Pump.ofResponse(this, context.executor(), body.reader());
+    this.pump = Pump.ofResponse(this, this::onEventLoop, body.reader());
   }
 
   /// Sends a body after its head. It stops when a chunk cannot be written.
@@ -34,6 +35,14 @@ final class ChunkedBody implements ResponseStream<ByteBuf> {
   static void send(
       ChannelHandlerContext context, Response.Chunked body, Consumer<ChannelFuture> ended) {
     new ChunkedBody(context, body, ended).pump.start(body.source());
+  }
+
+  private void onEventLoop(Runnable task) {
+    try {
+      context.executor().execute(task);
+    } catch (RejectedExecutionException stopped) {
+      LOGGER.debug("the member has stopped during a response", stopped);
+    }
   }
 
   @Override
@@ -46,7 +55,7 @@ final class ChunkedBody implements ResponseStream<ByteBuf> {
     isWriting = true;
     context
         .writeAndFlush(new DefaultHttpContent(chunk))
-        .addListener(done -> context.executor().execute(() -> written(done.isSuccess())));
+        .addListener(done -> onEventLoop(() -> written(done.isSuccess())));
   }
 
   private void written(boolean isSuccess) {

@@ -4,7 +4,6 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import java.util.concurrent.CancellationException;
-import org.jspecify.annotations.Nullable;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.state.mvcc.index.IndexNode;
 import sampo.state.mvcc.index.KeyRevision;

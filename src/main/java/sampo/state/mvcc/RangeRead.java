@@ -1,9 +1,5 @@
 package sampo.state.mvcc;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import java.util.ArrayList;
-import java.util.List;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
@@ -53,25 +49,6 @@ final class RangeRead {
     range.forEachRead(
         (key, keyRevision) ->
             limit.read(filtered ? 1 : 0, noValue ? key.length : keyRevision.bytes()));
-  }
-
-  /// The existing keys of a range, in key order.
-  static List<ByteString> keys(ReadState readState, KeyRange range) {
-    return switch (range) {
-      case KeyRange.OneKey(var key) ->
-          count(readState, range, readState.revision()) == 0 ? List.of() : List.of(key);
-      case KeyRange.Span span -> {
-        List<ByteString> keys = new ArrayList<>();
-        readState
-            .index()
-            .ascend(
-                span.fromBytes(),
-                span.toBytes(),
-                readState.revision(),
-                (key, _) -> keys.add(UnsafeByteOperations.unsafeWrap(key)));
-        yield keys;
-      }
-    };
   }
 
   static ResponseHeader header(long revision) {
