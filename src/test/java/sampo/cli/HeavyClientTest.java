@@ -69,7 +69,11 @@ final class HeavyClientTest {
                   .map(user -> auth.userAdd(user.setPassword("secret").build()))
                   .toList()
                   .forEach(Futures::getUnchecked);
-              assertThat(RunInJvm.run(member.endpoint(), 0, List.of("top")).out())
+              var top = RunInJvm.run(member.endpoint(), 0, List.of("top"));
+              if (top.exit() != 0) {
+                throw new IllegalStateException(top.err());
+              }
+              assertThat(top.out())
                   .contains("DELAYED CLIENTS")
                   .containsPattern("127\\.0\\.0\\.1:\\d+ .* a thread for password checks");
             });

@@ -46,7 +46,9 @@ public record Caller(
   /// proved name counts, so that a client cannot multiply its share by inventing tokens.
   public Flow flow(Permissions permissions) {
     var user = permissions.userOf(this);
-    if (user.isEmpty() && identity instanceof Credentials(var _, String certificateName)) {
+    if (user.isEmpty()
+        && identity instanceof Credentials(var _, var certificateName)
+        && certificateName != null) {
       user = certificateName;
     }
     return new Flow(user, address);
