@@ -1,6 +1,7 @@
 package fuzz;
 
 import java.util.function.Supplier;
+import sampo.archive.Segments;
 
 /// A decoder that reads the input of clients or peers.
 enum Target {
@@ -8,7 +9,8 @@ enum Target {
   JSON(JsonBodies::new),
   HTTP(HttpBytes::new),
   PEERS(PeerMessages::new),
-  BACKUPS(BackupFiles::new);
+  BACKUPS(BackupFiles::new),
+  ARCHIVE(() -> Segments::read);
 
   /// Passes bytes to a decoder.
   interface Reader extends AutoCloseable {

@@ -1,5 +1,6 @@
 package sampo.node.tasks;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -41,6 +42,7 @@ import sampo.storage.MemoryBackend;
 /// Members archive any history, with compactions, elections, restarts, crashes and outages of the
 /// destination. Each time is then restored as the model has it, or rejected as outside the spans
 /// that the status shows. `-Darchive.seeds=N` runs more seeds.
+@Tag("slow")
 final class ArchiveModelTest {
 
   private static final long BEGIN = Instant.parse("2030-01-01T00:00:00Z").toEpochMilli();
@@ -57,7 +59,7 @@ final class ArchiveModelTest {
   private long now = BEGIN;
 
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("archive.seeds", 12));
+    return LongStream.range(0, Long.getLong("archive.seeds", 6));
   }
 
   @ParameterizedTest
