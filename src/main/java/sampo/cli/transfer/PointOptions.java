@@ -22,13 +22,15 @@ final class PointOptions {
   @Option(
       names = "--to",
       paramLabel = "TIME",
-      description = "With a directory: " + Moment.FORMS + " (default: the newest state).")
+      description =
+          "The state in a --backup-dir: a time (14:01, RFC 3339), an age (10m) or a revision"
+              + " (default: newest).")
   private @Nullable String to;
 
   @Option(
       names = "--cluster-id",
       paramLabel = "HEX",
-      description = "With a directory that has the files of several clusters: the one to restore.")
+      description = "The cluster, if the --backup-dir has several.")
   private @Nullable String cluster;
 
   @Spec(Spec.Target.MIXEE)

@@ -48,8 +48,7 @@ public final class SnapshotCommand {
   private static final String NO_EFFECT = "Has no effect; for scripts that use etcdutl.";
 
   private static final String INPUT =
-      "The backup: a file or a pipe, plain or packed with gzip or zip; - for standard input."
-          + " Or the --backup-dir of members: a directory, or s3://BUCKET/PREFIX.";
+      "A backup (a file or a pipe, plain, gzip or zip; - for standard input), or a --backup-dir.";
 
   private SnapshotCommand() {}
 
@@ -146,9 +145,7 @@ public final class SnapshotCommand {
             + " first startup decide.",
         "Revisions continue --bump-revision above the backup's, and all earlier ones count as"
             + " compacted, so that watches and caches reload.",
-        "From a --backup-dir with a continuous archive, --to restores the state of any second."
-            + " Give every member the same time or revision, not an age.",
-        "After an interrupted restore, run it again: the member does not start until then."
+        "After an interrupted restore, run it again, or the member does not start."
       },
       exitCodeOnInvalidInput = 128,
       mixinStandardHelpOptions = true)

@@ -1,6 +1,5 @@
 package sampo.node.tasks;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.archive.Owner;
@@ -216,7 +216,7 @@ final class ArchiveCommandsTest {
     assertRejected("is in a gap", to(Duration.ofSeconds(8)));
     assertThatThrownBy(this::status).hasMessageContaining("no backup has closed it");
     Files.delete(files(".changes").get(1));
-Files.delete(files(".changes").getFirst());
+    Files.delete(files(".changes").getFirst());
     assertRejected("has a gap after revision 1");
     assertThatThrownBy(this::status).hasMessageContaining("no backup has closed it");
   }
