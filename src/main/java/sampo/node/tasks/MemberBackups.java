@@ -90,9 +90,7 @@ public final class MemberBackups implements AutoCloseable {
         .reports()
         .with("backups", Reports.Readers.ROOT, () -> new Gson().toJsonTree(state()));
     backups.register(metrics);
-    var _ =
-        backupThread.every(
-            "a scheduled backup", archive == null ? TICK : ARCHIVE_TICK, backups::tick);
+    var _ = backupThread.every("a scheduled backup", TICK, backups::tick);
     if (archive != null) {
       archive.register(metrics);
       var _ = archiveThread.every("the archive", Duration.ZERO, ARCHIVE_TICK, archive::tick);
