@@ -1,6 +1,7 @@
 // The view Health: the findings of all members, each with the command that mends it.
 
 import { api, Bar, Command, count, duration, Pending, Section, size, Table, tags, usePolled, view } from "./lib.js";
+import { Backups } from "./backups.js";
 import { Chart, latest } from "./chart.js";
 
 const { div, p, span, strong } = tags;
@@ -78,6 +79,7 @@ export function Health({ polled }) {
       p({ class: "note" }, `Data: ${size(store.bytesInUse)} of ${size(store.quota)}. Files: ${size(store.bytesOnDisk)}. `
         + `The index of the keys needs ${size(store.indexBytes)} of memory`
         + (store.indexLimit ? `, and may take ${size(store.indexLimit)}.` : "."))),
+    view(Backups, { members }),
     history.data && view(Section, { title: "Last hour", note: `of ${self?.name ?? "this member"}` }, div({ class: "charts" },
       chart("Data in use", size, "bytesInUse"), chart("Keys", count, "keys"),
       chart("Memory of the process", size, "heapBytes"))));

@@ -4,6 +4,7 @@ import { api, bytesOf, Choice, count, keyOf, Pending, plural, size, tags, usePol
   view } from "./lib.js";
 import { Difference, ValueDifference } from "./difference.js";
 import { Editor } from "./editor.js";
+import { when } from "./restore.js";
 
 const { button, dd, div, dl, dt, h2, li, p, pre, span, ul } = tags;
 
@@ -60,7 +61,7 @@ function Value({ value, onWhole }) {
 
 // The difference between a revision and the one before it. The oldest one that a compaction has left can be read only
 // at the revision of that compaction.
-function Revision({ base64, revision, before, compacted, onRestore }) {
+function Revision({ base64, revision, before, compacted, onRestore, onUndo }) {
   const polled = usePolled(async () => {
     const at = (one) => one && one.version > 0
       ? api("value", { key: base64, revision: Math.max(one.revision, compacted), whole: true }) : undefined;
@@ -74,8 +75,11 @@ function Revision({ base64, revision, before, compacted, onRestore }) {
   const isLaidOut = first?.[1] !== second?.[1] && (!first || !second || first[0] === second[0]);
   return div(isLaidOut ? view(Difference, { before: first?.[1] ?? "", after: second?.[1] ?? "" })
     : view(ValueDifference, { before: old?.value ?? "", after: now?.value ?? "" }),
-  now && onRestore && !now.kubernetes && button({ type: "button", onClick: () => onRestore(now) },
-    "Edit the key from this value"));
+  div({ class: "buttons" },
+    now && onRestore && !now.kubernetes && button({ type: "button", onClick: () => onRestore(now) },
+      "Edit the key from this value"),
+    now && button({ type: "button", onClick: () => onUndo({ key: base64, prefix: false, revertChanged: true,
+      to: String(Math.max(revision.revision, compacted)) }) }, "Restore to this time …")));
 }
 
 function History({ base64, at, ...shared }) {
@@ -88,6 +92,7 @@ function History({ base64, at, ...shared }) {
       button({ type: "button", class: "branch", "aria-expanded": open === one.revision,
         onClick: () => setOpen(open === one.revision ? undefined : one.revision) },
       span({ class: "name" }, one.version === 0 ? "deleted" : one.version === 1 ? "created" : "changed"),
+      span({ class: "number when" }, when(one)),
       span({ class: "number" }, `revision ${count(one.revision)}`),
       span({ class: "number" }, one.version === 0 ? "" : size(one.bytes))),
       open === one.revision && view(Revision, { base64, revision: one, before: revisions[i + 1], compacted,
@@ -102,7 +107,7 @@ function Facts({ value }) {
   return dl({ class: "facts" }, facts.map(([name, fact]) => div({ key: name }, dt(name), dd(fact))));
 }
 
-export function KeyPage({ base64, session, onChange }) {
+export function KeyPage({ base64, session, onChange, onUndo }) {
   const [whole, setWhole] = useState(false);
   const [editing, setEditing] = useState(base64 ? undefined : {});
   const polled = usePolled(() => base64 && api("value", { key: base64, whole: whole || undefined }),
@@ -127,5 +132,5 @@ export function KeyPage({ base64, session, onChange }) {
     !session.editable && p({ class: "note" }, "This page only reads, because authentication is off."),
     session.editable && value.kubernetes && p({ class: "note" }, "Change this object with kubectl."),
     tags.h3("History"),
-    view(History, { base64, at: value.revision, onRestore: editable && restore }));
+    view(History, { base64, at: value.revision, onRestore: editable && restore, onUndo }));
 }

@@ -1,8 +1,10 @@
 // The tree of keys, and the search.
 
-import { api, base64Of, base64OfText, bytesOf, count, keyOf, keyText, plural, size, tags, useEffect, useState,
-  view } from "./lib.js";
+import { api, base64Of, base64OfText, bytesOf, Choice, count, keyOf, keyText, plural, size, tags, useEffect,
+  useState, view } from "./lib.js";
+import { Deleted } from "./deleted.js";
 import { KeyPage } from "./key.js";
+import { Restore } from "./restore.js";
 
 const { a, button, div, form, input, label, li, p, span, ul } = tags;
 
@@ -134,19 +136,33 @@ export function Keys({ session, selected, below }) {
   const [changes, setChanges] = useState(0);
   const shared = { separator, selected, towards: below ?? selected, changes };
   const creating = selected === "new";
-  return div({ class: "keys " + (selected ? "with-key" : "") },
+  const [listed, setListed] = useState("existing");
+  const [wish, setWish] = useState();
+  useEffect(() => setWish(undefined), [selected]);
+  const changed = () => setChanges((n) => n + 1);
+  const existing = [
+    view(Search, { onSearch: setSearch, separator, onSeparator: setSeparator }),
+    div({ class: "columns", "aria-hidden": "true" }, span({ class: "name" }, "Key"),
+      span({ class: "number" }, "Keys"), span({ class: "number" }, "With history")),
+    search ? (session.ranges ?? [{}]).map((range) =>
+      view(Found, { key: (range.key ?? "") + range.end, search, selected, ...bounds(range) }))
+      : session.ranges ? view(Allowed, { ranges: session.ranges, ...shared })
+      : view(Level, { prefix: "", ...shared }),
+    session.editable && p(a({ href: "#keys/new" }, "New key"))];
+  return div({ class: "keys " + (selected || wish ? "with-key" : "") },
     tags.section({ class: "tree", "aria-label": "Keys" },
-      view(Search, { onSearch: setSearch, separator, onSeparator: setSeparator }),
-      div({ class: "columns", "aria-hidden": "true" }, span({ class: "name" }, "Key"),
-        span({ class: "number" }, "Keys"), span({ class: "number" }, "With history")),
-      search ? (session.ranges ?? [{}]).map((range) =>
-        view(Found, { key: (range.key ?? "") + range.end, search, selected, ...bounds(range) }))
-        : session.ranges ? view(Allowed, { ranges: session.ranges, ...shared })
-        : view(Level, { prefix: "", ...shared }),
-      session.editable && p(a({ href: "#keys/new" }, "New key"))),
-    tags.section({ class: "detail", "aria-label": "Selected key" }, selected
-      ? [a({ class: "back", href: "#keys" }, "← All keys"),
-        view(KeyPage, { key: selected, base64: creating ? undefined : selected, session,
-          onChange: () => setChanges((n) => n + 1) })]
+      div({ class: "tools" },
+        view(Choice, { label: "Which keys", value: listed, onChoose: (one) => { setListed(one); setSearch(undefined); },
+          options: [["existing", "Existing"], ["deleted", "Deleted"]] }),
+        button({ type: "button", onClick: () => setWish({ key: below ?? "", prefix: true, to: "" }) },
+          "Restore to a time …")),
+      listed === "existing" ? existing
+        : view(Deleted, { ranges: (session.ranges ?? [{}]).map(bounds), changes, onRestore: setWish })),
+    tags.section({ class: "detail", "aria-label": "Selected key" }, wish
+      ? view(Restore, { key: JSON.stringify(wish), first: wish, editable: session.editable, onWritten: changed,
+        onClose: () => setWish(undefined) })
+      : selected ? [a({ class: "back", href: "#keys" }, "← All keys"),
+        view(KeyPage, { key: selected, base64: creating ? undefined : selected, session, onChange: changed,
+          onUndo: setWish })]
       : p({ class: "empty" }, "Choose a key to see its value and its history.")));
 }

@@ -34,7 +34,7 @@ function keep(newToken) {
 const PATIENCE = 15000;
 
 // Asks the member. With a body, the request is a POST.
-export async function api(name, query = {}, body) {
+export async function api(name, query = {}, body, timeout = PATIENCE) {
   const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== "");
   const url = `dashboard/api/${name}?${new URLSearchParams(given)}`;
   const headers = token && name !== "login" ? { Authorization: token } : {};
@@ -44,7 +44,7 @@ export async function api(name, query = {}, body) {
       method: body ? "POST" : "GET",
       headers: body ? { ...headers, "Content-Type": "application/json" } : headers,
       body: body && JSON.stringify(body),
-      signal: AbortSignal.timeout(PATIENCE),
+      signal: AbortSignal.timeout(timeout),
     });
   } catch (unreachable) {
     throw new Error("This member does not answer. The page goes on trying.");

@@ -5,10 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +30,9 @@ import process.fixture.Browser;
 import process.fixture.Bytes;
 import process.fixture.Cluster;
 import process.fixture.Member;
+import process.fixture.MemberFlags;
+import process.fixture.Ports;
+import process.fixture.Program;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.etcdserverpb.AuthDisableRequest;
 import sampo.etcd.etcdserverpb.AuthEnableRequest;
@@ -143,6 +155,85 @@ final class DashboardPageTest {
     browser.click("Compare");
     write();
     assertThat(value(member, key)).isEqualTo(ByteString.fromHex(old));
+  }
+
+  @Test
+  void deletedKeysAreListedAndRestoredWithoutOverwritingNewerValues() {
+    Member member = cluster.awaitFollower();
+    for (int i = 10; i < 40; i++) {
+      put(member, Bytes.of("orders/" + i), "order " + i);
+    }
+    var all = DeleteRangeRequest.newBuilder().setKey(Bytes.of("orders/"));
+    var _ = member.kv(Member.TIMEOUT).deleteRange(all.setRangeEnd(Bytes.of("orders0")).build());
+    put(member, Bytes.of("orders/17"), "newer");
+    cluster.awaitEverywhere();
+    open(member, "keys");
+    browser.click("Deleted");
+    browser.awaitText("29 keys, ");
+    browser.click("Restore …");
+    browser.awaitText("29 keys to restore\n1 key changed since, not touched\norders/17");
+    put(member, Bytes.of("orders/18"), "after the preview");
+    browser.click("Write 29 keys");
+    browser.awaitText("28 keys restored");
+    browser.awaitText("1 key skipped: written after the preview\norders/18");
+    assertThat(Stream.of(17, 18, 19).map(i -> value(member, Bytes.of("orders/" + i))))
+        .containsExactly(Bytes.of("newer"), Bytes.of("after the preview"), Bytes.of("order 19"));
+  }
+
+  @Test
+  void theHistoryHasTimesInTheZoneOfTheBrowserAndRestoresToOne() {
+    Member member = cluster.awaitLeader();
+    var key = Bytes.of("timed");
+    put(member, key, "first");
+    // The time of a write is known to a second.
+    Instant between = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
+    Awaitility.await().until(() -> Instant.now().isAfter(between.plusSeconds(1)));
+    put(member, key, "second");
+    var zone = ZoneId.of("Asia/Kathmandu");
+    browser.useZone(zone);
+    open(member, key);
+    assertThat(browser.find(".history .when").getText()).matches(".*\\d:\\d\\d GMT\\+5:45");
+    browser.click("created");
+    browser.awaitText("+ first");
+    browser.click("Restore to this time");
+    browser.awaitText("1 key to revert");
+    var time = browser.find("input[name=to]");
+    time.sendKeys(Keys.chord(Keys.CONTROL, "a"), "yesterday", Keys.ENTER);
+    browser.awaitText("\"yesterday\" is not a time");
+    var local = LocalDateTime.ofInstant(between, zone).toString();
+    time.sendKeys(Keys.chord(Keys.CONTROL, "a"), local, Keys.ENTER);
+    browser.click("Write 1 key");
+    browser.awaitText("1 key reverted");
+    assertThat(value(member, key)).isEqualTo(Bytes.of("first"));
+  }
+
+  @Test
+  void theHealthViewHasTheAgeOfBackupsAndArchiveAndWhyTheyFail() throws IOException {
+    open(cluster.awaitLeader(), "health");
+    browser.awaitText("No member saves backups");
+    Path saved = cluster.folder().resolve("saved");
+    var flags =
+        new MemberFlags(
+            "saver", cluster.folder().resolve("saver"), Ports.free(), Ports.free(), "", List.of());
+    try (var member =
+        new Member(
+            Program.underTest(),
+            flags
+                .inCluster("saver=" + flags.peerUrl())
+                .with("--backup-dir=" + saved, "--backup-continuous"),
+            cluster.folder().resolve("saver.log"))) {
+      member.start();
+      member.awaitServing();
+      open(member, "health");
+      browser.awaitText("every 6 h");
+      browser.awaitText("to revision " + put(member, Bytes.of("archived"), ""));
+      assertThat(browser.text()).contains(saved.toString()).containsPattern("\\d (s|min) ago");
+      Files.move(saved, saved.resolveSibling("moved"));
+      Files.createFile(saved);
+      put(member, Bytes.of("not archived"), "");
+      assertThat(browser.find("[aria-label=Backups] .problem").getText()).contains("--backup-dir");
+      browser.open("about:blank");
+    }
   }
 
   private static void write() {

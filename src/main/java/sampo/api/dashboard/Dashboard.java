@@ -68,17 +68,25 @@ public final class Dashboard {
     var keys = new KeyPages(store);
     var values = new KeyValues(services, store, session::isEditable);
     var leases = new LeaseList(member, services);
+    var undo = new UndoRequests(services, store, session::isEditable);
     this.operations =
-        Map.of(
-            "login", session::login,
-            "session", (_, caller) -> session.describe(caller),
-            "members", (_, caller) -> now(members(caller)),
-            "tree", keys::tree,
-            "search", keys::search,
-            "value", values::value,
-            "history-of", values::history,
-            "write", values::write,
-            "leases", (_, caller) -> leases.next(caller));
+        Map.ofEntries(
+            operation("login", session::login),
+            operation("session", (_, caller) -> session.describe(caller)),
+            operation("members", (_, caller) -> now(members(caller))),
+            operation("tree", keys::tree),
+            operation("search", keys::search),
+            operation("deleted", keys::deleted),
+            operation("value", values::value),
+            operation("history-of", values::history),
+            operation("write", values::write),
+            operation("moment", undo::moment),
+            operation("undo", undo::undo),
+            operation("leases", (_, caller) -> leases.next(caller)));
+  }
+
+  private static Map.Entry<String, Operation> operation(String name, Operation operation) {
+    return Map.entry(name, operation);
   }
 
   private static <J extends JsonElement> CompletionStage<J> now(J json) {

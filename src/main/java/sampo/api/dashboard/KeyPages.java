@@ -158,6 +158,16 @@ final class KeyPages {
     return -1;
   }
 
+  /// The deleted keys below a prefix.
+  CompletionStage<JsonObject> deleted(Request request, Caller caller) {
+    var place = Place.of(request);
+    return store.read(
+        place.from,
+        place.end,
+        caller,
+        (view, page) -> Deletions.list(view, place.range(), store.facts(caller), page));
+  }
+
   /// The keys with a text in them, or in their values. The answer has the place where to continue,
   /// also if nothing was found yet.
   CompletionStage<JsonObject> search(Request request, Caller caller) {

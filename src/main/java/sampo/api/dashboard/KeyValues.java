@@ -91,14 +91,17 @@ final class KeyValues {
   /// The revisions of a key that no compaction has removed, the newest first.
   CompletionStage<JsonObject> history(Request request, Caller caller) {
     var key = Bytes64.of(request, "key");
-    return store.read(key, ByteString.EMPTY, caller, (view, json) -> history(view, key, json));
+    return store.read(
+        key,
+        ByteString.EMPTY,
+        caller,
+        (view, json) -> history(view, key, store.facts(caller), json));
   }
 
-  private static int history(View view, ByteString key, JsonObject json) {
+  private static int history(View view, ByteString key, RevisionFacts facts, JsonObject json) {
     var revisions = new JsonArray();
     for (var one : view.history(key, SHOWN_REVISIONS)) {
-      var revision = new JsonObject();
-      revision.addProperty("revision", one.revision());
+      var revision = facts.add(view, one.revision(), new JsonObject());
       revision.addProperty("version", one.version());
       revision.addProperty("bytes", one.bytes());
       revisions.add(revision);
@@ -150,11 +153,12 @@ final class KeyValues {
   }
 
   /// Rejects a change in place of the service, so that the attempt is audited.
-  private static CompletableFuture<TxnResponse> reject(TxnRequest change, Caller caller) {
-    throw new Refusal(
-        HttpResponseStatus.FORBIDDEN,
-        "This page only reads while authentication is off, unless"
-            + " sampo.dashboard.edit-without-auth is on.");
+  static CompletableFuture<TxnResponse> reject(TxnRequest change, Caller caller) {
+    return CompletableFuture.failedFuture(
+        new Refusal(
+            HttpResponseStatus.FORBIDDEN,
+            "This page only reads while authentication is off, unless"
+                + " sampo.dashboard.edit-without-auth is on."));
   }
 
   /// The JSON object in the body of a POST.

@@ -61,8 +61,10 @@ final class PageFiles {
   private static final List<String> OWN_FILES =
       List.of(
           "app.js",
+          "backups.js",
           "chart.js",
           "cluster.js",
+          "deleted.js",
           "difference.js",
           "editor.js",
           "health.js",
@@ -73,6 +75,7 @@ final class PageFiles {
           "load.js",
           "members.js",
           "page.css",
+          "restore.js",
           "watches.js");
 
   private final Map<String, byte[]> files;

@@ -14,7 +14,8 @@ import sampo.service.request.MemberContext;
 import sampo.state.mvcc.View;
 
 /// The page's only access to the store, for the reads that etcd's API has no request for: the tree,
-/// the search and the history. Each is authorized and audited as a `Range` of its keys.
+/// the search, the history and the deleted keys. Each is authorized and audited as a `Range` of its
+/// keys.
 record StoreReads(MemberContext member, Interceptor interceptor) {
 
   /// Reads the keys that `key` and `end` select, as those of a range request do.
@@ -39,6 +40,11 @@ record StoreReads(MemberContext member, Interceptor interceptor) {
                             check -> check.requireRead(key, end),
                             () -> summary(member.views().get(), reader, json))))
         .thenApply(_ -> json);
+  }
+
+  /// The facts about revisions that this caller may see.
+  RevisionFacts facts(Caller caller) {
+    return new RevisionFacts(member.permissions().of(caller).isUnlimited());
   }
 
   private static RangeResponse summary(

@@ -3,8 +3,10 @@ package sampo.state.mvcc;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -185,6 +187,28 @@ public final class View {
       all.add(new Written(one.main(), one.version(), one.bytes()));
     }
     return all;
+  }
+
+  /// Visits the keys that are deleted or have several revisions, each with its newest revision, in
+  /// key order and while the visitor returns true. Reads only the index.
+  public void keysWithHistory(KeyRange keys, BiPredicate<ByteString, Written> visitor) {
+    var span = keys.toSpan();
+    byte[] to = span.toBytes();
+    var _ =
+        state
+            .index()
+            .ascendCompactable(
+                span.fromBytes(),
+                (key, history) -> {
+                  if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
+                    return false;
+                  }
+                  var last = history.get(history.size() - 1);
+                  return (history.size() == 1 && !last.isTombstone())
+                      || visitor.test(
+                          ByteString.copyFrom(key),
+                          new Written(last.main(), last.version(), last.bytes()));
+                });
   }
 
   /// Receives the keys that have a lease.

@@ -132,6 +132,8 @@ final class KeyPermissionsTest {
       requests.add("search?values=true&text=a" + range);
       requests.add("tree?separator=Lw&prefix=" + query(grant.key));
       requests.add("tree?separator=Lw&after=%s&end=%s".formatted(any(random, 3), any(random, 3)));
+      requests.add("deleted?prefix=" + any(random, 1) + range);
+      requests.add("deleted?prefix=" + range);
       requests.add("value?key=" + any(random, 3));
       requests.add("history-of?key=" + any(random, 3));
     }

@@ -1,0 +1,70 @@
+// The backups and the continuous archive of each member, with their age.
+
+import { api, clock, count, duration, Pending, Section, size, Table, tags, usePolled, view } from "./lib.js";
+
+const { p, span, strong } = /** @type {Record<string, (...content: unknown[]) => unknown>} */ (tags);
+
+/**
+ * The report `backups`, whose times are 0 if unknown.
+ * @typedef {{destination: string, backupMillis: number, backupBytes: number, intervalMillis: number,
+ *   continuous: boolean, archivedMillis: number, archivedRevision: number, oldestMillis: number, gap: boolean,
+ *   failure: string}} State
+ */
+/** @typedef {{id: string, name: string, report?: object}} Member */
+/** @typedef {{id: string, name: string, state?: State, absent?: string}} Row */
+
+/**
+ * A member without a backup directory has no such report.
+ * @param {Member} member
+ * @returns {Promise<Row>}
+ */
+async function rowOf({ id, name, report }) {
+  try {
+    return report ? { id, name, state: await api("backups", { member: id }) } : { id, name, absent: "no response" };
+  } catch (failure) {
+    const { status } = /** @type {{status?: number}} */ (failure);
+    if (status === 401 || status === 403) throw failure;
+    return { id, name, absent: status === 404 ? "none" : "no response" };
+  }
+}
+
+const age = (/** @type {number} */ millis) => `${duration((Date.now() - millis) / 1000)} ago`;
+const note = (/** @type {string} */ text) => span({ class: "note under" }, text);
+
+/** @param {State} state */
+function lastBackup({ backupMillis, backupBytes, intervalMillis }) {
+  if (!backupMillis) return span({ class: "tag fair" }, "none yet");
+  const late = Date.now() - backupMillis > 2 * intervalMillis;
+  return [span({ class: "tag " + (late ? "bad" : "good") }, age(backupMillis), late && ", overdue"),
+    note(`${clock(backupMillis)}, ${size(backupBytes)}, every ${duration(intervalMillis / 1000)}`)];
+}
+
+/** @param {State} state */
+function archive({ continuous, archivedMillis, archivedRevision, oldestMillis, gap, failure }) {
+  if (!continuous) return span({ class: "note" }, "off");
+  if (!archivedMillis) return span({ class: "tag fair" }, "nothing yet");
+  return [span({ class: "tag " + (gap ? "bad" : failure ? "fair" : "good") }, age(archivedMillis), gap && ", has a gap"),
+    note(`${oldestMillis ? `from ${clock(oldestMillis)} ` : ""}to revision ${count(archivedRevision)}`)];
+}
+
+/** @param {{members: Member[]}} props */
+export function Backups({ members }) {
+  const key = "backups " + members.map((member) => member.id + !!member.report);
+  const polled = usePolled(() => members.length ? Promise.all(members.map(rowOf)) : undefined, key, 5000);
+  /** @type {Row[] | undefined} */
+  const rows = polled.data;
+  return view(Section, { title: "Backups" }, !rows || polled.error ? view(Pending, { of: polled, what: "the backups" })
+    : view(Table, {
+      label: "Backups",
+      rows: rows.every((row) => row.absent === "none") ? [] : rows,
+      empty: "No member saves backups. Start the members with --backup-dir.",
+      columns: [
+        { name: "Member", of: (/** @type {Row} */ row) => strong(row.name || row.id) },
+        { name: "Last backup", of: (/** @type {Row} */ { state }) => state && lastBackup(state) },
+        { name: "Archived until", of: (/** @type {Row} */ { state }) => state && archive(state) },
+        { name: "Destination", wide: true, of: (/** @type {Row} */ { state, absent }) => state
+          ? [span({ class: "key" }, state.destination), state.failure && p({ class: "problem" }, state.failure)]
+          : span({ class: "note" }, absent) },
+      ],
+    }));
+}
