@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -89,20 +90,12 @@ public final class Frontend {
 
   private static Frontend open(Core core, CloseStack open) throws IOException {
     var parts = core.parts();
-    var file = parts.config().file();
     var passwords = open.add(startPasswords(parts));
-    var bulkReads = Threads.pool("bulk-reads", ThreadCount.BULK_READS.in(file));
-    open.add(bulkReads::shutdown);
-    var member = parts.context(bulkReads);
+    var member = parts.context(startBulkReads(parts, open));
     var quota = parts.quota(member);
     var requests = requests(core, member, quota);
     var transfers = new LeaderTransfers(member, core.actors().raft()::tell, System::nanoTime);
-    var hub =
-        new Hub(
-            parts.state().store(),
-            parts.config().watch(),
-            member.bulkReads().background(),
-            member.memory());
+    var hub = hub(parts, member);
     var compaction = DiskCompaction.of(parts);
     var maintenance = maintenance(parts, member.clusterId(), transfers, compaction);
     var services =
@@ -132,6 +125,17 @@ public final class Frontend {
     register(parts, member, requests, maintenance.size(), services.maintenance(), hub);
     var ports = open.add(ClientPorts.open(parts, member, services));
     return new Frontend(services, ports, becomeReady(core, member, requests, timeouts), open);
+  }
+
+  private static ExecutorService startBulkReads(MemberComponents parts, CloseStack open) {
+    var pool = Threads.pool("bulk-reads", ThreadCount.BULK_READS.in(parts.config().file()));
+    open.add(pool::shutdown);
+    return pool;
+  }
+
+  private static Hub hub(MemberComponents parts, MemberContext member) {
+    var catchUp = member.bulkReads().background();
+    return new Hub(parts.state().store(), parts.config().watch(), catchUp, member.memory());
   }
 
   private static RaftRequests requests(Core core, MemberContext member, Quota quota) {
