@@ -72,13 +72,14 @@ final class ChangeLines implements Consumer<Event> {
   }
 
   /// Prints the last line.
-  ///
-  /// @return whether there was any change
-  boolean finish() {
+  void finish() {
     endRevision();
     print();
     out.flush();
-    return hasTitle;
+  }
+
+  boolean isEmpty() {
+    return !hasTitle;
   }
 
   private void print() {

@@ -77,9 +77,10 @@ public final class HistoryCommand implements Callable<Integer> {
       try {
         list(store, begin, last, lines);
       } finally {
-        if (!lines.finish()) {
-          err().println("No changes.");
-        }
+        lines.finish();
+      }
+      if (lines.isEmpty()) {
+        err().println("No changes.");
       }
     }
     return 0;
