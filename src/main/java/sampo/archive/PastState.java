@@ -18,9 +18,9 @@ import sampo.history.PastKeys;
 import sampo.state.backup.BackupFile;
 import sampo.state.lease.Lease;
 import sampo.state.lease.LeaseTable;
+import sampo.state.mvcc.IndexEstimate;
 import sampo.state.mvcc.RestoredRows;
 import sampo.state.mvcc.RowKey;
-import sampo.state.mvcc.index.IndexEstimate;
 import sampo.storage.Backend;
 
 /// The keys, leases, users and roles of one [Point], in a temporary database that [#close] deletes.

@@ -5,7 +5,7 @@
 /// |---|---|
 /// | [sampo.memory.MemoryPlan] | how the heap and the direct memory are divided |
 /// | [sampo.memory.HeapNeed] | the heap and the machine that an index needs |
-/// | [sampo.memory.ClientMemory] | the account of all clients; closes a connection that has stalled |
+/// | [sampo.memory.ClientMemory] | the account of all clients; closes stalled connections |
 /// | [sampo.memory.MemoryBudget] | one limit: memory is taken at once, or claimed and waited for |
 /// | [sampo.memory.RequestMemory] | requests that arrive in several parts |
 /// | [sampo.memory.ClientWaits] | when a connection ends because its client is too slow |

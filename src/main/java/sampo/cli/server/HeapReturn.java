@@ -1,5 +1,7 @@
 package sampo.cli.server;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import sampo.threads.Worker;
 
@@ -8,6 +10,9 @@ import sampo.threads.Worker;
 /// G1 shrinks its heap only at the end of a collection, and a quiet member has none. The JVM's own
 /// periodic collections would go on for ever, and each one visits the index of all keys. Here they
 /// end when they gain nothing.
+///
+/// A heap that stays tight under a load is marked again and again, which costs CPU time and pauses.
+/// So a busy member keeps a small heap roomy. A large one has room enough with 30 to 40 % free.
 final class HeapReturn {
 
   /// The heap of the JVM, in bytes.
@@ -20,6 +25,9 @@ final class HeapReturn {
 
     /// Collects garbage, and returns when the heap has its new size.
     void collect();
+
+    /// Sets the percentages of free space that the heap has at least and at most after a marking.
+    void keepFree(int min, int max);
   }
 
   /// The system property by which `ops/sampo` says that [System#gc] does not stop the member.
@@ -32,6 +40,16 @@ final class HeapReturn {
 
   /// A heap that has grown or shrunk by less is not worth a collection.
   private static final long WORTH_BYTES = 16 << 20;
+
+  /// The percentages of free space with which `ops/sampo` starts a member.
+  private static final int MIN_FREE = 30;
+
+  private static final int MAX_FREE = 40;
+
+  /// A smaller heap does not shrink under a load, and one of half this size grows readily.
+  private static final long ROOMY_BYTES = 256 << 20;
+
+  private static final int ROOMY_MIN_FREE = 60;
 
   private final Heap heap;
   private long used;
@@ -59,7 +77,11 @@ final class HeapReturn {
     long committed = heap.committed();
     atRest = Math.min(atRest, committed);
     // Less than nothing was allocated if there was a collection, which requests have caused.
-    if (allocated >= 0 && allocated < QUIET_BYTES && committed - atRest >= WORTH_BYTES) {
+    boolean isQuiet = allocated >= 0 && allocated < QUIET_BYTES;
+    heap.keepFree(
+        isQuiet || committed >= ROOMY_BYTES / 2 ? MIN_FREE : ROOMY_MIN_FREE,
+        isQuiet || committed >= ROOMY_BYTES ? MAX_FREE : 100);
+    if (isQuiet && committed - atRest >= WORTH_BYTES) {
       heap.collect();
       if (committed - heap.committed() < WORTH_BYTES) {
         atRest = heap.committed();
@@ -69,6 +91,28 @@ final class HeapReturn {
   }
 
   private static final class OfJvm implements Heap {
+    private static final String MIN = "MinHeapFreeRatio";
+    private static final String MAX = "MaxHeapFreeRatio";
+
+    /// Whether `ops/sampo` has set the percentages, and not an operator.
+    private final boolean isTuned = Boolean.getBoolean("sampo.heap-tuning");
+
+    private int minFree = MIN_FREE;
+    private int maxFree = MAX_FREE;
+
+    @Override
+    public void keepFree(int min, int max) {
+      if (isTuned && (min != minFree || max != maxFree)) {
+        var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        // The JVM rejects a minimum above the maximum.
+        jvm.setVMOption(MIN, Integer.toString(MIN_FREE));
+        jvm.setVMOption(MAX, Integer.toString(max));
+        jvm.setVMOption(MIN, Integer.toString(min));
+        minFree = min;
+        maxFree = max;
+      }
+    }
+
     @Override
     public long committed() {
       return Runtime.getRuntime().totalMemory();

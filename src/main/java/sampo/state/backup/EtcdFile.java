@@ -22,9 +22,9 @@ import sampo.etcd.authpb.Role;
 import sampo.etcd.authpb.User;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.state.lease.LeaseTable;
+import sampo.state.mvcc.IndexEstimate;
 import sampo.state.mvcc.RestoredRows;
 import sampo.state.mvcc.Throttle;
-import sampo.state.mvcc.index.IndexEstimate;
 import sampo.storage.Backend;
 
 /// A backup that etcd or Sampo has made, or the database of an etcd.

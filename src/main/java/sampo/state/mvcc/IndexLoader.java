@@ -9,7 +9,6 @@ import sampo.config.InvalidSettings;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.memory.HeapNeed;
 import sampo.state.mvcc.index.IndexEdit;
-import sampo.state.mvcc.index.IndexEstimate;
 import sampo.state.mvcc.index.IndexNode;
 import sampo.state.mvcc.index.KeyHistory;
 import sampo.state.mvcc.index.KeyRevision;

@@ -22,7 +22,7 @@ public record RevisionEvents(long revision, List<Event> events, long bytes) {
   private static final long OVERHEAD_BYTES = 200;
 
   public RevisionEvents {
-    boolean isLazy = events instanceof Events || events instanceof ScannedEvents;
+    boolean isLazy = events instanceof Events || events instanceof EventScan.ScannedEvents;
     events = isLazy && events.size() > MANY ? events : List.copyOf(events);
   }
 

@@ -5,7 +5,7 @@ import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.state.lease.LeaseTable;
-import sampo.state.mvcc.index.IndexEstimate;
+import sampo.state.mvcc.IndexEstimate;
 
 /// Estimates the memory that the keys and leases of the source take in a member of the target, from
 /// their number and the first keys.

@@ -12,6 +12,13 @@ final class HeapReturnTest {
 
   /// A heap that each collection halves, down to what its objects need.
   private static final class Halving implements HeapReturn.Heap {
+    String free = "";
+
+    @Override
+    public void keepFree(int min, int max) {
+      free = min + " to " + max;
+    }
+
     long committed = 32 * MIB;
     long used = 20 * MIB;
     long needed = 32 * MIB;
@@ -43,6 +50,21 @@ final class HeapReturnTest {
       heap.used += 1024;
       tended.tick();
     }
+  }
+
+  @Test
+  void onlyASmallHeapUnderALoadIsRoomy() {
+    assertThat(freeAfter(100, 20)).isEqualTo("60 to 100");
+    assertThat(freeAfter(200, 20)).isEqualTo("30 to 100");
+    assertThat(freeAfter(300, 20)).isEqualTo("30 to 40");
+    assertThat(freeAfter(100, 0)).isEqualTo("30 to 40");
+  }
+
+  private String freeAfter(long committedMib, long allocatedMib) {
+    heap.committed = committedMib << 20;
+    heap.used += allocatedMib << 20;
+    tended.tick();
+    return heap.free;
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sampo.state.mvcc.IndexEstimate;
 
 /// Compares the estimate with the index of the same revisions.
 final class IndexEstimateTest {

@@ -1,6 +1,10 @@
-package sampo.state.mvcc.index;
+package sampo.state.mvcc;
 
 import java.util.Arrays;
+import sampo.state.mvcc.index.IndexEdit;
+import sampo.state.mvcc.index.IndexNode;
+import sampo.state.mvcc.index.KeyHistory;
+import sampo.state.mvcc.index.KeyRevision;
 
 /// Estimates the memory of the index of some revisions, with a few MiB however many there are.
 ///
@@ -74,7 +78,7 @@ public final class IndexEstimate {
   /// The estimate of [IndexNode#memory].
   public long bytes() {
     IndexNode root = sample.root();
-    long further = Math.max(0, revisions - (root.revisions << halvings));
+    long further = Math.max(0, revisions - (root.revisions() << halvings));
     return (root.memory << halvings) + further * REVISION_BYTES + longKeyBytes;
   }
 }
