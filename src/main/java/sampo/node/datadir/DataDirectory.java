@@ -120,7 +120,7 @@ public final class DataDirectory implements AutoCloseable {
       } else if (restored != null) {
         own = belonging(settings, found, restored);
       } else {
-        own = belonging(settings, found, joining);
+        own = belonging(folder, settings, found, joining);
       }
       var claimed = new DataDirectory(folder, own, lock, found.of(own), restored);
       claimed.received.putInPlace();
@@ -245,7 +245,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     LOGGER.info("{} has the data of a member that was removed. This member joins anew", folder);
     var joins = settings.in(Settings.ClusterState.JOINING);
-    var joined = belonging(joins, DirectoryManifest.EMPTY, joining);
+    var joined = belonging(folder, joins, DirectoryManifest.EMPTY, joining);
     clear(folder);
     return joined;
   }
@@ -262,14 +262,21 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /// Adds to the settings what only the folder knows, or what only the other members know.
-  private static Settings belonging(Settings given, DirectoryManifest manifest, Joining joining) {
+  private static Settings belonging(
+      Path folder, Settings given, DirectoryManifest manifest, Joining joining) throws IOException {
     Settings settings = given.beganWith(manifest.origin());
     boolean hasRun = manifest.store() != 0;
     if (manifest.isClaimed() && (hasRun || !joins(settings, manifest))) {
+      var self = new MemberId(manifest.member());
+      boolean isInFlags = settings.initialCluster().membership().contains(self);
       return settings.identifiedAs(
-          new Identity(clusterId(given, manifest), new MemberId(manifest.member()), null));
+          new Identity(
+              clusterId(given, manifest), self, isInFlags ? null : JoinedMembers.read(folder)));
     }
     var joined = joins(settings, manifest) ? joining.find(settings) : null;
+    if (joined != null && joined.members() != null) {
+      JoinedMembers.write(folder, joined.members());
+    }
     return joined == null ? settings : settings.identifiedAs(joined);
   }
 

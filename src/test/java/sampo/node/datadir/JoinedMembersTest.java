@@ -1,0 +1,53 @@
+package sampo.node.datadir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sampo.config.Identity;
+import sampo.config.flags.Flags;
+import sampo.raft.MemberId;
+import sampo.raft.Membership;
+import sampo.storage.JavaLevelDb;
+
+/// A member that was added to a cluster, and restarts before its store names the members.
+final class JoinedMembersTest {
+
+  @TempDir private Path dataDir;
+
+  private DataDirectory claim(DataDirectory.Joining joining) {
+    return DataDirectory.claim(
+        Flags.parse(
+            "--name=b",
+            "--data-dir=" + dataDir,
+            "--initial-cluster-state=existing",
+            "--initial-advertise-peer-urls=http://127.0.0.1:2",
+            "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2"),
+        joining);
+  }
+
+  @Test
+  void itKnowsTheIdsOfAllMembersWithoutAskingAgain() {
+    var leader = new MemberId(8);
+    var self = new MemberId(9);
+    var urls = Map.of(leader, List.of("http://127.0.0.1:1"), self, List.of("http://127.0.0.1:2"));
+    var members = new Membership(List.of(leader), List.of(self), Set.of(), urls);
+    try (var claimed = claim(_ -> new Identity(7, self, members))) {
+      JavaLevelDb.open(DataDirectory.journal(DataDirectory.of(dataDir))).close();
+      JavaLevelDb.open(DataDirectory.store(DataDirectory.of(dataDir))).close();
+      claimed.confirm();
+    }
+    try (var claimed =
+        claim(
+            _ -> {
+              throw new AssertionError("the others may be down");
+            })) {
+      assertThat(claimed.settings().memberId()).isEqualTo(self);
+      assertThat(claimed.settings().initialCluster().membership()).isEqualTo(members);
+    }
+  }
+}
