@@ -21,14 +21,18 @@ import process.fixture.Member;
 import process.fixture.Scrape;
 import sampo.cli.Commands;
 import sampo.etcd.KeyRange;
+import sampo.etcd.etcdserverpb.AuthGrpc;
+import sampo.etcd.etcdserverpb.AuthRoleListRequest;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.HashKVRequest;
 import sampo.etcd.etcdserverpb.HashKVResponse;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
+import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.etcdserverpb.PutResponse;
 
 /// A cluster whose members are killed is restored from its archive, with the hash that it had.
 @Tag("process")
@@ -49,12 +53,20 @@ final class ArchiveTest {
   }
 
   /// @return the last revision
-  private static long put(int count, long lease) {
-    var kv = cluster.awaitLeader().kv(Member.TIMEOUT);
+  private static long put(Member at, int count, long lease) {
     long revision = 0;
     for (int i = 0; i < count; i++) {
       var put = PutRequest.newBuilder().setKey(Bytes.of("k" + i % 20)).setLease(i % 2 * lease);
-      revision = kv.put(put.setValue(Bytes.of("v" + i)).build()).getHeader().getRevision();
+      var request = put.setValue(Bytes.of("v" + i)).build();
+      // A put can time out during an election.
+      revision =
+          Awaitility.await()
+              .atMost(Member.TIMEOUT)
+              .pollDelay(Duration.ZERO)
+              .ignoreExceptions()
+              .until(() -> at.kv(Member.TIMEOUT).put(request), PutResponse::hasHeader)
+              .getHeader()
+              .getRevision();
     }
     return revision;
   }
@@ -64,8 +76,8 @@ final class ArchiveTest {
     return maintenance.hashKV(HashKVRequest.getDefaultInstance()).toBuilder().clearHeader().build();
   }
 
-  private static String sampo(Member member, String... words) {
-    return Commands.run(
+  private static void sampo(Member member, String... words) {
+    Commands.run(
         Stream.concat(
                 Stream.of(words),
                 Stream.of("--endpoints=" + member.endpoint(), "--command-timeout=60s"))
@@ -95,11 +107,11 @@ final class ArchiveTest {
     var grant = LeaseGrantRequest.newBuilder().setID(0x77).setTTL(3600).build();
     long lease = LeaseGrpc.newBlockingStub(first.channel()).leaseGrant(grant).getID();
     sampo(first, "role", "add", "reader");
-    var compaction = CompactionRequest.newBuilder().setRevision(put(50, lease) - 10).build();
+    var compaction = CompactionRequest.newBuilder().setRevision(put(first, 25, lease) - 10).build();
     var _ = first.kv(Member.TIMEOUT).compact(compaction);
     first.kill();
-    long revision = put(50, lease);
     Member leader = cluster.awaitLeader();
+    long revision = put(leader, 25, lease);
     HashKVResponse wanted = hash(leader);
     Instant time = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
     Awaitility.await()
@@ -136,8 +148,12 @@ final class ArchiveTest {
     cluster.members().subList(0, 2).forEach(Member::awaitServing);
     Member restored = cluster.awaitLeader();
     assertThat(hash(restored)).isEqualTo(wanted);
-    assertThat(sampo(restored, "role", "list")).contains("reader");
-    assertThat(sampo(restored, "lease", "timetolive", "77", "--keys"))
-        .contains("TTL(3600s)", "k19");
+    var roles = AuthGrpc.newBlockingStub(restored.channel());
+    assertThat(roles.roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList())
+        .containsExactly("reader");
+    var withKeys = LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+    var found = LeaseGrpc.newBlockingStub(restored.channel()).leaseTimeToLive(withKeys);
+    assertThat(found.getGrantedTTL()).isEqualTo(3600);
+    assertThat(found.getKeysCount()).isEqualTo(10);
   }
 }

@@ -84,7 +84,7 @@ public final class Archive {
     }
     if (members.stream().allMatch(member -> member.backups().isEmpty())) {
       throw new IOException(
-          "%s has no backup of cluster %016x, only of another cluster (%s). A restore makes a new one"
+          "%s has no backup of cluster %016x, only of another cluster (%s)"
               .formatted(destination, chosen, ids));
     }
     return new Archive(destination, chosen, scratch, Histories.of(destination, scratch, members));
@@ -158,7 +158,7 @@ public final class Archive {
     List<Search> best = covering.isEmpty() ? having : covering;
     if (best.size() > 1) {
       throw new HistoryException(
-          "revision %d is ambiguous in %s, because the cluster was emptied or restored: give a time%s"
+          "revision %d is ambiguous in %s, as the cluster was emptied or restored: give a time%s"
               .formatted(revision, destination, all().spans()));
     }
     return (best.isEmpty() ? histories : best).getFirst().at(revision, Long.MAX_VALUE);

@@ -43,7 +43,7 @@ public final class Archiver {
   private static final int MARKS_PER_READ = 1024;
   private static final long BYTES_PER_SPACE_CHECK = 8 << 20;
 
-  /// What the archiver needs to know about its member.
+  /// The member whose store is archived.
   public interface Member {
     /// Whether a leader has confirmed, within a short timeout, that the store has all commits from
     /// before this call.

@@ -157,7 +157,7 @@ public final class PastState implements PastKeys {
     warnings.add(warning);
   }
 
-  /// What the user should know about this state, in sentences.
+  /// The warnings for the user about this state.
   public List<String> warnings() {
     return List.copyOf(warnings);
   }

@@ -191,7 +191,7 @@ record Search(
     return only(before.get(), true);
   }
 
-  /// What can be restored, as the end of a message; empty without chains.
+  /// The spans that can be restored, as the end of a message; empty without chains.
   String spans() {
     List<Span> spans = Span.of(chains);
     return spans.isEmpty()

@@ -45,7 +45,7 @@ final class PointOptions {
   void requireNone(String file) {
     if (to != null || cluster != null) {
       throw misuse(
-          "--to and --cluster-id need the --backup-dir of a member, and %s is no directory with backups"
+          "--to and --cluster-id need a --backup-dir, and %s is no directory with backups"
               .formatted(file));
     }
   }

@@ -186,7 +186,10 @@ final class BackupDirectory {
   }
 
   /// The cause of a failure in words, with what an operator can do.
-  static String reason(Throwable failure) {
+  String reason(Throwable failure) {
+    if (settings.folder() == null) {
+      return IoFailure.text(failure);
+    }
     return switch (IoFailure.of(failure)) {
       case NO_SPACE -> "the disk is full: free some space, or keep fewer backups (--backup-keep)";
       case READ_ONLY ->

@@ -132,7 +132,7 @@ final class ContinuousArchive {
     }
     failures.increment();
     boolean isFirst = failure.isEmpty();
-    failure = BackupDirectory.reason(cause);
+    failure = directory.reason(cause);
     if (isFirst) {
       LOGGER.error(
           "changes are not archived in {}: {}. The member retries every {} s",

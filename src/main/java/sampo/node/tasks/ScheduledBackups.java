@@ -229,7 +229,7 @@ final class ScheduledBackups {
 
   private void failed(Instant now, Throwable cause) {
     failures.increment();
-    failure = BackupDirectory.reason(cause);
+    failure = directory.reason(cause);
     times.failed(now);
     LOGGER.error(
         "no backup was saved in {}: {}. The next attempt is at {}",

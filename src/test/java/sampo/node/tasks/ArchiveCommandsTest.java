@@ -19,8 +19,8 @@ import sampo.archive.Owner;
 import sampo.cli.Commands;
 import sampo.config.BackupSettings.Keep;
 
-/// What `snapshot status` and `snapshot restore` make of a `--backup-dir` after each kind of
-/// disaster, and what members keep in it.
+/// The results of `snapshot status` and `snapshot restore` for a `--backup-dir` after each kind of
+/// disaster, and the files that members keep in it.
 @Tag("slow")
 final class ArchiveCommandsTest {
 
