@@ -79,6 +79,7 @@ final class ChunkedBody implements ResponseStream<ByteBuf> {
   @Override
   public void fail(Throwable why) {
     LOGGER.warn("closing the connection of {}: its response failed", context.channel(), why);
-    context.pipeline().firstContext().close();
+    // A close from here passes only the handlers between this one and the socket.
+    context.close();
   }
 }
