@@ -187,7 +187,9 @@ final class DashboardPageTest {
     put(member, key, "first");
     // The time of a write is known to a second.
     Instant between = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
-    Awaitility.await().until(() -> Instant.now().isAfter(between.plusSeconds(1)));
+    Awaitility.await()
+        .atMost(Member.TIMEOUT)
+        .until(() -> Instant.now().isAfter(between.plusSeconds(1)));
     put(member, key, "second");
     var zone = ZoneId.of("Asia/Kathmandu");
     browser.useZone(zone);
