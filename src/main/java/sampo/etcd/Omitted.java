@@ -15,11 +15,11 @@ public final class Omitted {
   }
 
   public static boolean isMark(List<KeyValue> list) {
-    return list.size() == 1 && list.getFirst().getVersion() < 0;
+    return list.size() == 1 && list.get(0).getVersion() < 0;
   }
 
   /// The number of key-values that a list has or stands for.
   public static long count(List<KeyValue> list) {
-    return isMark(list) ? -list.getFirst().getVersion() : list.size();
+    return isMark(list) ? -list.get(0).getVersion() : list.size();
   }
 }

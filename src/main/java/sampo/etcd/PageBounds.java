@@ -1,7 +1,9 @@
 package sampo.etcd;
 
+import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
 import java.math.BigInteger;
+import java.math.RoundingMode;
 import java.util.Arrays;
 import java.util.List;
 
@@ -38,7 +40,7 @@ public final class PageBounds {
     if (prefixBits == 0 || remaining <= Math.max(FEW_KEYS, FEW_PAGES * limit)) {
       return end;
     }
-    int bytes = Math.ceilDiv(prefixBits, 8);
+    int bytes = IntMath.divide(prefixBits, 8, RoundingMode.CEILING);
     int unused = 8 * bytes - prefixBits;
     var prefix = new BigInteger(1, Arrays.copyOf(from.toByteArray(), bytes)).shiftRight(unused);
     var next = prefix.add(BigInteger.TWO).shiftLeft(unused);
@@ -64,12 +66,12 @@ public final class PageBounds {
     } else if (count <= keys.size()) {
       prefixBits = Math.max(0, prefixBits - (2 * count < limit ? 1 : 0));
     } else if (keys.size() < 3) {
-      prefixBits = commonBits(from, keys.getLast());
+      prefixBits = commonBits(from, keys.get(keys.size() - 1));
     } else {
       // One half of the page may cross into a distant prefix.
       var middle = keys.get(keys.size() / 2);
       prefixBits =
-          Math.max(commonBits(keys.getFirst(), middle), commonBits(middle, keys.getLast()));
+          Math.max(commonBits(keys.get(0), middle), commonBits(middle, keys.get(keys.size() - 1)));
     }
   }
 
