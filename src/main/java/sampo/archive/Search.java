@@ -59,8 +59,17 @@ record Search(
     var routes = new ArrayList<Route>();
     // The longest chain knows the most changes of tables at its last revision.
     var longestFirst = Comparator.comparingLong((Chain chain) -> chain.end().index()).reversed();
+    long end = 0;
     for (Chain chain : chains.stream().sorted(longestFirst).toList()) {
-      routes.addAll(routes(chain, revision, millis));
+      // One that ends earlier at this revision may lack some, so it cannot stand in.
+      boolean isComplete =
+          chain.end().revision() > revision
+              || chain.until() >= millis
+              || chain.end().index() == end;
+      if (routes.isEmpty() || isComplete) {
+        end = routes.isEmpty() ? chain.end().index() : end;
+        routes.addAll(routes(chain, revision, millis));
+      }
     }
     for (SavedBackup backup : backups) {
       if (backup.revision() == revision && (routes.isEmpty() || isAhead(backup, millis))) {
