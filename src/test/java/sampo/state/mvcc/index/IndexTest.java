@@ -61,7 +61,7 @@ class IndexTest {
     }
   }
 
-  private record Entry(ByteBuffer key, KeyRevision keyRevision) {}
+  private record Found(ByteBuffer key, KeyRevision keyRevision) {}
 
   /// The revisions of each key as a plain list.
   private static final class Model extends TreeMap<byte[], List<KeyRevision>> {
@@ -71,8 +71,8 @@ class IndexTest {
       super(Arrays::compareUnsigned);
     }
 
-    List<Entry> range(byte @Nullable [] from, byte @Nullable [] to, long revision) {
-      List<Entry> found = new ArrayList<>();
+    List<Found> range(byte @Nullable [] from, byte @Nullable [] to, long revision) {
+      List<Found> found = new ArrayList<>();
       for (var entry : (from == null ? this : tailMap(from)).entrySet()) {
         if (to != null && Arrays.compareUnsigned(entry.getKey(), to) >= 0) {
           break;
@@ -81,7 +81,7 @@ class IndexTest {
             .filter(one -> one.main() <= revision)
             .findFirst()
             .filter(one -> !one.isTombstone())
-            .ifPresent(one -> found.add(new Entry(ByteBuffer.wrap(entry.getKey()), one)));
+            .ifPresent(one -> found.add(new Found(ByteBuffer.wrap(entry.getKey()), one)));
       }
       return found;
     }
@@ -160,20 +160,20 @@ class IndexTest {
     return IndexFormat.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
   }
 
-  private static List<Entry> ascending(
+  private static List<Found> ascending(
       IndexNode root, byte @Nullable [] from, byte @Nullable [] to, long revision) {
-    List<Entry> up = new ArrayList<>();
-    root.ascend(from, to, revision, (key, one) -> up.add(new Entry(ByteBuffer.wrap(key), one)));
+    List<Found> up = new ArrayList<>();
+    root.ascend(from, to, revision, (key, one) -> up.add(new Found(ByteBuffer.wrap(key), one)));
     return up;
   }
 
   private static void sameRange(
       Model model, IndexNode root, byte[] from, byte @Nullable [] to, long revision) {
-    List<Entry> expected = model.range(from, to, revision);
+    List<Found> expected = model.range(from, to, revision);
     assertThat(root.count(from, to, revision)).isEqualTo(expected.size());
     assertThat(ascending(root, from, to, revision)).isEqualTo(expected);
-    List<Entry> down = new ArrayList<>();
-    root.descend(from, to, revision, (key, one) -> down.add(new Entry(ByteBuffer.wrap(key), one)));
+    List<Found> down = new ArrayList<>();
+    root.descend(from, to, revision, (key, one) -> down.add(new Found(ByteBuffer.wrap(key), one)));
     assertThat(down.reversed()).isEqualTo(expected);
     assertThat(list(root.get(from))).isEqualTo(model.getOrDefault(from, List.of()));
     assertThat(root.bytes(from, null)).isEqualTo(weight(model.tailMap(from).values()));
