@@ -13,6 +13,7 @@ final class SnapshotPaceTest {
 
   private static final long MB = 1 << 20;
   private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long SECOND = 1000 * MILLI;
   private static final long DISK_RATE = 1000 * MB;
 
   private long now = -5_000 * MILLI;
@@ -28,26 +29,30 @@ final class SnapshotPaceTest {
   /// Runs 100 commits a second, first alone and then for a minute beside a transfer.
   ///
   /// @param millis the latency of a commit, by the rate of the transfer
-  /// @return the rate of the last 30 s in MB/s
+  /// @return the rate of the second half in MB/s
   private long rate(long minRate, long logRate, LongUnaryOperator millis) {
     for (int i = 0; i < 1000; i++, now += 10 * MILLI) {
       commit(millis.applyAsLong(0), logRate / 100);
     }
     var pace = new SnapshotPace(minRate, () -> now);
     long total = 0;
+    long totalNanos = 0;
     for (int interval = 0; interval < 600; interval++) {
       long bytes = 0;
-      for (long end = now + 100 * MILLI; now < end; bytes += FileTransfer.CHUNK_BYTES) {
+      long began = now;
+      for (; now - began < 100 * MILLI; bytes += FileTransfer.CHUNK_BYTES) {
         pace.sent(FileTransfer.CHUNK_BYTES);
         now += Math.max(pace.waitNanos(), FileTransfer.CHUNK_BYTES * 1000 * MILLI / DISK_RATE);
       }
+      long nanos = now - began;
       for (int i = 0; i < 10; i++) {
-        commit(millis.applyAsLong(bytes * 10), logRate / 100);
+        commit(millis.applyAsLong(bytes * SECOND / nanos), logRate * nanos / SECOND / 10);
       }
       pace.observe(new MemberId(1), commits.counts());
       total += interval < 300 ? 0 : bytes;
+      totalNanos += interval < 300 ? 0 : nanos;
     }
-    return total / 30 / MB;
+    return total / MB * SECOND / totalNanos;
   }
 
   @Test
