@@ -2,10 +2,10 @@ package sampo.state.mvcc;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.state.mvcc.index.KeyCursor;
 import sampo.state.mvcc.index.KeyHistory;
 import sampo.state.mvcc.index.KeyRevision;
 
@@ -42,7 +42,7 @@ final class Compares {
         byte[] key = oneKey.toByteArray();
         KeyHistory history = readState.index().get(key);
         KeyRevision keyRevision = history == null ? null : history.at(revision);
-        yield keyRevision == null ? holdsForMissing() : holdsFor(key, keyRevision);
+        yield keyRevision == null ? holdsForMissing() : holdsFor(KeyCursor.of(key, keyRevision));
       }
       case KeyRange.Span span -> {
         byte[] from = span.fromBytes();
@@ -50,36 +50,37 @@ final class Compares {
         if (readState.index().count(from, to, revision) == 0) {
           yield holdsForMissing();
         }
-        yield readState.index().ascend(from, to, revision, this::holdsWithinRange);
+        yield readState.index().scan(from, to, revision, false, this::holdsWithinRange);
       }
     };
   }
 
-  private boolean holdsWithinRange(byte[] key, KeyRevision keyRevision) {
+  private boolean holdsWithinRange(KeyCursor key) {
     limit.look(1);
     if (compare.getTarget() == Compare.CompareTarget.VALUE) {
-      limit.read(1, keyRevision.bytes());
+      limit.read(1, key.bytes());
     }
-    return holdsFor(key, keyRevision);
+    return holdsFor(key);
   }
 
   /// A missing key compares as 0 for every number. A compare of its value never holds.
   private boolean holdsForMissing() {
-    return compare.getTarget() != Compare.CompareTarget.VALUE && holdsFor(null, MISSING);
+    return compare.getTarget() != Compare.CompareTarget.VALUE && holdsFor(MISSING);
   }
 
-  private static final KeyRevision MISSING = KeyRevision.tombstone(0, 0);
+  /// Never moved.
+  private static final KeyCursor MISSING = new KeyCursor();
 
-  private boolean holdsFor(byte @Nullable [] key, KeyRevision keyRevision) {
+  private boolean holdsFor(KeyCursor key) {
     // If the operand does not match the target, protobuf reads it as 0 or empty. etcd does the
     // same.
     int order =
         switch (compare.getTarget()) {
-          case VERSION -> Long.compare(keyRevision.version(), compare.getVersion());
-          case CREATE -> Long.compare(keyRevision.create(), compare.getCreateRevision());
-          case MOD -> Long.compare(keyRevision.main(), compare.getModRevision());
-          case LEASE -> Long.compare(keyRevision.lease(), compare.getLease());
-          case VALUE -> compareValue(key, keyRevision);
+          case VERSION -> Long.compare(key.version(), compare.getVersion());
+          case CREATE -> Long.compare(key.create(), compare.getCreateRevision());
+          case MOD -> Long.compare(key.main(), compare.getModRevision());
+          case LEASE -> Long.compare(key.lease(), compare.getLease());
+          case VALUE -> compareValue(key);
           case UNRECOGNIZED -> 0;
         };
     return switch (compare.getResult()) {
@@ -91,11 +92,8 @@ final class Compares {
     };
   }
 
-  private int compareValue(byte @Nullable [] key, KeyRevision keyRevision) {
-    if (key == null) {
-      return 0;
-    }
-    KeyValue pair = readState.keyValue(key, keyRevision);
+  private int compareValue(KeyCursor key) {
+    KeyValue pair = readState.keyValue(key.key(), key.keyRevision());
     return ByteString.unsignedLexicographicalComparator()
         .compare(pair.getValue(), compare.getValue());
   }

@@ -228,9 +228,9 @@ public final class View {
             null,
             revision(),
             false,
-            (leaf, slot, keyRevision) -> {
-              if (keyRevision.lease() != 0) {
-                visitor.visit(leaf.key(slot), keyRevision.lease());
+            at -> {
+              if (at.lease() != 0) {
+                visitor.visit(at.key(), at.lease());
               }
               return true;
             });

@@ -174,7 +174,7 @@ final class Writer implements ReadState {
                   span.toBytes(),
                   revision(),
                   false,
-                  (leaf, slot, _) -> delete(leaf, slot));
+                  at -> delete(at.leaf(), at.slot()));
     }
     return changes.size() - before;
   }

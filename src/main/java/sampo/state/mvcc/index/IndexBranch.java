@@ -129,7 +129,7 @@ public final class IndexBranch extends IndexNode {
       byte @Nullable [] to,
       long revision,
       boolean descending,
-      SlotVisitor visitor) {
+      CursorVisitor visitor) {
     int first = first(from);
     int last = last(to);
     for (int n = first; n <= last; n++) {

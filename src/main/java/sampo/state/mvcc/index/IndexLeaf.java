@@ -117,13 +117,29 @@ public final class IndexLeaf extends IndexNode {
     if (isUnchangedSince(revision) && (live == size || end - first == size)) {
       return Math.clamp(end - first, 0, live);
     }
+    var reader = ShortHistory.reader();
+    var cursor = new KeyCursor();
     long count = 0;
     for (int i = first; i < end; i++) {
-      if (history(i).at(revision) != null) {
-        count++;
-      }
+      count += load(i, revision, reader, cursor) ? 1 : 0;
     }
     return count;
+  }
+
+  /// Moves a cursor to a slot, and returns whether its key existed at a store revision.
+  private boolean load(int slot, long revision, ShortHistory reader, KeyCursor cursor) {
+    cursor.moveTo(this, slot);
+    PackedHistory history = longHistory(slot);
+    if (history == null) {
+      int from = PackedBytes.start(shortHistories, slot);
+      int to = PackedBytes.start(shortHistories, slot + 1);
+      return reader.load(shortHistories, from, to, revision, cursor);
+    }
+    KeyRevision found = history.at(revision);
+    if (found != null) {
+      cursor.set(found);
+    }
+    return found != null;
   }
 
   @Override
@@ -145,13 +161,14 @@ public final class IndexLeaf extends IndexNode {
       byte @Nullable [] to,
       long revision,
       boolean descending,
-      SlotVisitor visitor) {
+      CursorVisitor visitor) {
     int first = first(from);
     int end = end(to);
+    var reader = ShortHistory.reader();
+    var cursor = new KeyCursor();
     for (int i = first; i < end; i++) {
       int slot = descending ? end - 1 - (i - first) : i;
-      KeyRevision keyRevision = history(slot).at(revision);
-      if (keyRevision != null && !visitor.visit(this, slot, keyRevision)) {
+      if (load(slot, revision, reader, cursor) && !visitor.visit(cursor)) {
         return false;
       }
     }

@@ -66,12 +66,13 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     boolean visit(byte[] key, KeyRevision keyRevision);
   }
 
-  /// Receives keys as slots of leaves, without a copy of their bytes. The slots of an index that no
-  /// edit modifies stay valid.
+  /// Receives keys without a copy of their bytes or revisions.
   @FunctionalInterface
-  public interface SlotVisitor {
+  public interface CursorVisitor {
     /// Returns whether to go on.
-    boolean visit(IndexLeaf leaf, int slot, KeyRevision keyRevision);
+    ///
+    /// @param cursor moves on after this call
+    boolean visit(KeyCursor cursor);
   }
 
   /// Receives keys with their whole histories.
@@ -95,13 +96,13 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
   /// @return false if the visitor has stopped the visit
   public final boolean ascend(
       byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor) {
-    return scan(from, to, revision, false, (leaf, i, found) -> visitor.visit(leaf.key(i), found));
+    return scan(from, to, revision, false, at -> visitor.visit(at.key(), at.keyRevision()));
   }
 
   /// As [#ascend], but in descending key order.
   public final boolean descend(
       byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor) {
-    return scan(from, to, revision, true, (leaf, i, found) -> visitor.visit(leaf.key(i), found));
+    return scan(from, to, revision, true, at -> visitor.visit(at.key(), at.keyRevision()));
   }
 
   /// As [#ascend] or [#descend], for a visitor that needs few of the keys, or needs them later.
@@ -110,7 +111,7 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
       byte @Nullable [] to,
       long revision,
       boolean descending,
-      SlotVisitor visitor);
+      CursorVisitor visitor);
 
   /// Visits the keys from `from` on that may have revisions to remove after a compaction: at least
   /// all keys with more than one revision, and all deleted keys.

@@ -39,6 +39,10 @@ public final class PackedKeys {
     return PackedBytes.size(keys) - 1;
   }
 
+  static int keyLength(byte[] keys, int i) {
+    return length(keys, 0) + length(keys, i + 1);
+  }
+
   /// A copy of key `i`.
   public static byte[] get(byte[] keys, int i) {
     int shared = length(keys, 0);

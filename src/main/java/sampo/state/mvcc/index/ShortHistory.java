@@ -11,7 +11,7 @@ final class ShortHistory {
 
   private static final int MAX_BYTES = 9 * 10;
 
-  private final byte[] bytes;
+  private byte[] bytes;
   private int at;
 
   private ShortHistory(byte[] bytes, int at) {
@@ -48,6 +48,29 @@ final class ShortHistory {
     return in.at == to
         ? only
         : new DeletedKey(only, main + in.read(), (int) in.read(), (int) in.read());
+  }
+
+  /// A reader for [#load].
+  static ShortHistory reader() {
+    return new ShortHistory(NONE, 0);
+  }
+
+  /// As [#decode] and [KeyHistory#at], but into a cursor, without creating an object.
+  ///
+  /// @return whether the key existed at the store revision
+  boolean load(byte[] encoded, int from, int to, long revision, KeyCursor into) {
+    bytes = encoded;
+    at = from;
+    into.main = read();
+    if (into.main > revision) {
+      return false;
+    }
+    into.sub = (int) read();
+    into.create = into.main - read();
+    into.version = read();
+    into.lease = read();
+    into.bytes = (int) read();
+    return into.version != 0 && (at == to || into.main + read() > revision);
   }
 
   private ShortHistory write(long number) {

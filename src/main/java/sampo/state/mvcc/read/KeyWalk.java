@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.state.mvcc.index.IndexNode;
+import sampo.state.mvcc.index.KeyCursor;
 import sampo.state.mvcc.index.KeyRevision;
 
 /// One pass over the keys of a range that pass the filters of a request. It can stop after any key
@@ -15,12 +16,17 @@ final class KeyWalk {
   ///
   /// @param position the number of hits before it in this pass
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Hit(byte[] key, KeyRevision keyRevision, long position) {}
+  record Hit(byte[] key, KeyRevision keyRevision, long position) {
 
-  /// Receives the hits.
+    static Hit of(KeyCursor at, long position) {
+      return new Hit(at.key(), at.keyRevision(), position);
+    }
+  }
+
+  /// Receives the hits, as a cursor that moves on after the call.
   @FunctionalInterface
   interface Visitor {
-    void visit(Hit hit);
+    void visit(KeyCursor at, long position);
   }
 
   private final IndexNode index;
@@ -62,20 +68,18 @@ final class KeyWalk {
     if (isOneKey) {
       var history = index.get(from);
       var keyRevision = history == null ? null : history.at(revision);
-      done = keyRevision == null || visit(from, keyRevision, effort, visitor) || done;
+      done = keyRevision == null || visit(KeyCursor.of(from, keyRevision), effort, visitor) || done;
     } else {
-      IndexNode.Visitor each = (key, keyRevision) -> visit(key, keyRevision, effort, visitor);
       boolean reachedEnd =
-          descending
-              ? index.descend(from, to, revision, each)
-              : index.ascend(from, to, revision, each);
+          index.scan(from, to, revision, descending, at -> visit(at, effort, visitor));
       done |= reachedEnd;
     }
     return done;
   }
 
-  private boolean visit(byte[] key, KeyRevision keyRevision, Effort effort, Visitor visitor) {
+  private boolean visit(KeyCursor at, Effort effort, Visitor visitor) {
     if (effort.isSpent()) {
+      byte[] key = at.key();
       if (descending && !isOneKey) {
         to = Arrays.copyOf(key, key.length + 1);
       } else {
@@ -84,10 +88,9 @@ final class KeyWalk {
       return false;
     }
     effort.visitKey();
-    if (isWithin(keyRevision.main(), request.getMinModRevision(), request.getMaxModRevision())
-        && isWithin(
-            keyRevision.create(), request.getMinCreateRevision(), request.getMaxCreateRevision())) {
-      visitor.visit(new Hit(key, keyRevision, hits++));
+    if (isWithin(at.main(), request.getMinModRevision(), request.getMaxModRevision())
+        && isWithin(at.create(), request.getMinCreateRevision(), request.getMaxCreateRevision())) {
+      visitor.visit(at, hits++);
       done = hits >= most;
     }
     return !done;

@@ -14,6 +14,7 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.state.mvcc.index.IndexNode;
+import sampo.state.mvcc.index.KeyCursor;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.state.mvcc.read.KeyWalk.Hit;
 
@@ -110,18 +111,25 @@ public final class RangeSelection implements KeyValueSource {
     return true;
   }
 
-  private void measure(Hit hit) {
+  private void measure(KeyCursor at, long position) {
     if (++found <= keptHits) {
-      hits.add(hit);
+      hits.add(Hit.of(at, position));
     }
     if (isKeyOrder() && found > limit()) {
       return;
     }
-    bytes += isKeyOrder() ? KeyValueSource.fieldBytes(encodedBytes(hit)) : 0;
-    foundKeyBytes += hit.key().length;
-    foundRowBytes += hit.keyRevision().bytes();
-    largestKey = Math.max(largestKey, hit.key().length);
-    largestRow = Math.max(largestRow, hit.keyRevision().bytes());
+    if (isKeyOrder()) {
+      int encoded =
+          request.getKeysOnly()
+              ? encodedBytes(Hit.of(at, position))
+              : at.bytes() - Rows.ROW_KEY_BYTES;
+      bytes += KeyValueSource.fieldBytes(encoded);
+    }
+    int keyLength = at.keyLength();
+    foundKeyBytes += keyLength;
+    foundRowBytes += at.bytes();
+    largestKey = Math.max(largestKey, keyLength);
+    largestRow = Math.max(largestRow, at.bytes());
   }
 
   /// Continues step 2, and returns whether it is complete.
@@ -133,9 +141,11 @@ public final class RangeSelection implements KeyValueSource {
     ranking = best;
     if (step == Step.RANK) {
       while (!hits.isEmpty() && !effort.isSpent()) {
-        rank(hits.remove(), best, effort);
+        var hit = hits.remove();
+        rank(KeyCursor.of(hit.key(), hit.keyRevision()), hit.position(), best, effort);
       }
-      if (!hits.isEmpty() || (walk != null && !walk.proceed(effort, h -> rank(h, best, effort)))) {
+      if (!hits.isEmpty()
+          || (walk != null && !walk.proceed(effort, (at, i) -> rank(at, i, best, effort)))) {
         return false;
       }
       walk = null;
@@ -155,13 +165,13 @@ public final class RangeSelection implements KeyValueSource {
     return false;
   }
 
-  private void rank(Hit hit, Ranking best, Effort effort) {
+  private void rank(KeyCursor at, long position, Ranking best, Effort effort) {
     effort.visitKey();
     if (sortsByValue()) {
-      effort.readRow(hit.keyRevision().bytes());
-      best.add(hit, read(hit).getValue());
+      effort.readRow(at.bytes());
+      best.add(at, position, read(Hit.of(at, position)).getValue());
     } else {
-      best.add(hit, ByteString.EMPTY);
+      best.add(at, position, ByteString.EMPTY);
     }
   }
 
@@ -257,7 +267,8 @@ public final class RangeSelection implements KeyValueSource {
 
   private @Nullable Hit nextHit() {
     while (hits.isEmpty() && walk != null) {
-      walk = walk.proceed(Effort.ofKeys(BATCH_KEYS), hits::add) ? null : walk;
+      walk =
+          walk.proceed(Effort.ofKeys(BATCH_KEYS), (at, i) -> hits.add(Hit.of(at, i))) ? null : walk;
     }
     var hit = hits.poll();
     return hit != null && isKeyOrder() && hit.position() >= limit() ? null : hit;

@@ -6,25 +6,35 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.state.mvcc.index.KeyCursor;
 import sampo.state.mvcc.read.KeyWalk.Hit;
 
 /// The first hits of a range in the sort order of a request. It holds no more hits than the
 /// response has. Hits that compare as equal stay in key order.
 final class Ranking {
 
-  /// @param value empty unless the request sorts by value
-  private record Entry(Hit hit, ByteString value) {}
+  /// Mutable, so that a pass over many keys with a small limit creates few objects.
+  private static final class Entry {
+    final KeyCursor key = new KeyCursor();
+    long position;
+
+    /// Empty unless the request sorts by value.
+    ByteString value = ByteString.EMPTY;
+  }
 
   private final long limit;
   private final Comparator<Entry> order;
   private final PriorityQueue<Entry> lastFirst;
 
+  /// The entry for the next hit; it is not in the queue.
+  private Entry spare = new Entry();
+
   Ranking(RangeRequest request, long limit) {
     Comparator<Entry> ascending =
         switch (request.getSortTarget()) {
-          case VERSION -> Comparator.comparingLong(entry -> entry.hit.keyRevision().version());
-          case CREATE -> Comparator.comparingLong(entry -> entry.hit.keyRevision().create());
-          case MOD -> Comparator.comparingLong(entry -> entry.hit.keyRevision().main());
+          case VERSION -> Comparator.comparingLong(entry -> entry.key.version());
+          case CREATE -> Comparator.comparingLong(entry -> entry.key.create());
+          case MOD -> Comparator.comparingLong(entry -> entry.key.main());
           case VALUE -> (one, other) -> compare(one.value, other.value);
           case KEY, UNRECOGNIZED -> (_, _) -> 0;
         };
@@ -35,7 +45,7 @@ final class Ranking {
           case UNRECOGNIZED -> (_, _) -> 0;
         };
     this.limit = limit;
-    this.order = byTarget.thenComparingLong(entry -> entry.hit.position());
+    this.order = byTarget.thenComparingLong(entry -> entry.position);
     this.lastFirst = new PriorityQueue<>(order.reversed());
   }
 
@@ -52,12 +62,17 @@ final class Ranking {
         : Byte.compareUnsigned(left.get(at), right.get(at));
   }
 
-  void add(Hit hit, ByteString value) {
-    var entry = new Entry(hit, value);
+  /// The index of the cursor must not change until the hit is removed.
+  void add(KeyCursor at, long position, ByteString value) {
+    var entry = spare;
+    entry.key.copy(at);
+    entry.position = position;
+    entry.value = value;
     if (lastFirst.size() < limit) {
+      spare = new Entry();
       lastFirst.add(entry);
     } else if (order.compare(entry, lastFirst.element()) < 0) {
-      lastFirst.remove();
+      spare = lastFirst.remove();
       lastFirst.add(entry);
     }
   }
@@ -65,6 +80,6 @@ final class Ranking {
   /// Removes the last hit in the sort order; null if none is left.
   @Nullable Hit pollLast() {
     var last = lastFirst.poll();
-    return last == null ? null : last.hit;
+    return last == null ? null : Hit.of(last.key, last.position);
   }
 }
