@@ -52,6 +52,15 @@ final class Http2LimitsTest {
     assertThat(maintenance().status(StatusRequest.getDefaultInstance()).getVersion()).isNotEmpty();
   }
 
+  /// The server resets the call of this flood again and again, so its GOAWAY often waits in the
+  /// socket when gRPC closes the connection a second time.
+  @Test
+  void theReasonOfACloseReachesAClientThatReadsSlowly() throws Exception {
+    for (int i = 0; i < 8; i++) {
+      assertThat(Flood.TINY_DATA.run(port.port()).error()).isEqualTo(ENHANCE_YOUR_CALM);
+    }
+  }
+
   /// One header of 4,000 bytes, which the client then repeats 60,000 times with a byte each.
   @Test
   void headersThatMultiplyAreRefused() throws Exception {

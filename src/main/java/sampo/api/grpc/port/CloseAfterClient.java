@@ -24,12 +24,16 @@ final class CloseAfterClient extends ChannelDuplexHandler {
 
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
-    if (isClosing || !context.channel().isActive()) {
+    if (!context.channel().isActive()) {
       context.close(promise);
       return;
     }
-    isClosing = true;
     context.channel().closeFuture().addListener(_ -> promise.trySuccess());
+    if (isClosing) {
+      // gRPC closes again when a later write fails, which must not drop what is still on its way.
+      return;
+    }
+    isClosing = true;
     context
         .writeAndFlush(Unpooled.EMPTY_BUFFER)
         .addListener(_ -> LingeringClose.closeOutput(context.channel()));
