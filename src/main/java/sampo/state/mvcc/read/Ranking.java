@@ -2,7 +2,6 @@ package sampo.state.mvcc.read;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.RangeRequest;
@@ -18,35 +17,43 @@ final class Ranking {
     final KeyCursor key = new KeyCursor();
     long position;
 
+    /// The version or revision by which the request sorts; otherwise 0.
+    long number;
+
     /// Empty unless the request sorts by value.
     ByteString value = ByteString.EMPTY;
   }
 
   private final long limit;
-  private final Comparator<Entry> order;
+  private final RangeRequest.SortTarget target;
+
+  /// 1 for ascending, -1 for descending, and 0 for an unknown order.
+  private final int direction;
+
   private final PriorityQueue<Entry> lastFirst;
 
   /// The entry for the next hit; it is not in the queue.
   private Entry spare = new Entry();
 
   Ranking(RangeRequest request, long limit) {
-    Comparator<Entry> ascending =
-        switch (request.getSortTarget()) {
-          case VERSION -> Comparator.comparingLong(entry -> entry.key.version());
-          case CREATE -> Comparator.comparingLong(entry -> entry.key.create());
-          case MOD -> Comparator.comparingLong(entry -> entry.key.main());
-          case VALUE -> (one, other) -> compare(one.value, other.value);
-          case KEY, UNRECOGNIZED -> (_, _) -> 0;
-        };
-    Comparator<Entry> byTarget =
-        switch (request.getSortOrder()) {
-          case NONE, ASCEND -> ascending;
-          case DESCEND -> ascending.reversed();
-          case UNRECOGNIZED -> (_, _) -> 0;
-        };
     this.limit = limit;
-    this.order = byTarget.thenComparingLong(entry -> entry.position);
-    this.lastFirst = new PriorityQueue<>(order.reversed());
+    this.target = request.getSortTarget();
+    this.direction =
+        switch (request.getSortOrder()) {
+          case NONE, ASCEND -> 1;
+          case DESCEND -> -1;
+          case UNRECOGNIZED -> 0;
+        };
+    this.lastFirst = new PriorityQueue<>((one, other) -> -order(one, other));
+  }
+
+  private int order(Entry one, Entry other) {
+    int ascending =
+        target == RangeRequest.SortTarget.VALUE
+            ? compare(one.value, other.value)
+            : Long.compare(one.number, other.number);
+    int order = direction * ascending;
+    return order != 0 ? order : Long.compare(one.position, other.position);
   }
 
   /// Compares unsigned bytes. Values often share a long prefix, which `mismatch` skips quickly.
@@ -68,10 +75,17 @@ final class Ranking {
     entry.key.copy(at);
     entry.position = position;
     entry.value = value;
+    entry.number =
+        switch (target) {
+          case VERSION -> at.version();
+          case CREATE -> at.create();
+          case MOD -> at.main();
+          case KEY, VALUE, UNRECOGNIZED -> 0;
+        };
     if (lastFirst.size() < limit) {
       spare = new Entry();
       lastFirst.add(entry);
-    } else if (order.compare(entry, lastFirst.element()) < 0) {
+    } else if (order(entry, lastFirst.element()) < 0) {
       spare = lastFirst.remove();
       lastFirst.add(entry);
     }
