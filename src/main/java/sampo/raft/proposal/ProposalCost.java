@@ -41,6 +41,10 @@ public record ProposalCost(Priority priority, long units) {
     } else if (kind == ProposalKind.DELETE_RANGE) {
       units += of(proposal.getDeleteRange(), keys);
     }
+    if (proposal.hasWrite()) {
+      // Numbered writes keep their order: members forget a number that many later ones overtake.
+      return new ProposalCost(Priority.SMALL, units);
+    }
     var priority =
         switch (kind) {
           case LEASE_END, LEASE_CHECKPOINT, ALARM, MEMBER, COMPACTION -> Priority.CRITICAL;
