@@ -69,6 +69,7 @@ public final class ClientMemory {
   private final MemoryBudget calls;
   private final MemoryBudget lasting;
   private final AtomicLong openConnections = new AtomicLong();
+  private final AtomicLong rejected = new AtomicLong();
   private final RequestMemory requests;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicLong lastRelief = new AtomicLong(System.nanoTime());
@@ -150,7 +151,15 @@ public final class ClientMemory {
   /// @param endless whether it may last without limit
   /// @return whether there is memory for it; if not, it must be refused
   public boolean beginCall(boolean endless) {
-    return endless ? takeLasting(CALL_BYTES) : calls.take(CALL_BYTES);
+    return endless
+        ? takeLasting(CALL_BYTES)
+        : calls.take(CALL_BYTES) || calls.held() - rejected.get() * CALL_BYTES <= calls.limit();
+  }
+
+  /// Counts calls that are not endless and were rejected (1), until they have ended (-1). They hold
+  /// memory until their clients have the rejection, but that is no reason to reject other clients.
+  public void countRejected(int calls) {
+    rejected.addAndGet(calls);
   }
 
   /// A call has ended, and its answer has left this process.

@@ -102,6 +102,15 @@ final class ClientWaitsTest {
     assertThat(isOpenWhileMemoryIsLow(4_000_000, true)).isFalse();
   }
 
+  @Test
+  void rejectionsThatAreStillOnTheirWayDoNotKeepOtherClientsOut() {
+    limit = 4_000_000;
+    while (memory.beginCall(false)) {}
+    assertThat(memory.beginCall(false)).isFalse();
+    memory.countRejected(100);
+    assertThat(memory.beginCall(false)).isTrue();
+  }
+
   /// A client that reads its events slowly is told of them later, as by etcd.
   @Test
   void aStreamMayBeSlowUnlessMemoryIsScarce() {

@@ -91,6 +91,10 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
   private @Nullable Executor reader;
   private @Nullable ChunkedSend sending;
   private int sentBytes;
+
+  /// 1 if the call counts as rejected for lack of memory.
+  private int rejected;
+
   private @Nullable ReceivedRequest<Q> received;
   private int receivedBytes;
   private @Nullable CompletableFuture<R> answer;
@@ -127,6 +131,8 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
     if (memory.beginCall(method.blocking()) && !(isHeavy && memory.calls().isTight())) {
       wait = CallWaits.begin(call, 0);
     } else {
+      rejected = method.blocking() ? 0 : 1;
+      memory.countRejected(rejected);
       close(GrpcStatus.of(EtcdError.TOO_MANY_REQUESTS));
     }
   }
@@ -253,6 +259,9 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
       trace = null;
     }
     method.context.memory().endCall(method.blocking(), taken);
+    if (rejected > 0) {
+      method.context.memory().countRejected(-rejected);
+    }
     if (stop == null) {
       method.context.inFlight().end();
     } else {
