@@ -234,7 +234,8 @@ backups:
 # A new cluster begins with a backup of Sampo or etcd. It is read only if no pod has data.
 startFromSnapshot:
   enabled: false
-  # The newest state at an s3:// URL, with the variables of backups.existingSecret
+  # The newest state at an s3:// URL, with the variables of backups.existingSecret. The URL must have the backups of one
+  # cluster only, so give the restored cluster a new backups.url, and afterwards set this to the same.
   url: ""
   # Or a file in a claim. All pods mount it, so on several nodes it must be ReadOnlyMany or ReadWriteMany. Otherwise
   # restore with replicaCount 1, then switch this off, then raise replicaCount.
