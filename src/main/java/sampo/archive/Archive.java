@@ -32,15 +32,22 @@ public final class Archive {
 
   private final Destination destination;
   private final long clusterId;
+  private final List<Long> otherClusters;
   private final Path scratch;
 
   /// The files of the cluster as it runs now, and then those from before each time that it was
   /// emptied or restored with the same id. Revisions are comparable only within one element.
   private final List<Search> histories;
 
-  private Archive(Destination destination, long clusterId, Path scratch, List<Search> histories) {
+  private Archive(
+      Destination destination,
+      long clusterId,
+      List<Long> otherClusters,
+      Path scratch,
+      List<Search> histories) {
     this.destination = destination;
     this.clusterId = clusterId;
+    this.otherClusters = otherClusters;
     this.scratch = scratch;
     this.histories = histories;
   }
@@ -59,14 +66,14 @@ public final class Archive {
   ///
   /// @param clusterId 0 for the only cluster that has files there
   /// @param scratch the directory for temporary files
-  /// @throws IOException if the cluster has no backup there
+  /// @throws NoBackupException if the cluster has no backup there
   public static Archive open(Destination destination, long clusterId, Path scratch)
       throws IOException {
     List<Owner> owners = owners(destination);
     List<Long> clusters = owners.stream().map(Owner::clusterId).distinct().toList();
     String ids = String.join(", ", clusters.stream().map("%016x"::formatted).toList());
     if (clusters.isEmpty()) {
-      throw new IOException(
+      throw new NoBackupException(
           destination + " has no scheduled backups: give a member's --backup-dir");
     }
     if (clusterId == 0 && clusters.size() > 1) {
@@ -83,20 +90,28 @@ public final class Archive {
       }
     }
     if (members.stream().allMatch(member -> member.backups().isEmpty())) {
-      throw new IOException(
-          "%s has no backup of cluster %016x, only of another cluster (%s)"
+      throw new NoBackupException(
+          ("%s has no backup of cluster %016x, only of another cluster (%s). To restore or undo"
+                  + " from that, give --cluster-id")
               .formatted(destination, chosen, ids));
     }
-    return new Archive(destination, chosen, scratch, Histories.of(destination, scratch, members));
+    List<Long> others = clusters.stream().filter(id -> id != chosen).toList();
+    return new Archive(
+        destination, chosen, others, scratch, Histories.of(destination, scratch, members));
   }
 
   /// This archive without the files from before the cluster was last emptied or restored.
   public Archive withoutForks() {
-    return new Archive(destination, clusterId, scratch, histories.subList(0, 1));
+    return new Archive(destination, clusterId, otherClusters, scratch, histories.subList(0, 1));
   }
 
   public long clusterId() {
     return clusterId;
+  }
+
+  /// The ids of the other clusters that have backups in the destination, as after a restore.
+  public List<Long> otherClusters() {
+    return otherClusters;
   }
 
   /// The intervals that can be restored to any second, oldest first.

@@ -30,6 +30,10 @@ public final class Tally implements Consumer<Step> {
     return counts[action.ordinal()];
   }
 
+  public synchronized boolean isEmpty() {
+    return keys.isEmpty();
+  }
+
   /// The number of steps that write.
   public synchronized long writes() {
     return Arrays.stream(Action.values()).filter(Action::writes).mapToLong(this::count).sum();

@@ -70,6 +70,7 @@ final class RandomUndoTest {
         undo(cluster, random);
       }
     }
+    awaitArchive(cluster);
     assertThat(cluster.ok("history k --since " + history.get(1).revision()))
         .contains(" " + history.get(1).revision());
   }

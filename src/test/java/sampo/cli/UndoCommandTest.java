@@ -3,8 +3,10 @@ package sampo.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,6 +102,54 @@ final class UndoCommandTest extends UndoScenarios {
       assertThat(c.ok("undo r/ --yes --to " + time)).contains("the archive in", "Restored 1,");
       assertThat(c.ok("history r/ --since " + time).lines()).hasSize(3);
       assertRejected("undo r/ --to 1" + from, "another cluster");
+      successorNamesTheClusterThatHasTheTime(c, time);
+      unreadableArchiveFailsTheHistory(c, time);
+    }
+  }
+
+  private static void successorNamesTheClusterThatHasTheTime(UndoCluster old, Instant time)
+      throws Exception {
+    var backups = old.directory.resolve("backups");
+    var header = old.json("get any").getAsJsonObject("header");
+    String id = "%016x".formatted(header.get("cluster_id").getAsBigInteger());
+    try (var c = new UndoCluster(1, "--backup-dir=" + backups, "--backup-continuous")) {
+      String from = " --from " + backups;
+      await().atMost(Member.TIMEOUT).until(() -> c.run("get any --at 1" + from).exit() == 0);
+      String undo = "undo r/ --yes --to " + time;
+      for (String line : List.of(undo, undo + from)) {
+        assertThat(c.run(line).err()).contains("is older than what", id, from + " --cluster-id");
+      }
+      assertThat(c.ok(undo + from + " --cluster-id " + id)).contains("Restored 1,");
+    }
+  }
+
+  private static void unreadableArchiveFailsTheHistory(UndoCluster c, Instant time)
+      throws Exception {
+    // Unlike Files.walk, this tolerates the files that the running member deletes.
+    var backups = c.directory.resolve("backups").toFile();
+    for (File file : com.google.common.io.Files.fileTraverser().breadthFirst(backups)) {
+      if (file.getName().endsWith(".changes")) {
+        Files.write(file.toPath(), new byte[100]);
+      }
+    }
+    var empty = c.run("history other --since " + time);
+    assertThat(empty.exit()).isEqualTo(1);
+    assertThat(empty.err())
+        .contains("No changes after revision 4", "--backup-dir cannot be read")
+        .doesNotContain("No changes.");
+    var partial = c.run("history r/ --since " + time);
+    assertThat(partial.exit()).isEqualTo(1);
+    assertThat(partial.out()).contains("\"r/1\"");
+  }
+
+  /// The disaster procedure runs `history` right after a restore.
+  @Test
+  void historySucceedsBeforeTheFirstBackup() throws Exception {
+    try (var c = new UndoCluster(1, "--backup-dir=DIR/backups")) {
+      c.ok("put n/1 x", "put n/2 x");
+      c.compact();
+      c.ok("del n/1");
+      assertThat(c.ok("history n/ --since 1h")).contains("\"n/1\"");
     }
   }
 

@@ -63,7 +63,12 @@ abstract class UndoScenarios {
             "Restored 2, reverted 0 and removed 0");
     assertThat(c.get("--prefix a/"))
         .isEqualTo(Map.of("a/1", "old", "a/2", "new", "a/3", "old@" + live, "a/5", "new"));
-    assertThat(c.ok("undo a/ --to " + revision)).contains("Nothing to write");
+    assertThat(c.ok("undo a/ --to " + revision))
+        .contains("Nothing to write")
+        .doesNotContain("No key");
+    assertThat(c.ok("undo a/ --to " + c.revision())).doesNotContain("No key");
+    assertThat(c.ok("undo mistyped/ --to " + revision)).contains("No key had this prefix then");
+    assertThat(c.ok("undo a/ --exact --to " + revision)).contains("This key did not exist then");
     c.ok("undo a/ --yes --revert-changed --remove-newer --to " + revision);
     assertThat(c.get("--prefix a/"))
         .isEqualTo(Map.of("a/1", "old", "a/2", "old", "a/3", "old@" + live));
@@ -138,6 +143,7 @@ abstract class UndoScenarios {
     bytes[bytes.length / 2] ^= 1;
     assertRejected("undo c/ --from " + Files.write(c.directory.resolve("bad.db"), bytes), "bad.db");
     assertRejected("undo c/ --from " + c.directory.resolve("none.db"), "none.db");
+    assertRejected("undo c/ --from " + c.directory, "no scheduled backups");
     c.ok("undo c/ --yes --from " + file);
     assertThat(c.get("--prefix c/")).isEqualTo(Map.of("c/1", "second", "c/2", "new"));
   }
@@ -159,7 +165,15 @@ abstract class UndoScenarios {
     assertThat(c.ok("history e/")).containsPattern(" " + deletion + " +0 +2 +- +\"e/1\"\n$");
     assertThat(c.ok("history e/ --until " + (deletion - 1))).doesNotContain(" " + deletion + " ");
     assertThat(c.json("history e/ --since " + deletion).get("deleted").getAsInt()).isEqualTo(2);
-    assertThat(c.run("history nothing/").err()).contains("No changes.");
+    String nothing = "history nothing/ --since " + deletion;
+    assertThat(c.run(nothing).err()).contains("No changes.");
+    c.compact();
+    assertThat(c.run(nothing).err())
+        .contains("are compacted", "No changes after revision " + (deletion + 1))
+        .doesNotContain("No changes.");
+    assertThat(c.run(nothing + " --until " + deletion).err())
+        .contains("are compacted")
+        .doesNotContain("No changes");
   }
 
   @Test

@@ -16,6 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import sampo.archive.Archive;
+import sampo.archive.NoBackupException;
 import sampo.cli.connect.ClientOptions;
 import sampo.cli.connect.Connection;
 import sampo.cli.connect.ExitCodes;
@@ -56,6 +57,9 @@ public final class HistoryCommand implements Callable<Integer> {
   /// The marks that were read, from that of the last event on.
   private final Queue<TimeMark> marks = new ArrayDeque<>();
 
+  /// Why the member's archive could not be read. The changes of the store are still listed.
+  private @Nullable String archiveFailure;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     var range = options.checked(keys::range);
@@ -74,14 +78,24 @@ public final class HistoryCommand implements Callable<Integer> {
       long last = end == null ? store.header().getRevision() : store.revisionAt(end);
       var lines =
           new ChangeLines(Output.buffered(System.out), isJson, revision -> markOf(store, revision));
+      long unseen;
       try {
-        list(store, begin, last, lines);
+        unseen = list(store, begin, last, lines);
       } finally {
         lines.finish();
       }
-      if (lines.isEmpty()) {
+      if (lines.isEmpty() && unseen == 0) {
         err().println("No changes.");
+      } else if (lines.isEmpty() && (end == null || unseen < last)) {
+        String upTo = end == null ? "" : ", up to revision " + last;
+        err().println("No changes after " + store.describe(unseen) + upTo + ".");
       }
+    }
+    if (archiveFailure != null) {
+      throw new CommandFailed(
+          CommandFailed.FAILED,
+          "the list is incomplete, because the member's --backup-dir cannot be read: "
+              + archiveFailure);
     }
     return 0;
   }
@@ -92,7 +106,8 @@ public final class HistoryCommand implements Callable<Integer> {
         : options.checked(() -> Moment.parse(text, ZonedDateTime.now(ZoneId.systemDefault())));
   }
 
-  private void list(ClusterHistory store, @Nullable Moment begin, long last, ChangeLines lines)
+  /// @return the revision up to which requested changes are not listed; 0 if all are
+  private long list(ClusterHistory store, @Nullable Moment begin, long last, ChangeLines lines)
       throws IOException, InterruptedException {
     long stored = store.oldestRevision() + 1;
     long first = begin == null ? (source.isGiven() ? 0 : stored) : firstRevision(store, begin);
@@ -103,12 +118,14 @@ public final class HistoryCommand implements Callable<Integer> {
     if (first < stored && stored > 2 && !source.location(store).isEmpty()) {
       listed = listArchived(store, begin, first, Math.min(last, stored - 1), lines);
     }
-    if (listed > Math.max(first, 2) || (begin == null && listed > 2)) {
+    boolean isPartial = listed > Math.max(first, 2) || (begin == null && listed > 2);
+    if (isPartial) {
       err().println("Changes before " + store.describe(listed) + " are compacted, and not listed.");
     }
     if (Math.max(first, stored) <= last) {
       watch(store, Math.max(first, stored), last, lines);
     }
+    return isPartial ? listed - 1 : 0;
   }
 
   /// The first revision to list; 0 if the moment is before the times that the cluster has.
@@ -145,7 +162,15 @@ public final class HistoryCommand implements Callable<Integer> {
       if (source.isGiven()) {
         throw lacking;
       }
-      err().println("The member's --backup-dir cannot be read: " + ExitCodes.reason(lacking));
+      if (lacking instanceof NoBackupException) {
+        err()
+            .println(
+                "The member's --backup-dir has no backup of this cluster, as seen from this"
+                    + " machine: "
+                    + source.location(store));
+      } else {
+        archiveFailure = ExitCodes.reason(lacking);
+      }
       return store.oldestRevision() + 1;
     }
   }

@@ -58,7 +58,7 @@ final class PastSource {
   @Option(
       names = "--cluster-id",
       paramLabel = "HEX",
-      description = "The other cluster, if SOURCE has backups of several.")
+      description = "Read the backups of this cluster in SOURCE. Implies --other-cluster.")
   private @Nullable String clusterId;
 
   @Mixin private final BackupSource backups = new BackupSource();
@@ -224,6 +224,21 @@ final class PastSource {
 
     private Past fromArchive() throws IOException {
       Archive archive = archive(store, isForeign() || isInStore() ? 0 : revision);
+      try {
+        return fromArchive(archive);
+      } catch (HistoryException lacking) {
+        if (!lacking.isTooOld() || archive.otherClusters().isEmpty()) {
+          throw lacking;
+        }
+        var ids = archive.otherClusters().stream().map("%016x"::formatted).toList();
+        throw HistoryException.tooOld(
+            ("%s. It also has backups of other clusters (%s), as after a restore: choose one with"
+                    + " --from %s --cluster-id ID")
+                .formatted(lacking.getMessage(), String.join(", ", ids), location(store)));
+      }
+    }
+
+    private Past fromArchive(Archive archive) throws IOException {
       Point point;
       try {
         point = find(archive);

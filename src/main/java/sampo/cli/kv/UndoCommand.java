@@ -28,6 +28,7 @@ import sampo.state.backup.BackupFile;
 import sampo.undo.Action;
 import sampo.undo.GuardedWrites;
 import sampo.undo.Step;
+import sampo.undo.StoredKeys;
 import sampo.undo.Tally;
 import sampo.undo.Undo;
 
@@ -142,6 +143,9 @@ public final class UndoCommand implements Callable<Integer> {
       var undo =
           new Undo(store.keyspace(), store.range(), new Undo.Options(revertChanged, removeNewer));
       planRevision = undo.plan(past.keys(), 0, collect);
+      if (areBothEmpty(store)) {
+        report.noKeys(store.range());
+      }
     } catch (EtcdException rejected) {
       throw rejected.error() == EtcdError.COMPACTED
           ? new CommandFailed(
@@ -150,6 +154,12 @@ public final class UndoCommand implements Callable<Integer> {
                   + " the command again")
           : rejected;
     }
+  }
+
+  /// Without steps the past and the current state are equal, so it suffices to read one.
+  private boolean areBothEmpty(ClusterHistory store) {
+    return planned.isEmpty()
+        && new StoredKeys(store.keyspace(), store.range(), planRevision).next().isEmpty();
   }
 
   private void confirm() {

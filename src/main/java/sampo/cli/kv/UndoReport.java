@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.util.Base64;
 import java.util.Locale;
 import sampo.cli.text.GoText;
+import sampo.etcd.KeyRange;
 import sampo.undo.Action;
 import sampo.undo.Step;
 import sampo.undo.Tally;
@@ -26,6 +27,14 @@ record UndoReport(PrintStream out) {
     for (Action action : Action.values()) {
       print(plan, action, "");
     }
+  }
+
+  /// Says that both states are empty, as they are for a mistyped argument.
+  void noKeys(KeyRange range) {
+    out.println(
+        range.rangeEnd().isEmpty()
+            ? "This key did not exist then, and does not exist now."
+            : "No key had this prefix then, or has it now.");
   }
 
   /// Prints what was written, and the keys that were skipped after the preview.

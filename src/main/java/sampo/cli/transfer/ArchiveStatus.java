@@ -14,6 +14,10 @@ import sampo.history.Times;
 /// The content of a `--backup-dir`, as `snapshot status` prints it.
 record ArchiveStatus(List<ArchiveCheck.Cluster> clusters) {
 
+  /// The gaps and the unreadable files that the text names for a member. Without the key of an
+  /// encrypted archive, every file is unreadable.
+  private static final int LISTED = 5;
+
   String in(SnapshotStatus.Format format) {
     return switch (format) {
       case json -> json();
@@ -27,7 +31,10 @@ record ArchiveStatus(List<ArchiveCheck.Cluster> clusters) {
       lines.add("cluster %016x".formatted(cluster.id()));
       cluster.spans().forEach(span -> lines.add("  restorable: " + span));
       if (cluster.spans().isEmpty()) {
-        lines.add("  restorable: only the backups");
+        boolean hasBackup = cluster.members().stream().anyMatch(m -> !m.backups().isEmpty());
+        lines.add(
+            "  restorable: "
+                + (hasBackup ? "only the backups" : "nothing, as no backup is readable"));
       }
       for (var member : cluster.members()) {
         lines.add(
@@ -35,11 +42,18 @@ record ArchiveStatus(List<ArchiveCheck.Cluster> clusters) {
                 .formatted(
                     member.name(), member.segments(), SnapshotStatus.readable(member.bytes())));
         member.backups().forEach(backup -> lines.add("    backup: " + line(backup)));
-        member.gaps().forEach(gap -> lines.add("    gap: " + gap));
-        member.corrupt().forEach(file -> lines.add("    unreadable: " + file));
+        addFirst(lines, "    gap: ", member.gaps());
+        addFirst(lines, "    unreadable: ", member.corrupt());
       }
     }
     return lines;
+  }
+
+  private static void addFirst(List<String> lines, String label, List<?> items) {
+    items.stream().limit(LISTED).forEach(item -> lines.add(label + item));
+    if (items.size() > LISTED) {
+      lines.add(label + "and " + (items.size() - LISTED) + " more (-w json lists all)");
+    }
   }
 
   private static String line(ArchiveCheck.Backup backup) {

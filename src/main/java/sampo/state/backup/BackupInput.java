@@ -121,7 +121,9 @@ final class BackupInput {
           Files.exists(file.resolve(database))
               ? "%s is the data folder of an etcd: stop it, and give %s and --skip-hash-check"
                   .formatted(file, file.resolve(database))
-              : file + " is a folder, and not the file of a backup");
+              : file
+                  + " is a folder, and not the file of a backup. It has no scheduled backups"
+                  + " either: give a member's --backup-dir");
     }
     file.getFileSystem().provider().checkAccess(file, AccessMode.READ);
     return found;

@@ -222,6 +222,20 @@ final class ArchiveCommandsTest {
   }
 
   @Test
+  void theStatusOfUnreadableFilesIsShortAndPromisesNothing() throws Exception {
+    Files.createDirectories(saved());
+    assertThatThrownBy(this::status).hasMessageContainingAll("is a folder", "no scheduled backups");
+    start();
+    write(20, MINUTE);
+    for (Path file : Stream.concat(files(".db").stream(), files(".changes").stream()).toList()) {
+      Files.write(file, new byte[100]);
+    }
+    assertThatThrownBy(this::status)
+        .hasMessageContainingAll("restorable: nothing", "more (-w json lists all)")
+        .satisfies(failed -> assertThat(failed.toString().lines()).hasSizeBetween(9, 16));
+  }
+
+  @Test
   void theFilesOfAnyMemberGiveTheSameNewCluster() throws Exception {
     start();
     log.toggleLease(1);
