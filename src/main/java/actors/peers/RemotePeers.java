@@ -39,10 +39,14 @@ public final class RemotePeers<M extends PeerMessage.Body> implements Peers<M> {
     return new RemotePeers<>(addresses, address -> resolver.resolveActorRef(address + path));
   }
 
-  /// The actor of a member; null if there is no such member.
+  /// The actor of a member; null if there is no such member, or this process has its address now. A
+  /// member that was replaced at the same address is still named by old entries of the log, and by
+  /// peers that replay them. A message to it would reach a local actor without the inbound filter,
+  /// and stop this member.
   private @Nullable ActorRef<PeerMessage> find(MemberId member) {
     var address = addresses.members().get(member);
-    return address == null ? null : refs.computeIfAbsent(address, resolve);
+    var ref = address == null ? null : refs.computeIfAbsent(address, resolve);
+    return ref == null || ref.path().address().hasLocalScope() ? null : ref;
   }
 
   /// Sends a message. Drops it if `to` is not a member of this cluster.
