@@ -275,8 +275,8 @@ final class Mutations {
         Mutation.of(
             "compare-and-swap compares the create revision",
             "sampo.state.mvcc.Compares",
-            "case MOD -> Long.compare(keyRevision.main(), compare.getModRevision());",
-            "case MOD -> Long.compare(keyRevision.create(), compare.getModRevision());"),
+            "case MOD -> Long.compare(key.main(), compare.getModRevision());",
+            "case MOD -> Long.compare(key.create(), compare.getModRevision());"),
         Mutation.of(
             "a second compaction at the same revision is accepted",
             "sampo.state.mvcc.Batch",
