@@ -33,10 +33,11 @@ final class MetricsDocumentTest {
 
   @RegisterExtension static final Cluster cluster = Cluster.of(3).with("--metrics=extensive");
 
-  /// Metrics that are exported only with TLS, with `--backup-dir` or during a transfer. `TlsTest`
-  /// and `BackupDirectoryTest` check them.
-  private static final Set<String> ONLY_WITH_FLAGS =
+  /// Metrics that are exported only with TLS, with `--backup-dir`, during a transfer or after a
+  /// client was delayed. The tests of those features check them.
+  private static final Set<String> CONDITIONAL =
       Set.of(
+          "sampo_client_delay_seconds",
           "sampo_client_certificate_expiry_seconds",
           "sampo_peer_certificate_expiry_seconds",
           "sampo_snapshot_transfer_received_bytes",
@@ -90,8 +91,11 @@ final class MetricsDocumentTest {
             () -> {
               var shown = shown();
               assertThat(document.shown())
-                  .filteredOn(said -> !ONLY_WITH_FLAGS.contains(said))
-                  .allMatch(said -> shown.stream().anyMatch(it -> MetricsDocument.names(said, it)));
+                  .filteredOn(said -> !CONDITIONAL.contains(said))
+                  .filteredOn(
+                      said -> shown.stream().noneMatch(it -> MetricsDocument.names(said, it)))
+                  .as("documented, but not exported")
+                  .isEmpty();
             });
     assertThat(shown())
         .allMatch(document::shows, "is said to be shown")
