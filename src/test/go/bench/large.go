@@ -58,11 +58,15 @@ func large(arguments []string) {
 
 func requireDisk(directory string, bytes int64) {
 	check(os.MkdirAll(directory, 0o700))
-	var disk syscall.Statfs_t
-	check(syscall.Statfs(directory, &disk))
-	if free := int64(disk.Bavail) * disk.Bsize; free < bytes {
+	if free := freeBytes(directory); free < bytes {
 		fail("%s has %d GB free, and this store needs %d GB; set SAMPO_BENCH_DATA", directory, free/1e9, bytes/1e9+1)
 	}
+}
+
+func freeBytes(directory string) int64 {
+	var disk syscall.Statfs_t
+	check(syscall.Statfs(directory, &disk))
+	return int64(disk.Bavail) * disk.Bsize
 }
 
 func largeRows(runs []*largeRun) (rows [][]string) {
@@ -134,6 +138,16 @@ func (r *largeRun) timed(label string, m *member, action func() error) error {
 	return err
 }
 
+// roomForCopy reports whether the disk can hold the store once more. If not, it notes that the step is left out.
+func (r *largeRun) roomForCopy(label string) bool {
+	const reserve = 4e9
+	needed, free := r.first.diskMB()*1e6+reserve, float64(freeBytes(r.directory))
+	if free < needed {
+		r.note(label, "not run: needs %.0f GB of disk, %.0f are free", needed/1e9, free/1e9)
+	}
+	return free >= needed
+}
+
 func (r *largeRun) write() error {
 	err := r.timed("writing them", r.first, func() error { return fill(r.client, r.keys, r.valueBytes) })
 	if err == nil {
@@ -154,6 +168,9 @@ func (r *largeRun) page() error {
 }
 
 func (r *largeRun) backup() error {
+	if !r.roomForCopy("backup") {
+		return nil
+	}
 	path := filepath.Join(r.directory, "backup.db")
 	defer os.Remove(path)
 	err := r.timed("backup", r.first, func() error { return save(r.client, path) })
@@ -269,6 +286,10 @@ func (r *largeRun) compact() error {
 
 // join ends when the learner has the revision that the first member had a moment before.
 func (r *largeRun) join() error {
+	label := fmt.Sprintf("a learner joins during %s puts a second", thousands(float64(r.rate)))
+	if !r.roomForCopy(label) {
+		return nil
+	}
 	learner := r.newMember(r.system, "m2")
 	if _, err := r.client.MemberAddAsLearner(context.Background(), []string{learner.peerURL}); err != nil {
 		r.note("member add", "**failed**: %v", err)
@@ -283,7 +304,7 @@ func (r *largeRun) join() error {
 	learner.start("existing", r.first, learner)
 	defer learner.kill()
 	return r.duringPuts("p99 of puts during the join, worst 10 s", func() error {
-		return r.timed(fmt.Sprintf("a learner joins during %s puts a second", thousands(float64(r.rate))), learner, func() error {
+		return r.timed(label, learner, func() error {
 			return learner.await(15*time.Minute, func(ctx context.Context) bool {
 				wanted := revision(ctx, r.client)
 				time.Sleep(100 * time.Millisecond)
