@@ -72,6 +72,7 @@ final class ImportRulesTest {
               "sampo.api.grpc.call",
               "sampo.api.http",
               "sampo.api.pekko",
+              "sampo.client.transport",
               "sampo.remoting.peerport"),
           List.of("sampo.api"),
           List.of("sampo.service.locks"),
@@ -118,6 +119,7 @@ final class ImportRulesTest {
   private static final Map<String, List<String>> PRIVATE =
       Map.of(
           "sampo.state.mvcc.index", List.of("sampo.state.mvcc", "sampo.state.mvcc.read"),
+          "sampo.client.transport", List.of("sampo.client"),
           "sampo.node..", List.of("sampo", "sampo.cli..", "sampo.node.."),
           "sampo.service.request",
               List.of("sampo.service..", "sampo.api..", "sampo.node..", "sampo.remoting.peerport"),
@@ -131,7 +133,7 @@ final class ImportRulesTest {
     "sampo",
     "sampo.api.ask",
     "sampo.api.pekko",
-    "sampo.client",
+    "sampo.client..",
     "sampo.junit",
     "sampo.node..",
     "sampo.pekko",
@@ -143,7 +145,7 @@ final class ImportRulesTest {
     "sampo.api.gateway",
     "sampo.api.grpc..",
     "sampo.cli..",
-    "sampo.client",
+    "sampo.client..",
     "sampo.net",
     "sampo.node..",
     "sampo.tools.bench",

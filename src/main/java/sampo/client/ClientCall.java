@@ -15,6 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
+import sampo.client.transport.ClientThreads;
+import sampo.client.transport.MemberConnection;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.net.RetryPolicy;

@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.FrameLimit;
 import sampo.api.ask.wire.WriterResponse;
+import sampo.client.transport.ClientThreads;
 
 /// The requests of a client that are in flight. Thread-safe.
 final class ClientCalls implements AutoCloseable {

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import sampo.client.transport.ClientLogin;
 import sampo.config.InvalidSettings;
+import sampo.etcd.etcdserverpb.AuthenticateRequest;
+import sampo.tls.ClientContext;
 
 /// The settings of [SampoClient], from `sampo.client` in `reference.conf`.
 ///
@@ -91,6 +94,10 @@ public record ClientSettings(
       return name.isEmpty() ? null : Path.of(name);
     }
 
+    ClientContext files() {
+      return ClientContext.of(trusted, certificate, key, false);
+    }
+
     boolean isEmpty() {
       return urls.isEmpty();
     }
@@ -128,6 +135,16 @@ public record ClientSettings(
             ? null
             : new User(client.getString("user"), client.getString("password")),
         Endpoints.of(client));
+  }
+
+  ClientLogin login() {
+    return new ClientLogin(
+        user == null
+            ? null
+            : AuthenticateRequest.newBuilder()
+                .setName(user.name)
+                .setPassword(user.password)
+                .build());
   }
 
   /// The values of a copy of these settings, before some of them change.

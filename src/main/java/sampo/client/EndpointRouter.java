@@ -11,6 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import sampo.client.transport.ClientThreads;
+import sampo.client.transport.GrpcMember;
+import sampo.client.transport.GrpcWatches;
+import sampo.client.transport.MemberConnection;
 import sampo.config.InvalidSettings;
 import sampo.etcd.etcdserverpb.Member;
 
@@ -27,10 +31,10 @@ final class EndpointRouter implements ClientCall.Route {
   /// @throws InvalidSettings if there are PEM files, and no endpoint has TLS
   EndpointRouter(ActorSystem<?> system, ClientSettings settings) {
     refuseUnusedFiles(settings.endpoints());
-    var login = new ClientLogin(settings.user());
+    var login = settings.login();
     var threads = ClientThreads.of(system);
     for (var url : settings.endpoints().urls()) {
-      var member = new GrpcMember(url, settings.endpoints(), threads, watches);
+      var member = new GrpcMember(url, settings.endpoints()::files, threads, watches);
       connections.put(member, new MemberConnection(member, settings.knockTimeout(), login));
     }
   }

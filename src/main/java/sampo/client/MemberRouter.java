@@ -17,6 +17,9 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
+import sampo.client.transport.ClientLogin;
+import sampo.client.transport.MemberConnection;
+import sampo.client.transport.RemotingMember;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.MemberListResponse;
@@ -79,7 +82,7 @@ final class MemberRouter implements ClientCall.Route {
   MemberRouter(ActorSystem<?> system, ClientSettings settings) {
     this.system = system;
     this.settings = settings;
-    this.login = new ClientLogin(settings.user());
+    this.login = settings.login();
     this.contacts = settings.contactPoints().stream().map(ClientAddresses::ofContactPoint).toList();
     this.lastSearchNanos = new AtomicLong(System.nanoTime());
     contacts.forEach(this::connectionTo);

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.client.transport.MemberConnection;
 
 /// The observation of one request by the observers of a client. An observer that fails does not
 /// affect the request.

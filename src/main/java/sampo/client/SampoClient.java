@@ -15,6 +15,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.io.Dns;
 import org.apache.pekko.stream.javadsl.Source;
+import sampo.client.transport.ClientThreads;
+import sampo.client.transport.PeerSecret;
 import sampo.config.InvalidSettings;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.CompactionRequest;
@@ -116,11 +118,11 @@ public final class SampoClient implements AutoCloseable {
               .formatted(system.name()));
     }
     var config = system.settings().config();
-    if (!config.getString(SecretEngines.FILE).isEmpty() && !SecretEngines.isUsedBy(config)) {
+    if (!config.getString(PeerSecret.FILE).isEmpty() && !PeerSecret.isUsedBy(config)) {
       throw new InvalidSettings(
           ("%s has no effect in actor system %s: create it with SampoClient.config(), or one beside"
                   + " it with SampoClient.configOf(...)")
-              .formatted(SecretEngines.FILE, system.name()));
+              .formatted(PeerSecret.FILE, system.name()));
     }
     StalledConnections.abortAtEndOf(system);
     // Remoting resolves hosts by actors that need the default dispatcher only to start.
@@ -181,14 +183,14 @@ public final class SampoClient implements AutoCloseable {
     if (!config.getStringList("sampo.client.endpoints").isEmpty()) {
       return ConfigFactory.parseMap(Map.of("pekko.actor.provider", "local")).withFallback(config);
     }
-    return config.getString(SecretEngines.FILE).isEmpty()
+    return config.getString(PeerSecret.FILE).isEmpty()
         ? config
         : ConfigFactory.parseMap(
                 Map.of(
                     "pekko.remote.artery.transport",
                     "tls-tcp",
                     "pekko.remote.artery.ssl.ssl-engine-provider",
-                    SecretEngines.class.getName()))
+                    PeerSecret.ENGINES))
             .withFallback(config);
   }
 

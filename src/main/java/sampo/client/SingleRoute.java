@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import sampo.client.transport.MemberConnection;
 import sampo.etcd.etcdserverpb.Member;
 
 /// A route that leads to one member only.

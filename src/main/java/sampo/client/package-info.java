@@ -13,14 +13,9 @@
 /// | `InnerClient` | the requests of sessions and of their locks |
 /// | `LeaseKeeper` | the renewals of a session, and its end by the local clock |
 /// | `LockWaiter`, `LockQueue`, `Candidates` | the keys of locks, semaphores and elections |
-/// | `ClientThreads`, `CallbackThreads` | the threads of the client, and of the callbacks |
 /// | `ClientCalls` | the requests in flight and their limits |
 /// | `ClientCall` | one request in flight, with its retries and its timeout |
 /// | `MemberRouter`, `EndpointRouter` | the known members; which one gets the next request |
-/// | `MemberConnection` | one member: whether it is reachable |
-/// | `RemotingMember`, `GrpcMember`, `GrpcWatch` | how requests are sent to a member |
-/// | `PeerPortCheck`, `GrpcFailures` | why a member does not answer |
-/// | `ClientLogin` | the auth token of the client |
 /// | `SecretEngines` | TLS with the secret of the members |
 @NullMarked
 package sampo.client;

@@ -15,6 +15,9 @@ import process.fixture.Ports;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.AskProtocol.Answer;
 import sampo.api.ask.AskProtocol.Ask;
+import sampo.client.transport.ClientLogin;
+import sampo.client.transport.MemberConnection;
+import sampo.client.transport.RemotingMember;
 
 /// An application that restarts at the same address does not take an answer to its earlier process
 /// for the answer to its own question.

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;

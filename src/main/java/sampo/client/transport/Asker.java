@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import java.security.SecureRandom;
 import java.time.Duration;

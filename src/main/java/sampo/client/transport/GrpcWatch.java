@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;

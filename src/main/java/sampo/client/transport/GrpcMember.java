@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import org.apache.pekko.actor.Cancellable;
@@ -38,7 +39,7 @@ import sampo.tls.ClientContext;
 
 /// A member of any etcd cluster, over gRPC. Its answers have the types of the ask protocol, so that
 /// the client treats both kinds of members alike.
-final class GrpcMember
+public final class GrpcMember
     implements MemberConnection.Transport,
         MemberConnection.Server,
         GrpcWatch.Member,
@@ -78,10 +79,11 @@ final class GrpcMember
   private volatile boolean isLearner;
 
   /// @param url as `http://host:port`, `https://host:port` or `host:port`
+  /// @param files reads the PEM files, if the URL has TLS
   /// @param watches the streams of all members
   /// @throws sampo.tls.InvalidTls if a PEM file cannot be used
-  GrpcMember(
-      String url, ClientSettings.Endpoints settings, ClientThreads threads, GrpcWatches watches) {
+  public GrpcMember(
+      String url, Supplier<ClientContext> files, ClientThreads threads, GrpcWatches watches) {
     this.url = url;
     this.threads = threads;
     this.watches = watches;
@@ -89,7 +91,7 @@ final class GrpcMember
     this.channel =
         Grpc.newChannelBuilder(
                 HostNameResolver.target(url.substring(hasTls ? HTTPS.length() : plainPrefix(url))),
-                hasTls ? tls(settings) : InsecureChannelCredentials.create())
+                hasTls ? tls(files.get()) : InsecureChannelCredentials.create())
             .disableRetry()
             .disableServiceConfigLookUp()
             .maxInboundMessageSize(Integer.MAX_VALUE)
@@ -99,7 +101,7 @@ final class GrpcMember
             .build();
   }
 
-  static boolean hasTls(String url) {
+  public static boolean hasTls(String url) {
     return url.startsWith(HTTPS);
   }
 
@@ -107,8 +109,7 @@ final class GrpcMember
     return url.startsWith(HTTP) ? HTTP.length() : 0;
   }
 
-  private static ChannelCredentials tls(ClientSettings.Endpoints settings) {
-    var files = ClientContext.of(settings.trusted(), settings.certificate(), settings.key(), false);
+  private static ChannelCredentials tls(ClientContext files) {
     var tls = TlsChannelCredentials.newBuilder().trustManager(files.trust());
     return files.keys().isEmpty()
         ? tls.build()
@@ -245,7 +246,7 @@ final class GrpcMember
     return true;
   }
 
-  boolean isLearner() {
+  public boolean isLearner() {
     return isLearner;
   }
 

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
@@ -22,7 +22,7 @@ import sampo.raft.WriteId;
 /// reference to the current incarnation of that actor. Requests go to this reference only.
 /// Otherwise remoting could keep a write while the member is down and deliver it after the restart,
 /// long after the client has reported an unknown outcome.
-final class RemotingMember implements MemberConnection.Transport {
+public final class RemotingMember implements MemberConnection.Transport {
 
   /// @param actor the current incarnation of the member's server
   private record Server(Asker asker, ActorRef actor) implements MemberConnection.Server {
@@ -54,7 +54,7 @@ final class RemotingMember implements MemberConnection.Transport {
   /// Whether remoting may connect to the port.
   private volatile boolean isChecked;
 
-  RemotingMember(ActorSystem<?> system, Address address) {
+  public RemotingMember(ActorSystem<?> system, Address address) {
     this.asker = new Asker(system);
     this.address = address;
     this.advertised = address;

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import io.grpc.Channel;
 import io.grpc.Metadata;
@@ -13,7 +13,7 @@ import sampo.api.ask.WatchPoll;
 ///
 /// The requests of a watch have its number as the id of the watcher, which has no effect in a
 /// member. They follow one another.
-final class GrpcWatches implements AutoCloseable {
+public final class GrpcWatches implements AutoCloseable {
 
   private final Map<Long, GrpcWatch> streams = new ConcurrentHashMap<>();
 
@@ -38,7 +38,7 @@ final class GrpcWatches implements AutoCloseable {
   }
 
   /// Ends the stream of a watch. A request that waits for events completes without any.
-  void end(long watch) {
+  public void end(long watch) {
     var open = streams.remove(watch);
     if (open != null) {
       open.finish();

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import sampo.api.ask.AskProtocol;
 import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.AuthenticateResponse;
 
 /// The answers with which the versions of etcd demand another token.
@@ -22,7 +23,8 @@ final class ClientLoginTest {
   private static final AskProtocol.Answer OLD =
       new AskProtocol.Refused(EtcdError.AUTH_OLD_REVISION);
 
-  private final ClientLogin login = new ClientLogin(new ClientSettings.User("ann", "pw"));
+  private final ClientLogin login =
+      new ClientLogin(AuthenticateRequest.newBuilder().setName("ann").setPassword("pw").build());
   private final List<String> tokens = new ArrayList<>();
   private int given;
 

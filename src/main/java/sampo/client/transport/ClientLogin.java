@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -18,18 +18,18 @@ import sampo.etcd.etcdserverpb.AuthenticateResponse;
 ///
 /// The client sends requests without a token until a member demands one. It then authenticates with
 /// its password, and sends the token that it gets with every request.
-final class ClientLogin {
+public final class ClientLogin {
 
   /// Each change of users and roles makes the tokens before it invalid.
   private static final int ATTEMPTS = 10;
 
-  private final ClientSettings.@Nullable User user;
+  private final @Nullable AuthenticateRequest user;
   private final AtomicReference<Optional<String>> token = new AtomicReference<>(Optional.empty());
   private final AtomicReference<@Nullable CompletableFuture<Optional<AskProtocol.Answer>>> asking =
       new AtomicReference<>();
 
-  /// @param user null for a client without a user
-  ClientLogin(ClientSettings.@Nullable User user) {
+  /// @param user the name and the password; null for a client without a user
+  public ClientLogin(@Nullable AuthenticateRequest user) {
     this.user = user;
   }
 
@@ -106,10 +106,8 @@ final class ClientLogin {
       mine.complete(Optional.empty());
       return mine;
     }
-    var request =
-        AuthenticateRequest.newBuilder().setName(user.name()).setPassword(user.password()).build();
     authenticate
-        .apply(request.toByteString())
+        .apply(user.toByteString())
         .whenComplete(
             (answer, failure) -> {
               var refusal = failure == null ? keep(answer) : Optional.<AskProtocol.Answer>empty();

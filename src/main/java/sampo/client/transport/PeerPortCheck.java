@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import com.typesafe.config.Config;
 import java.io.IOException;
@@ -22,8 +22,8 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.actor.Address;
-import sampo.client.MemberConnection.Outlook;
-import sampo.client.MemberConnection.Unreachable;
+import sampo.client.transport.MemberConnection.Outlook;
+import sampo.client.transport.MemberConnection.Unreachable;
 
 /// Finds out why a member does not answer over remoting, which tells nobody: it logs the reason in
 /// this process or in the other one, and drops the message.
@@ -170,10 +170,10 @@ final class PeerPortCheck {
           "has TLS, and this application has none: set sampo.client.peer-secret-file to the secret"
               + " of the members, and create the actor system with SampoClient.config()");
     }
-    if (!SecretEngines.isUsedBy(config)) {
+    if (!PeerSecret.isUsedBy(config)) {
       return Optional.empty();
     }
-    try (var tls = SecretEngines.open(config);
+    try (var tls = PeerSecret.open(config);
         var socket = connect(host)) {
       shakeHands(socket, tls.clientEngine(host(), port()));
       return Optional.empty();

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -18,10 +18,10 @@ import sampo.raft.WriteId;
 ///
 /// The client first checks that the member is there. It sends requests only to a member that has
 /// answered something recently.
-final class MemberConnection {
+public final class MemberConnection {
 
   /// The way to the member.
-  interface Transport {
+  public interface Transport {
 
     /// Asks whether the member is there. [Object#toString] is its address.
     ///
@@ -37,7 +37,7 @@ final class MemberConnection {
   }
 
   /// The failure of a request that has certainly not left this process.
-  static final class NotSent extends Exception {
+  public static final class NotSent extends Exception {
     private static final long serialVersionUID = 1L;
 
     NotSent(@Nullable Throwable cause) {
@@ -46,7 +46,7 @@ final class MemberConnection {
   }
 
   /// A member that was found.
-  interface Server {
+  public interface Server {
 
     /// Whether the member is of no use without a leader. Otherwise the client asks it for the
     /// leader.
@@ -68,7 +68,7 @@ final class MemberConnection {
   }
 
   /// The last known state of the member.
-  sealed interface State {}
+  public sealed interface State {}
 
   /// The client has not contacted the member yet.
   private enum Unknown implements State {
@@ -85,7 +85,7 @@ final class MemberConnection {
   }
 
   /// The prospects of a member that is not reachable.
-  enum Outlook {
+  public enum Outlook {
     /// Nothing.
     UNKNOWN,
     /// It may pass without a change of the settings, for example when the member starts.
@@ -97,7 +97,7 @@ final class MemberConnection {
   /// The member was not reachable at the last attempt.
   ///
   /// @param why one line for the user
-  record Unreachable(String why, Outlook outlook) implements State {
+  public record Unreachable(String why, Outlook outlook) implements State {
     Unreachable(String why) {
       this(why, Outlook.UNKNOWN);
     }
@@ -118,14 +118,14 @@ final class MemberConnection {
   private final AtomicReference<@Nullable CompletableFuture<Boolean>> checking =
       new AtomicReference<>();
 
-  MemberConnection(Transport transport, Duration knockTimeout, ClientLogin login) {
+  public MemberConnection(Transport transport, Duration knockTimeout, ClientLogin login) {
     this.transport = transport;
     this.login = login;
     this.knockTimeout = knockTimeout;
     this.explainedNanos = System.nanoTime() - (PAUSES + 1) * knockTimeout.toNanos();
   }
 
-  boolean isReachable() {
+  public boolean isReachable() {
     return state.get() instanceof Reachable;
   }
 
@@ -141,7 +141,7 @@ final class MemberConnection {
   /// this is so after a while, in which a cluster that begins to start has started.
   ///
   /// @param isOver whether that time is over
-  static boolean areHopeless(Collection<MemberConnection> members, boolean isOver) {
+  public static boolean areHopeless(Collection<MemberConnection> members, boolean isOver) {
     return members.stream()
         .map(MemberConnection::outlook)
         .allMatch(outlook -> outlook == Outlook.LASTING || (isOver && outlook == Outlook.PASSING));
@@ -150,7 +150,7 @@ final class MemberConnection {
   /// Checks whether the member is reachable, unless it has answered something recently.
   ///
   /// @return completes with whether it is reachable; never fails
-  CompletionStage<Boolean> ready() {
+  public CompletionStage<Boolean> ready() {
     return state.get() instanceof Reachable reachable
             && System.nanoTime() - reachable.answeredNanos < knockTimeout.toNanos()
         ? CompletableFuture.completedFuture(true)
@@ -160,7 +160,7 @@ final class MemberConnection {
   /// Checks whether the member is reachable. Concurrent callers share one check.
   ///
   /// @return completes with whether it is reachable; never fails
-  CompletionStage<Boolean> check() {
+  public CompletionStage<Boolean> check() {
     var mine = new CompletableFuture<Boolean>();
     var others = checking.compareAndExchange(null, mine);
     if (others != null) {
@@ -222,7 +222,7 @@ final class MemberConnection {
   /// not answer within `timeout`.
   ///
   /// @param write the number of a write that may be sent again; otherwise null
-  CompletionStage<AskProtocol.Answer> ask(
+  public CompletionStage<AskProtocol.Answer> ask(
       AskProtocol.Kind kind, ByteString request, @Nullable WriteId write, Duration timeout) {
     return login.ask(
         kind,
@@ -268,17 +268,17 @@ final class MemberConnection {
   /// Marks the member as unreachable.
   ///
   /// @param why one line for the user
-  void markUnreachable(String why) {
+  public void markUnreachable(String why) {
     state.set(new Unreachable(why));
   }
 
   /// Notes that the member has refused to return the member list to this client.
-  void refused(EtcdError why) {
+  public void refused(EtcdError why) {
     refusal = ", but refuses this client: " + why.text();
   }
 
   /// The address and the state of the member, for an error message.
-  String describe() {
+  public String describe() {
     var now = state.get();
     if (now instanceof Unreachable unreachable) {
       return transport + " " + unreachable.why;

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import java.net.ConnectException;
 import java.net.UnknownHostException;
@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import sampo.client.MemberConnection.Outlook;
-import sampo.client.MemberConnection.Unreachable;
+import sampo.client.transport.MemberConnection.Outlook;
+import sampo.client.transport.MemberConnection.Unreachable;
 
 /// Says why a call over gRPC has no answer.
 final class GrpcFailures {

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.transport;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,7 @@ import scala.runtime.BoxedUnit;
 ///
 /// Stages that Scala's `FutureConverters` or the javadsl of Pekko makes continue on the common
 /// pool. The client therefore uses none.
-final class ClientThreads implements Extension {
+public final class ClientThreads implements Extension {
 
   static final String DISPATCHER = "sampo.client.dispatcher";
 
@@ -50,7 +50,7 @@ final class ClientThreads implements Extension {
   }
 
   /// Runs a task when the actor system has ended, or now if it has.
-  void atEnd(Runnable task) {
+  public void atEnd(Runnable task) {
     try {
       system.registerOnTermination(task);
     } catch (RejectedExecutionException ended) {
@@ -58,29 +58,29 @@ final class ClientThreads implements Extension {
     }
   }
 
-  static ClientThreads of(ActorSystem<?> system) {
+  public static ClientThreads of(ActorSystem<?> system) {
     return ID.get(system);
   }
 
   /// Runs steps of the client, which do not block.
-  Executor own() {
+  public Executor own() {
     return own;
   }
 
   /// Runs code of the application, which may block.
-  Executor callbacks() {
+  public Executor callbacks() {
     return callbacks;
   }
 
   /// Runs a step of the client once.
   ///
   /// @throws IllegalStateException if the actor system has ended
-  Cancellable after(Duration delay, Runnable step) {
+  public Cancellable after(Duration delay, Runnable step) {
     return system.scheduler().scheduleOnce(delay, step, own);
   }
 
   /// Completes after a time.
-  CompletionStage<Void> pause(Duration delay) {
+  public CompletionStage<Void> pause(Duration delay) {
     var over = new CompletableFuture<Void>();
     after(delay, () -> over.complete(null));
     return over;
@@ -103,14 +103,15 @@ final class ClientThreads implements Extension {
   }
 
   /// A stage for the application, from one of the client.
-  <T> CompletionStage<T> deliver(CompletionStage<T> inside) {
+  public <T> CompletionStage<T> deliver(CompletionStage<T> inside) {
     var heard = new CompletableFuture<T>();
     inside.whenComplete(
         (value, failure) -> callbacks.execute(() -> complete(heard, value, failure)));
     return heard;
   }
 
-  static <T> void complete(CompletableFuture<T> stage, T value, @Nullable Throwable failure) {
+  public static <T> void complete(
+      CompletableFuture<T> stage, T value, @Nullable Throwable failure) {
     if (failure == null) {
       stage.complete(value);
     } else {

@@ -1,0 +1,14 @@
+/// How the client reaches one member, and the threads that it does so on. Not for applications.
+///
+/// | type | what it does |
+/// |---|---|
+/// | `ClientThreads`, `CallbackThreads` | the threads of the client, and of the callbacks |
+/// | `MemberConnection` | one member: whether it is reachable |
+/// | `RemotingMember`, `GrpcMember`, `GrpcWatch` | how requests are sent to a member |
+/// | `PeerPortCheck`, `GrpcFailures` | why a member does not answer |
+/// | `ClientLogin` | the auth token of the client |
+/// | `PeerSecret` | the secret of the members |
+@NullMarked
+package sampo.client.transport;
+
+import org.jspecify.annotations.NullMarked;

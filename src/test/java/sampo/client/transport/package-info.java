@@ -1,0 +1,3 @@
+/// Tests of the connections of the client.
+@org.jspecify.annotations.NullMarked
+package sampo.client.transport;
