@@ -92,6 +92,6 @@ public final class History {
     return raftRequests.read(
         new DeferredRead<>(
             () -> member.permissions().read(caller, AccessCheck::requireUser, read),
-            member.bulkReads().requests()));
+            member.bulkReadsOf(caller)));
   }
 }

@@ -203,7 +203,7 @@ public final class Maintenance {
 
   /// Computes a checksum of the whole store.
   public CompletableFuture<HashResponse> hash(HashRequest request, Caller caller) {
-    return asRoot(caller, () -> inBulk(this::hash));
+    return asRoot(caller, () -> inBulk(caller, this::hash));
   }
 
   private HashResponse hash() {
@@ -219,7 +219,7 @@ public final class Maintenance {
   ///
   /// Fails with COMPACTED or FUTURE_REVISION.
   public CompletableFuture<HashKVResponse> hashKv(HashKVRequest request, Caller caller) {
-    return asRoot(caller, () -> inBulk(() -> hashKv(request)));
+    return asRoot(caller, () -> inBulk(caller, () -> hashKv(request)));
   }
 
   private <R> R timed(Work work, Supplier<R> hash) {
@@ -231,8 +231,8 @@ public final class Maintenance {
     }
   }
 
-  private <R> CompletableFuture<R> inBulk(Supplier<R> read) {
-    var bulk = new DeferredRead<>(read, member.bulkReads().requests());
+  private <R> CompletableFuture<R> inBulk(Caller caller, Supplier<R> read) {
+    var bulk = new DeferredRead<>(read, member.bulkReadsOf(caller));
     bulk.serve();
     return bulk;
   }

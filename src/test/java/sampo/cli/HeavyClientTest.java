@@ -3,17 +3,25 @@ package sampo.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
+import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import process.fixture.Bytes;
 import process.fixture.Member;
 import process.fixture.TroubledMember;
-import sampo.etcd.etcdserverpb.AuthGrpc;
-import sampo.etcd.etcdserverpb.AuthUserAddRequest;
+import sampo.api.http.TestHttpClient;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -27,7 +35,7 @@ final class HeavyClientTest {
   private static final ByteString FIRST = ByteString.copyFromUtf8("pods/0");
   private static final ByteString END = ByteString.copyFromUtf8("pods0");
 
-  @RegisterExtension static final TroubledMember member = new TroubledMember();
+  @RegisterExtension static final TroubledMember member = new TroubledMember("--metrics=extensive");
 
   @Test
   void transactionsThatWriteAndListSeeTheirOwnRevision() {
@@ -57,25 +65,61 @@ final class HeavyClientTest {
     assertThat(deleted.getDeleted()).isEqualTo(400);
   }
 
+  /// Lists that are not read hold their connection's share of the memory. So its other lists wait
+  /// for as long as the test needs, however fast or slow the machine is.
   @Test
-  void topSaysWhoIsDelayedAndWhy() {
-    var auth = AuthGrpc.newFutureStub(member.channel());
-    await()
-        .atMost(Member.TIMEOUT)
-        .untilAsserted(
-            () -> {
-              IntStream.range(0, 10)
-                  .mapToObj(_ -> AuthUserAddRequest.newBuilder().setName("u" + UUID.randomUUID()))
-                  .map(user -> auth.userAdd(user.setPassword("secret").build()))
-                  .toList()
-                  .forEach(Futures::getUnchecked);
-              var top = RunInJvm.run(member.endpoint(), 0, List.of("top"));
-              if (top.exit() != 0) {
-                throw new IllegalStateException(top.err());
-              }
-              assertThat(top.out())
-                  .contains("DELAYED CLIENTS")
-                  .containsPattern("127\\.0\\.0\\.1:\\d+ .* a thread for password checks");
-            });
+  void topDoctorAndTheMetricsSayWhoIsDelayedAndWhy() throws Exception {
+    member.put("large/", 0, 4, 1_000_000);
+    var list = RangeRequest.newBuilder().setKey(Bytes.of("large/")).setRangeEnd(Bytes.of("large0"));
+    var heavy =
+        NettyChannelBuilder.forTarget(member.endpoint())
+            .usePlaintext()
+            .flowControlWindow(64 << 10)
+            .build();
+    try {
+      var client = "127.0.0.1:" + localPort(heavy);
+      for (int i = 0; i < 100; i++) {
+        var call = heavy.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        call.sendMessage(list.build());
+        call.halfClose();
+      }
+      var port = HostAndPort.fromString(member.endpoint()).getPort();
+      try (var http = new TestHttpClient(port)) {
+        // The doctor reports a wait of 1 s or more.
+        var metric =
+            "sampo_client_delay_seconds\\{client=\"%s\",queue=\"response-memory\",user=\"\"} [1-9]"
+                .formatted(client);
+        await()
+            .atMost(Member.TIMEOUT)
+            .untilAsserted(() -> assertThat(delays(http)).containsPattern(metric));
+      }
+      assertThat(run("top"))
+          .contains("DELAYED CLIENTS")
+          .containsPattern(client + " .* memory for large responses");
+      assertThat(run("doctor"))
+          .containsPattern(client + " has waited [\\d,]+ ms for memory for large responses");
+      var modest = KVGrpc.newBlockingStub(member.channel());
+      assertThat(modest.range(list.setLimit(1).build()).getKvsCount()).isEqualTo(1);
+    } finally {
+      heavy.shutdownNow();
+    }
+  }
+
+  private static String delays(TestHttpClient http) throws Exception {
+    var lines = http.get("/metrics").body().lines();
+    return lines.filter(line -> line.startsWith("sampo_client_delay")).toList().toString();
+  }
+
+  private static int localPort(Channel channel) {
+    var call = channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+    var request = RangeRequest.newBuilder().setKey(END).build();
+    var _ = ClientCalls.blockingUnaryCall(call, request);
+    return ((InetSocketAddress) call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR)).getPort();
+  }
+
+  private static String run(String command) throws Exception {
+    var ran = RunInJvm.run(member.endpoint(), 0, List.of(command));
+    return ran.out() + ran.err();
   }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import actors.Raft;
 import com.google.protobuf.ByteString;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +21,8 @@ import sampo.etcd.etcdserverpb.HashKVRequest;
 import sampo.etcd.etcdserverpb.HashRequest;
 import sampo.etcd.etcdserverpb.MoveLeaderRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fairness.Backlog;
+import sampo.history.wire.FindRevisionRequest;
 import sampo.raft.MemberId;
 import sampo.service.request.Caller;
 import sampo.service.request.RequestLimits;
@@ -61,6 +64,29 @@ final class MaintenanceTest {
     assertThat(maintenance.hashKv(at(2), CALLER).join().getHash()).isNotEqualTo(now.getHash());
     assertThat(maintenance.hash(HashRequest.getDefaultInstance(), CALLER).join().getHeader())
         .isEqualTo(now.getHeader());
+  }
+
+  @Test
+  void hashesAndReadsOfTheHistoryWaitInTheShareOfTheirClient() {
+    var free = new CompletableFuture<Void>();
+    member.occupyBulkReads(free);
+    var hashing = CALLER.from(InetSocketAddress.createUnresolved("client", 1));
+    var finding = CALLER.from(InetSocketAddress.createUnresolved("client", 2));
+    var history = new History(member.context(), member.raftRequests(), "");
+    try {
+      var _ = maintenance.hashKv(at(0), hashing);
+      var _ = history.findRevision(FindRevisionRequest.getDefaultInstance(), finding);
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(
+              () -> member.context().bulkReads().backlog().delays(),
+              delays -> delays.stream().mapToInt(Backlog.Delay::items).sum() == 2);
+      assertThat(member.context().bulkReads().backlog().delays())
+          .extracting(delay -> delay.flow().connection())
+          .containsExactlyInAnyOrder(hashing.address(), finding.address());
+    } finally {
+      free.complete(null);
+    }
   }
 
   /// As in etcd, which keeps the hashes of the last compactions.

@@ -141,8 +141,9 @@ public final class Dashboard {
     }
     var name = request.path().substring(API.length());
     var operation = operations.getOrDefault(name, (_, caller) -> report(name, request, caller));
+    var caller = caller(request);
     return CompletableFuture.supplyAsync(
-            () -> operation.run(request, caller(request)), member.bulkReads().requests())
+            () -> operation.run(request, caller), member.bulkReadsOf(caller))
         .thenCompose(Function.identity())
         .thenApply(json -> Answers.json(request, json))
         .exceptionally(Answers::failure);

@@ -102,14 +102,9 @@ public final class BulkReads implements Executor {
     requestsByFlow.computeIfPresent(flow, (_, own) -> own == 1 ? null : own - 1);
   }
 
-  /// As [#requests(Flow)], for callers that are not told apart.
-  public Executor requests() {
-    return requests(Flow.LOCAL);
-  }
-
   /// The executor for new requests of one task. Its `execute` fails with TOO_MANY_REQUESTS if too
   /// many requests wait, and with STOPPED during shutdown.
-  public Executor requests(Flow flow) {
+  Executor requests(Flow flow) {
     return request -> {
       admit(flow);
       Runnable task =

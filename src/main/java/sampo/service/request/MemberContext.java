@@ -1,6 +1,7 @@
 package sampo.service.request;
 
 import actors.RaftStatus;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import sampo.insight.Insight;
 import sampo.memory.ClientMemory;
@@ -93,5 +94,11 @@ public record MemberContext(
   public boolean isLearner() {
     var now = status.get();
     return !now.voters().isEmpty() && !now.voters().contains(now.self());
+  }
+
+  /// The executor for a caller's requests of one task, which wait in the caller's share of the
+  /// threads for bulk reads.
+  public Executor bulkReadsOf(Caller caller) {
+    return bulkReads.requests(caller.flow(permissions));
   }
 }
