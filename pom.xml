@@ -666,6 +666,7 @@
                   <includes>
                     <include>sampo-bom.xml</include>
                     <include>sampo-client.xml</include>
+                    <include>sampo-java.xml</include>
                     <include>sampo-pekko.xml</include>
                   </includes>
                   <filtering>true</filtering>
@@ -792,6 +793,17 @@
               <sources>${project.build.directory}/${project.build.finalName}-client-sources.jar</sources>
               <javadoc>${project.build.directory}/${project.build.finalName}-client-javadoc.jar</javadoc>
               <pomFile>${project.build.directory}/artifacts/sampo-client.xml</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>java</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${project.build.directory}/${project.build.finalName}-java.jar</file>
+              <pomFile>${project.build.directory}/artifacts/sampo-java.xml</pomFile>
             </configuration>
           </execution>
           <execution>
@@ -973,6 +985,18 @@
             <configuration>
               <classifier>client-sources</classifier>
               <classesDirectory>${project.build.directory}/client-sources</classesDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- sampo-java is only its dependencies. With a jar, it needs no type in a pom. -->
+            <id>java</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>java</classifier>
+              <includes>none</includes>
             </configuration>
           </execution>
           <execution>

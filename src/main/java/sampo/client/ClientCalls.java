@@ -142,6 +142,10 @@ final class ClientCalls implements AutoCloseable {
     return heard;
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   @Override
   public void close() {
     closed = true;

@@ -15,7 +15,7 @@ import sampo.tls.ClientContext;
 ///
 /// @param contactPoints the first members to contact, as `host:peer-port` or
 ///   `pekko://sampo@host:peer-port`
-/// @param timeout for one request, over all members that it is sent to
+/// @param timeout for one request, over all members that it is sent to; at most 20 days
 /// @param attemptTimeout for a read on one member; then the next member is tried
 /// @param knockTimeout for the check whether a member is reachable. A member that has answered
 ///   something more recently than that is not checked.
@@ -34,6 +34,14 @@ public record ClientSettings(
     boolean repeatWrites,
     @Nullable User user,
     Endpoints endpoints) {
+
+  /// Pekko's timers take at most 2^31 ticks, which may be of 1 ms.
+  private static final Duration LONGEST = Duration.ofDays(20);
+
+  /// A time that timers can take. A longer timeout is as good as none.
+  static Duration bounded(Duration time) {
+    return time.compareTo(LONGEST) > 0 ? LONGEST : time;
+  }
 
   /// Settings without a user, for writes that are sent again.
   ///
@@ -106,6 +114,8 @@ public record ClientSettings(
   /// @throws InvalidSettings if a time or a number is not positive
   public ClientSettings {
     contactPoints = some(contactPoints);
+    timeout = bounded(timeout);
+    attemptTimeout = bounded(attemptTimeout);
     if (timeout.compareTo(Duration.ZERO) <= 0
         || attemptTimeout.compareTo(Duration.ZERO) <= 0
         || knockTimeout.compareTo(Duration.ZERO) <= 0

@@ -5,18 +5,20 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.io.Dns;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 import sampo.client.transport.ClientThreads;
+import sampo.client.transport.OwnSystem;
 import sampo.client.transport.PeerSecret;
+import sampo.client.transport.SystemConfig;
 import sampo.config.InvalidSettings;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.CompactionRequest;
@@ -45,17 +47,17 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.remoting.StalledConnections;
 
-/// A client of a Sampo cluster for applications that run Pekko. It sends requests as Pekko messages
-/// instead of gRPC. Thread-safe; an application needs one instance.
+/// A client of a Sampo cluster, or of any etcd. Thread-safe; an application needs one instance.
 ///
-/// The actor system of the application needs remoting (`pekko.actor.provider` is `remote` or
+/// [#connect] and [#builder] create a client that needs nothing else. [#create] creates one in an
+/// actor system of the application, which needs remoting (`pekko.actor.provider` is `remote` or
 /// `cluster`) at an address that members can reach; see [#config]. It cannot join the Pekko cluster
 /// of the members.
 ///
-/// The client learns all members from the first one that it reaches, and as long as it is used,
-/// also those that are added later. It sends requests to the leader if possible, and to another
-/// member if one does not answer. With [ClientSettings#endpoints] it uses any etcd cluster over
-/// gRPC, and needs no remoting. Requests and responses are etcd's
+/// With contact points, the client learns all members from the first one that it reaches, and as
+/// long as it is used, also those that are added later. It sends requests to the leader if
+/// possible, and to another member if one does not answer. With [ClientSettings#endpoints] it uses
+/// any etcd cluster over gRPC, and needs no remoting. Requests and responses are etcd's
 /// (https://etcd.io/docs/latest/learning/api/). If the cluster has auth enabled, the client needs a
 /// user; see [ClientSettings#withUser].
 ///
@@ -77,14 +79,37 @@ public final class SampoClient implements AutoCloseable {
   private final ClientCalls calls;
   private final WatchSteps.Requests watchRequests;
 
+  /// Null if the actor system is the application's.
+  private final @Nullable OwnSystem own;
+
   private SampoClient(
-      ActorSystem<?> system, ClientSettings settings, ClientCall.Route router, ClientCalls calls) {
+      ActorSystem<?> system,
+      @Nullable OwnSystem own,
+      ClientSettings settings,
+      ClientCall.Route router,
+      ClientCalls calls) {
     this.system = system;
+    this.own = own;
     this.threads = ClientThreads.of(system);
     this.settings = settings;
     this.router = router;
     this.calls = calls;
     this.watchRequests = new WatchRequests(threads, settings, router, calls);
+  }
+
+  /// Creates a client of members of Sampo or etcd, over gRPC. It works until it is closed, also in
+  /// shutdown hooks. It does not wait for a member: each request does.
+  ///
+  /// @param endpoints client ports, as in [SampoClientBuilder#endpoints(String...)]
+  /// @throws ClientException.WrongAddress if an endpoint is not an address
+  /// @throws InvalidSettings if there is none
+  public static SampoClient connect(String... endpoints) {
+    return builder().endpoints(endpoints).connect();
+  }
+
+  /// Begins a client as that of [#connect], with TLS, a user, timeouts or contact points.
+  public static SampoClientBuilder builder() {
+    return new SampoClientBuilder();
   }
 
   /// Creates a client with the settings below `sampo.client` in the configuration of `system`.
@@ -105,9 +130,20 @@ public final class SampoClient implements AutoCloseable {
   /// @throws InvalidSettings if the actor system has no remoting, and the settings no endpoints; or
   ///   if a setting has no effect
   public static SampoClient create(ActorSystem<?> system, ClientSettings settings) {
+    SystemConfig.warnIfSectionIsIgnored(system.settings().config());
+    return create(system, null, settings);
+  }
+
+  static SampoClient create(OwnSystem own) {
+    return create(own.system(), own, ClientSettings.of(own.system().settings().config()));
+  }
+
+  private static SampoClient create(
+      ActorSystem<?> system, @Nullable OwnSystem own, ClientSettings settings) {
     return settings.endpoints().isEmpty()
-        ? create(system, settings, overRemoting(system, settings))
-        : create(system, settings.withRepeatWrites(false), new EndpointRouter(system, settings));
+        ? create(system, own, settings, overRemoting(system, settings))
+        : create(
+            system, own, settings.withRepeatWrites(false), new EndpointRouter(system, settings));
   }
 
   private static MemberRouter overRemoting(ActorSystem<?> system, ClientSettings settings) {
@@ -131,10 +167,13 @@ public final class SampoClient implements AutoCloseable {
   }
 
   private static SampoClient create(
-      ActorSystem<?> system, ClientSettings settings, ClientCall.Route router) {
+      ActorSystem<?> system,
+      @Nullable OwnSystem own,
+      ClientSettings settings,
+      ClientCall.Route router) {
     var calls = new ClientCalls(system, settings, router);
     closeWith(system, new WeakReference<>(calls));
-    return new SampoClient(system, settings, router, calls);
+    return new SampoClient(system, own, settings, router, calls);
   }
 
   /// Ends the requests of a client when the actor system stops. The system does not keep a client
@@ -150,48 +189,26 @@ public final class SampoClient implements AutoCloseable {
             });
   }
 
-  /// A configuration for an actor system that is only used for this client. Remoting gets any free
-  /// port and frames as large as those of members, unless the application configures it otherwise.
-  /// With the secret of the members (`sampo.client.peer-secret-file`), remoting uses TLS.
+  /// A configuration for an actor system that the application shares with the client. Remoting gets
+  /// any free port and frames as large as those of members, unless the application configures it
+  /// otherwise. With the secret of the members (`sampo.client.peer-secret-file`), remoting uses
+  /// TLS.
+  ///
+  /// Pekko terminates this actor system at SIGTERM, and with it the client, unless the application
+  /// sets `pekko.jvm-shutdown-hooks = off`.
   public static Config config() {
-    return config(
+    return SystemConfig.shared(
         ConfigFactory.defaultOverrides().withFallback(ConfigFactory.defaultApplication()));
   }
 
-  /// A configuration as [#config], for a second actor system beside that of an application.
+  /// A configuration as [#config], for an actor system of the client alone. That system runs until
+  /// the application terminates it, also in shutdown hooks.
   ///
-  /// @param application the configuration of the application, whose settings of the client and
-  ///   whose host names are used
+  /// @param application the configuration of the application, whose settings of the client, host
+  ///   names and log level are used. Other Pekko settings for the client's actor system stand below
+  ///   `sampo.client.pekko`.
   public static Config configOf(Config application) {
-    return config(
-        Stream.of(
-                "sampo.client",
-                "pekko.remote.artery.canonical.hostname",
-                "pekko.remote.artery.bind.hostname",
-                "pekko.loggers",
-                "pekko.loglevel")
-            .map(application::withOnlyPath)
-            .reduce(ConfigFactory.empty(), Config::withFallback));
-  }
-
-  private static Config config(Config application) {
-    var config =
-        application
-            .withFallback(ConfigFactory.parseResources("sampo-client.conf"))
-            .withFallback(ConfigFactory.defaultReferenceUnresolved())
-            .resolve();
-    if (!config.getStringList("sampo.client.endpoints").isEmpty()) {
-      return ConfigFactory.parseMap(Map.of("pekko.actor.provider", "local")).withFallback(config);
-    }
-    return config.getString(PeerSecret.FILE).isEmpty()
-        ? config
-        : ConfigFactory.parseMap(
-                Map.of(
-                    "pekko.remote.artery.transport",
-                    "tls-tcp",
-                    "pekko.remote.artery.ssl.ssl-engine-provider",
-                    PeerSecret.ENGINES))
-            .withFallback(config);
+    return SystemConfig.separate(application);
   }
 
   /// Reads a range (`KV.Range`).
@@ -337,6 +354,24 @@ public final class SampoClient implements AutoCloseable {
             .build());
   }
 
+  /// Watches one key, as [#watch(String)], and passes the updates to a callback.
+  public RunningWatch watch(String key, Consumer<? super WatchUpdate> callback) {
+    return subscribe(watch(key), callback);
+  }
+
+  /// Lists and watches a prefix, as [#listAndWatch(String)], and passes the updates to a callback.
+  public RunningWatch listAndWatch(String prefix, Consumer<? super WatchUpdate> callback) {
+    return subscribe(listAndWatch(prefix), callback);
+  }
+
+  /// Runs any watch of this client, and passes its updates to a callback.
+  ///
+  /// @param watch from [#watch(WatchCreateRequest)], [KeySpace#listAndWatch], [#observeLeader] and
+  ///   the like
+  public <T> RunningWatch subscribe(Source<T, ?> watch, Consumer<? super T> callback) {
+    return RunningWatch.start(system, watch, callback, calls::isClosed);
+  }
+
   /// The keys that begin with a prefix, with keys and values of the application's types.
   ///
   /// @param keys encodes the part of the key after the prefix
@@ -404,7 +439,7 @@ public final class SampoClient implements AutoCloseable {
   /// `client.withTimeout(Duration.ofSeconds(1)).get("a")`. Both share their connections and their
   /// limits, and closing one closes the other.
   public SampoClient withTimeout(Duration timeout) {
-    return new SampoClient(system, settings.withTimeout(timeout), router, calls);
+    return new SampoClient(system, own, settings.withTimeout(timeout), router, calls);
   }
 
   /// Tells an observer of each request from now on, also of those for watches and sessions.
@@ -427,9 +462,16 @@ public final class SampoClient implements AutoCloseable {
   }
 
   /// Ends all requests in flight: reads and watches with [ClientException.Closed], writes that were
-  /// sent with [ClientException.OutcomeUnknown]. The actor system keeps running.
+  /// sent with [ClientException.OutcomeUnknown]. Later requests fail immediately with
+  /// [ClientException.Closed]. Further calls have no effect.
+  ///
+  /// A client of [#connect] or [#builder] also ends its threads, and waits for that. An actor
+  /// system of the application keeps running.
   @Override
   public void close() {
     calls.close();
+    if (own != null) {
+      own.close();
+    }
   }
 }

@@ -1,9 +1,11 @@
-/// A client for applications that run Pekko. It talks to [sampo.api.pekko.AskServer] in each
-/// member, or to any etcd over gRPC.
+/// A client for Java applications. It talks to [sampo.api.pekko.AskServer] in each member, or to
+/// any etcd over gRPC.
 ///
 /// | type | what it does |
 /// |---|---|
 /// | [SampoClient] | the public API; begin here |
+/// | [SampoClientBuilder] | the settings of a client that needs no actor system |
+/// | [RunningWatch] | a watch with a callback |
 /// | [ClientSettings], [ClientException] | its settings and its errors |
 /// | [WatchUpdate] | the elements of a watch; `WatchSteps` makes them from a series of requests |
 /// | [KeySpace], [Codec], [MalformedPair] | keys and values of the application's types |

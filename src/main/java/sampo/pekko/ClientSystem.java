@@ -1,7 +1,6 @@
 package sampo.pekko;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -11,9 +10,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import sampo.client.SampoClient;
+import scala.concurrent.ExecutionContext;
+import scala.runtime.BoxedUnit;
 
 /// The client of an application's actor system, for the parts of this package. It is a Pekko
-/// extension: each actor system has one, which starts when it is first used, and ends with it.
+/// extension: each actor system has one, which starts when it is first used, and ends after it. At
+/// SIGTERM it works until all shutdown hooks of the JVM have finished.
 ///
 /// The client has an actor system of its own. The application can therefore be in any Pekko
 /// cluster, and its remoting needs neither the frame size nor the TLS settings of the members. The
@@ -36,21 +38,30 @@ public final class ClientSystem implements Extension {
 
   private static final Id ID = new Id();
 
-  /// On SIGTERM the client must go on until the application has given back what it holds.
-  private static final String ENDS_WITH_THE_APPLICATION = "pekko.jvm-shutdown-hooks = off";
-
   private final ActorSystem<Void> system;
   private final SampoClient client;
   private final Duration timeToLive;
 
   private ClientSystem(ExtendedActorSystem application) {
-    Config config =
-        ConfigFactory.parseString(ENDS_WITH_THE_APPLICATION)
-            .withFallback(SampoClient.configOf(application.settings().config()));
+    Config config = SampoClient.configOf(application.settings().config());
     this.system = ActorSystem.create(Behaviors.empty(), application.name() + "-sampo", config);
-    application.registerOnTermination(system::terminate);
+    // Later than all of the application's callbacks of registerOnTermination.
+    application
+        .whenTerminated()
+        .onComplete(ended -> terminate(), ExecutionContext.fromExecutor(Runnable::run));
     this.client = SampoClient.create(system);
     this.timeToLive = application.settings().config().getDuration("sampo.pekko.time-to-live");
+  }
+
+  /// A JVM that shuts down ends the client after its last shutdown hook, which may need it.
+  private BoxedUnit terminate() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      system.terminate();
+    } catch (IllegalStateException shuttingDown) {
+      // The JVM has no other way to tell.
+    }
+    return BoxedUnit.UNIT;
   }
 
   /// The extension of an actor system.

@@ -11,10 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /// Runs the callbacks of an application. They may block, also until another callback has run: when
-/// callbacks wait and none has begun for a while, there are more threads. Threads without work end.
+/// callbacks wait and none has begun for a while, there are more threads. Callbacks that are only
+/// slow get a thread for each CPU. Threads without work end.
 final class CallbackThreads implements Executor, AutoCloseable {
 
-  private static final int FEWEST = Math.max(2, Runtime.getRuntime().availableProcessors());
+  private static final int FEWEST = 2;
+  private static final int CPUS = Runtime.getRuntime().availableProcessors();
   private static final int MOST = 1000;
   private static final Duration STALLED = Duration.ofMillis(50);
   private static final Duration IDLE = Duration.ofSeconds(10);
@@ -74,6 +76,8 @@ final class CallbackThreads implements Executor, AutoCloseable {
       pool.setCorePoolSize(FEWEST);
     } else if (pool.begun.get() == before) {
       pool.setCorePoolSize(Math.min(2 * pool.getCorePoolSize(), MOST));
+    } else if (pool.getCorePoolSize() < CPUS) {
+      pool.setCorePoolSize(Math.min(2 * pool.getCorePoolSize(), CPUS));
     }
     isWatched.set(false);
     watch();

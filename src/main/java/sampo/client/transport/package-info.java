@@ -7,6 +7,7 @@
 /// | `RemotingMember`, `GrpcMember`, `GrpcWatch` | how requests are sent to a member |
 /// | `PeerPortCheck`, `GrpcFailures` | why a member does not answer |
 /// | `ClientLogin` | the auth token of the client |
+/// | `SystemConfig`, `OwnSystem` | the settings of its actor system; one that it owns |
 /// | `PeerSecret` | the secret of the members |
 @NullMarked
 package sampo.client.transport;
