@@ -2,6 +2,7 @@ package sampo.insight;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.function.LongSupplier;
 /// Thread-safe. [#tick] must be called regularly by one thread.
 public final class History {
 
-  private static final int POINTS = (int) (TimeUnit.HOURS.toSeconds(1) / Insight.STEP.toSeconds());
+  static final int POINTS = (int) (TimeUnit.HOURS.toSeconds(1) / Insight.STEP.toSeconds());
 
   /// A growth is measured over ten minutes, and not before the first of them is over.
   private static final int GROWTH_POINTS = 60;
@@ -38,7 +39,21 @@ public final class History {
   ///
   /// @param from the time of the first point, in milliseconds since 1970
   /// @param series the values by name, all of the same number, the oldest first
-  public record Hour(long stepSeconds, long from, Map<String, double[]> series) {}
+  public record Hour(long stepSeconds, long from, Map<String, double[]> series) {
+
+    /// The number of values in each series.
+    int points() {
+      return series.values().stream().mapToInt(values -> values.length).min().orElse(0);
+    }
+
+    /// The latest points.
+    public Hour last(int most) {
+      int dropped = Math.max(0, points() - most);
+      var kept = new LinkedHashMap<>(series);
+      kept.replaceAll((_, values) -> Arrays.copyOfRange(values, dropped, values.length));
+      return new Hour(stepSeconds, from + dropped * stepSeconds * 1000, kept);
+    }
+  }
 
   /// @param measured the series, each with what measures it now
   /// @param endOfStep called after each measurement

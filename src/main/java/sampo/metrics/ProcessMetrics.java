@@ -37,6 +37,12 @@ public final class ProcessMetrics {
     }
   }
 
+  /// The physical memory that this process uses, in bytes; 0 if the platform does not tell.
+  public static long residentBytes() {
+    double bytes = memory(1);
+    return Double.isNaN(bytes) ? 0 : (long) bytes;
+  }
+
   private static void registerUnix(Metrics metrics, UnixOperatingSystemMXBean unix) {
     metrics.counter(
         "process_cpu_seconds_total", "CPU time used.", () -> unix.getProcessCpuTime() / 1e9);

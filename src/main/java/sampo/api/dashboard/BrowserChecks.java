@@ -15,7 +15,8 @@ import sampo.api.http.AccessRules;
 /// Refuses the requests that the page of another web site has caused in the browser of an operator.
 ///
 /// 1. Browsers say where a request comes from: in `Sec-Fetch-Site` if the page was loaded safely,
-///    and otherwise in `Origin`.
+///    and otherwise in `Origin`. That must be the `Host`, or a proxy that the settings name with
+///    its port.
 /// 2. A web site can let its own name resolve to this member (DNS rebinding), and its requests then
 ///    seem to come from here. So the name in `Host` must be one that no such site can have: an
 ///    address, a name of a private network, or one that the settings or the members' URLs contain.
@@ -31,6 +32,8 @@ record BrowserChecks(Supplier<Stream<String>> known, BooleanSupplier authenticat
 
   private static final Pattern ADDRESS = Pattern.compile("[\\d.]+|.*:.*");
 
+  private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):\\d+");
+
   /// Top-level names that nobody can register.
   private static final Set<String> PRIVATE =
       Set.of("localhost", "local", "internal", "lan", "home", "corp", "svc", "test", "arpa");
@@ -43,8 +46,10 @@ record BrowserChecks(Supplier<Stream<String>> known, BooleanSupplier authenticat
     }
     var host = headers.get(HttpHeaderNames.HOST, "");
     var origin = headers.get(HttpHeaderNames.ORIGIN);
-    if (origin != null && !isOf(origin, host)) {
-      return foreign();
+    if (origin != null && !isOf(origin, host) && !isListedWithPort(origin)) {
+      return foreign()
+          + " If a proxy changes the header Host, add the host and port of the page's URL to"
+          + " sampo.dashboard.hosts.";
     }
     var name = AccessRules.name(host).toLowerCase(Locale.ROOT);
     return authenticated.getAsBoolean() || isOurs(name)
@@ -68,10 +73,15 @@ record BrowserChecks(Supplier<Stream<String>> known, BooleanSupplier authenticat
     }
   }
 
+  /// A name alone is not enough: another port of that host may serve another web site.
+  private boolean isListedWithPort(String origin) {
+    return known.get().anyMatch(host -> WITH_PORT.matcher(host).matches() && isOf(origin, host));
+  }
+
   private boolean isOurs(String name) {
     return ADDRESS.matcher(name).matches()
         || !name.contains(".")
         || PRIVATE.contains(name.substring(name.lastIndexOf('.') + 1))
-        || known.get().anyMatch(name::equalsIgnoreCase);
+        || known.get().map(AccessRules::name).anyMatch(name::equalsIgnoreCase);
   }
 }

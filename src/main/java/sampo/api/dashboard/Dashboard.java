@@ -68,6 +68,7 @@ public final class Dashboard {
     var keys = new KeyPages(store);
     var values = new KeyValues(services, store, session::isEditable);
     var leases = new LeaseList(member, services);
+    var users = new UserList(member.permissions(), services.interceptor());
     var undo = new UndoRequests(services, store, session::isEditable);
     this.operations =
         Map.ofEntries(
@@ -82,6 +83,7 @@ public final class Dashboard {
             operation("write", values::write),
             operation("moment", undo::moment),
             operation("undo", undo::undo),
+            operation("users", (_, caller) -> users.all(caller)),
             operation("leases", (_, caller) -> leases.next(caller)));
   }
 

@@ -169,30 +169,42 @@ final class KeyPages {
   }
 
   /// The keys with a text in them, or in their values. The answer has the place where to continue,
-  /// also if nothing was found yet.
+  /// also if nothing was found yet. The keys with the prefix `skip` are not scanned: the page has
+  /// them from the index, by a [#tree] without a separator.
   CompletionStage<JsonObject> search(Request request, Caller caller) {
     var place = Place.of(request);
     var text = request.first("text").toLowerCase(Locale.ROOT);
     boolean values = request.first("values").equals("true");
+    var skip = Bytes64.of(request, "skip");
     return store.read(
-        place.from, place.end, caller, (view, page) -> search(view, place, text, values, page));
+        place.from,
+        place.end,
+        caller,
+        (view, page) -> search(view, place, skip, text, values, page));
   }
 
-  private static int search(View view, Place place, String text, boolean values, JsonObject page) {
+  private static int search(
+      View view, Place place, ByteString skip, String text, boolean values, JsonObject page) {
     var entries = new JsonArray();
     var next = place.from;
     int scanned = 0;
     boolean more = true;
     while (more && entries.size() < PAGE && scanned < (values ? SCANNED_VALUES : SCANNED)) {
       var step = view.range(keys(next, place.end, STEP));
+      more = step.getMore();
       for (var found : step.getKvsList()) {
+        if (!skip.isEmpty() && found.getKey().startsWith(skip)) {
+          next = KeyRange.endOfPrefix(skip);
+          more = !next.equals(KeyRange.ZERO_BYTE);
+          break;
+        }
         scanned++;
         next = found.getKey().concat(KeyRange.ZERO_BYTE);
         if (contains(found.getKey(), text) || (values && hasValueWith(view, found, text))) {
           entries.add(key(view, found));
         }
       }
-      more = step.getMore() && !KeyRange.of(next, place.end).isEmpty();
+      more = more && !KeyRange.of(next, place.end).isEmpty();
     }
     page.addProperty("scanned", scanned);
     page.add("entries", entries);

@@ -65,7 +65,8 @@ public final class Reports {
     return byName.get(name);
   }
 
-  Others others() {
+  /// The access to the reports of the other members.
+  public Others others() {
     return others;
   }
 

@@ -2,6 +2,7 @@ package sampo.api.dashboard;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import sampo.api.Interceptor;
@@ -12,7 +13,6 @@ import sampo.etcd.EtcdException;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.etcdserverpb.AuthRoleGetRequest;
-import sampo.etcd.etcdserverpb.AuthRoleGetResponse;
 import sampo.etcd.etcdserverpb.AuthUserGetRequest;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.service.Auth;
@@ -90,7 +90,8 @@ final class Session {
     }
   }
 
-  /// Adds the keys that a user may read, with which the tree of keys begins.
+  /// Adds the keys that a user may read, with which the tree of keys begins, and those that the
+  /// user may write.
   private CompletionStage<JsonObject> withRanges(JsonObject json, String name, Caller caller) {
     var request = AuthUserGetRequest.newBuilder().setName(name).build();
     return interceptor
@@ -105,17 +106,22 @@ final class Session {
               return CompletableFuture.allOf(roles.toArray(CompletableFuture[]::new))
                   .thenApply(
                       _ -> {
-                        var ranges = new JsonArray();
-                        roles.forEach(role -> add(ranges, role.join()));
-                        json.add("ranges", ranges);
+                        var granted =
+                            roles.stream()
+                                .flatMap(role -> role.join().getPermList().stream())
+                                .toList();
+                        json.add("ranges", ranges(granted, Permission.Type.READ));
+                        json.add("writable", ranges(granted, Permission.Type.WRITE));
                         return json;
                       });
             });
   }
 
-  private static void add(JsonArray ranges, AuthRoleGetResponse role) {
-    for (var permission : role.getPermList()) {
-      if (permission.getPermType() != Permission.Type.WRITE) {
+  private static JsonArray ranges(List<Permission> granted, Permission.Type type) {
+    var ranges = new JsonArray();
+    for (var permission : granted) {
+      if (permission.getPermType() == type
+          || permission.getPermType() == Permission.Type.READWRITE) {
         var range = new JsonObject();
         range.addProperty("key", Bytes64.of(permission.getKey()));
         range.addProperty("end", Bytes64.of(permission.getRangeEnd()));
@@ -124,5 +130,6 @@ final class Session {
         }
       }
     }
+    return ranges;
   }
 }

@@ -25,10 +25,17 @@ public final class WatcherList {
   }
 
   private static JsonObject json(Hub.Watched watched) {
-    var json = new JsonObject();
+    var json = json(watched.keys());
     json.addProperty("client", watched.client());
+    json.addProperty("user", watched.user());
     json.addProperty("behind", watched.behind());
-    switch (watched.keys()) {
+    return json;
+  }
+
+  /// A range of keys, as the page describes it.
+  static JsonObject json(KeyRange keys) {
+    var json = new JsonObject();
+    switch (keys) {
       case KeyRange.OneKey(var key) -> json.addProperty("key", Bytes64.of(key));
       case KeyRange.Span(var from, var to) -> {
         var end = to == null ? KeyRange.ZERO_BYTE : to;

@@ -9,6 +9,7 @@
 /// - `KeyPages`, `KeyValues`, `KubernetesObject`: the tree of keys, and one key
 /// - `StoreReads`: the reads of the store that etcd's API has no request for
 /// - `LeaseList`, [WatcherList]: the leases that end next, and the slowest watchers
+/// - `UserList`: the users and roles
 /// - `Answers`: JSON responses, and the errors of the services as such
 @NullMarked
 package sampo.api.dashboard;

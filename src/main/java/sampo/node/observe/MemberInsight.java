@@ -1,7 +1,10 @@
 package sampo.node.observe;
 
+import static java.util.stream.Collectors.toSet;
+
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import java.lang.management.ManagementFactory;
 import java.util.HashMap;
@@ -19,7 +22,9 @@ import sampo.insight.Delays;
 import sampo.insight.History;
 import sampo.insight.Insight;
 import sampo.insight.Load;
+import sampo.metrics.ProcessMetrics;
 import sampo.node.components.MemberComponents;
+import sampo.raft.MemberId;
 import sampo.state.watch.Hub;
 
 /// The reports of a member about itself: its load, the last hour and its health.
@@ -39,6 +44,7 @@ public final class MemberInsight {
   private final History history;
   private final Delays delays;
   private final HealthChecks health;
+  private final PeerHistories copies;
 
   /// @param hub the watchers of the member
   /// @param members the members of the cluster
@@ -47,10 +53,14 @@ public final class MemberInsight {
     this.parts = parts;
     this.hub = hub;
     this.delays = delays;
+    this.copies =
+        new PeerHistories(
+            (id, report) -> parts.instruments().reports().others().ask(id, report),
+            id -> parts.leaderHistory().isConnected(new MemberId(id)));
     this.history =
         new History(
             series(parts, hub),
-            () -> parts.insight().next(this::keysBelow),
+            () -> endStep(members.get()),
             System::nanoTime,
             System::currentTimeMillis);
     this.health = new HealthChecks(parts, hub, history, delays, members);
@@ -73,8 +83,15 @@ public final class MemberInsight {
     series.put("leases", () -> parts.state().leases().all().size());
     series.put(
         "heapBytes", () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+    series.put("residentBytes", ProcessMetrics::residentBytes);
     series.put("appliedLag", () -> status.status().commitIndex() - status.status().lastApplied());
     return series;
+  }
+
+  private void endStep(List<Member> members) {
+    parts.insight().next(this::keysBelow);
+    long self = parts.settings().memberId().value();
+    copies.step(members.stream().map(Member::getID).filter(id -> id != self).collect(toSet()));
   }
 
   private long keysBelow(ByteString prefix) {
@@ -100,8 +117,21 @@ public final class MemberInsight {
     reports
         .with("load", Reports.Readers.ROOT, () -> Json.WRITER.toJsonTree(load()))
         .with("history", Reports.Readers.ROOT, () -> Json.WRITER.toJsonTree(history.hour()))
+        .with(PeerHistories.RECENT, Reports.Readers.ROOT, this::recent)
+        .with("copies", Reports.Readers.ROOT, copies::json)
+        .with("counts", Reports.Readers.ROOT, this::counts)
         .with("health", Reports.Readers.ROOT, () -> Json.WRITER.toJsonTree(health.report()))
         .with("watchers", Reports.Readers.ROOT, () -> WatcherList.of(hub));
+  }
+
+  private JsonObject recent() {
+    return PeerHistories.json(history.hour().last(PeerHistories.RECENT_POINTS));
+  }
+
+  private JsonObject counts() {
+    var json = new JsonObject();
+    json.addProperty("keys", count(parts, KeyRange.ZERO_BYTE, KeyRange.ZERO_BYTE));
+    return json;
   }
 
   private Load load() {

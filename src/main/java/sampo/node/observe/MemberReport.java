@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import sampo.api.dashboard.Reports;
 import sampo.config.SampoVersion;
+import sampo.metrics.ProcessMetrics;
 import sampo.node.components.MemberActors;
 import sampo.node.components.MemberComponents;
 import sampo.raft.MemberId;
@@ -74,6 +75,7 @@ public final class MemberReport implements AutoCloseable {
     json.addProperty("leader", hex(status.leader()));
     json.addProperty("commitIndex", status.commitIndex());
     json.addProperty("appliedIndex", status.lastApplied());
+    json.addProperty("revision", parts.state().store().view().revision());
     addSizes(json);
     var errors = new JsonArray();
     parts.state().alarms().raised().forEach(alarm -> errors.add("alarm " + alarm.getAlarm()));
@@ -103,6 +105,7 @@ public final class MemberReport implements AutoCloseable {
     json.addProperty("indexLimit", parts.config().memory().indexLimit());
     json.addProperty("heapBytes", heap.getUsed());
     json.addProperty("heapLimit", heap.getMax());
+    json.addProperty("residentBytes", ProcessMetrics.residentBytes());
   }
 
   /// The latest round trips to the others in microseconds. Only a leader measures them.

@@ -205,8 +205,9 @@ public final class Hub {
   /// A watcher, for operators.
   ///
   /// @param client the address of the client; empty if it has none
+  /// @param user the user who opened its stream; empty if there is none
   /// @param behind the number of revisions that its stream still has to read
-  public record Watched(String client, KeyRange keys, long behind) {}
+  public record Watched(String client, String user, KeyRange keys, long behind) {}
 
   /// The watchers that are farthest behind, in this order. No event is delivered meanwhile.
   ///
@@ -217,7 +218,8 @@ public final class Hub {
         watcher -> {
           long behind = backlog(watcher.stream.lag());
           if (farthest.size() < most || behind > farthest.element().behind) {
-            farthest.add(new Watched(watcher.stream.client(), watcher.keys, behind));
+            farthest.add(
+                new Watched(watcher.stream.client(), watcher.stream.user(), watcher.keys, behind));
           }
           if (farthest.size() > most) {
             farthest.remove();

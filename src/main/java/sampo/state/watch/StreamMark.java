@@ -8,6 +8,7 @@ final class StreamMark {
   static final long NONE = Long.MAX_VALUE;
 
   private final String client;
+  private final String user;
   private final Runnable wake;
 
   /// The first revision since the last [#take] that concerns the stream; [#NONE] if there is none.
@@ -23,8 +24,10 @@ final class StreamMark {
   record StreamLag(int watchers, int slow, long from) {}
 
   /// @param client the address of the client; empty if it has none
-  StreamMark(String client, Runnable wake) {
+  /// @param user the user who opened the stream; empty if there is none
+  StreamMark(String client, String user, Runnable wake) {
     this.client = client;
+    this.user = user;
     this.wake = wake;
   }
 
@@ -44,6 +47,10 @@ final class StreamMark {
 
   String client() {
     return client;
+  }
+
+  String user() {
+    return user;
   }
 
   void wake() {

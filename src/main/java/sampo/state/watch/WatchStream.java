@@ -56,7 +56,7 @@ public final class WatchStream {
       Executor thread,
       String client,
       Flow flow) {
-    this.mark = new StreamMark(client, this::wake);
+    this.mark = new StreamMark(client, flow.user(), this::wake);
     this.hub = hub;
     this.store = hub.store();
     this.sink = sink;

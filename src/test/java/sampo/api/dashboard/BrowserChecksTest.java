@@ -44,12 +44,26 @@ final class BrowserChecksTest {
     assertThat(refusal("m1.example.com:2379", origin, true) == null).isEqualTo(accepted);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "proxy.example.com, http://proxy.example.com:8080, true",
+    "10.0.0.1:2379, http://proxy.example.com:8080, true",
+    "proxy.example.com, http://proxy.example.com:8081, false",
+    "m1.example.com, http://m1.example.com:8080, false",
+    "10.0.0.1:2379, http://m1.example.com, false"
+  })
+  void aProxyThatChangesTheHostMustBeListedWithItsPort(
+      String host, String origin, boolean accepted) {
+    assertThat(refusal(host, origin, false) == null).isEqualTo(accepted);
+  }
+
   private static String refusal(String host, String origin, boolean authenticated) {
     var headers = new DefaultHttpHeaders().set("Host", host);
     if (origin != null) {
       headers.set("Origin", origin);
     }
-    return new BrowserChecks(() -> Stream.of("m1.example.com"), () -> authenticated)
+    return new BrowserChecks(
+            () -> Stream.of("m1.example.com", "proxy.example.com:8080"), () -> authenticated)
         .refusal(headers);
   }
 }

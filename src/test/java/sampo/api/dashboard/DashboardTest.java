@@ -81,6 +81,9 @@ final class DashboardTest {
     assertThat(as("ann", "mood").statusCode()).isEqualTo(200);
     assertThat(as("ann", "load").statusCode()).isEqualTo(403);
     assertThat(as("root", "load").statusCode()).isEqualTo(200);
+    assertThat(as("root", "users").body().replace('"', ' '))
+        .isEqualTo(
+            "{ users :[{ name : ann , roles :[]},{ name : root , roles :[ root ]}], roles :[]}");
     var session = JsonParser.parseString(as("ann", "session").body()).getAsJsonObject();
     assertThat(session.get("user").getAsString()).isEqualTo("ann");
     assertThat(session.get("root").getAsBoolean()).isFalse();

@@ -112,7 +112,8 @@ final class KeyPermissionsTest {
 
   @Test
   void theReportsThatNameKeysAreForRoot() {
-    for (var report : List.of("load", "history", "health", "watchers")) {
+    for (var report :
+        List.of("load", "history", "recent", "copies", "counts", "health", "watchers", "users")) {
       assertThat(get(report).statusCode()).as(report).isEqualTo(403);
     }
   }
@@ -130,6 +131,7 @@ final class KeyPermissionsTest {
       requests.add("tree?separator=Lw" + range);
       requests.add("tree?separator=%s&prefix=%s".formatted(any(random, 1), any(random, 2)) + range);
       requests.add("search?values=true&text=a" + range);
+      requests.add("search?text=a&skip=" + query(grant.key) + range);
       requests.add("tree?separator=Lw&prefix=" + query(grant.key));
       requests.add("tree?separator=Lw&after=%s&end=%s".formatted(any(random, 3), any(random, 3)));
       requests.add("deleted?prefix=" + any(random, 1) + range);

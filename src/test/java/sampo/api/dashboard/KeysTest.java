@@ -87,6 +87,23 @@ final class KeysTest {
   }
 
   @Test
+  void aPrefixIsListedWithoutAScanAndTheScanSkipsIt() throws Exception {
+    for (int i = 0; i < 700; i++) {
+      put("b/%03d".formatted(i), "");
+    }
+    put("a/b/", "");
+    put("c/b/", "");
+    var one = get("tree?prefix=" + query(ByteString.copyFromUtf8("b/699")));
+    assertThat(names(one)).containsExactly("b/699");
+    var prefix = query(ByteString.copyFromUtf8("b/"));
+    assertThat(get("tree?prefix=" + prefix).get("keys").getAsInt()).isEqualTo(700);
+    var others = get("search?text=b/&skip=" + prefix);
+    assertThat(names(others)).containsExactly("a/b/", "c/b/");
+    assertThat(others.get("scanned").getAsInt()).isEqualTo(2);
+    assertThat(others.get("next").isJsonNull()).isTrue();
+  }
+
+  @Test
   void theHistoryHasEveryRevisionAndDeletion() throws Exception {
     put("key", "1");
     put("key", "two");
