@@ -24,6 +24,8 @@ final class ClientCalls implements AutoCloseable {
   private final AtomicLong watches = new AtomicLong();
   private final AtomicInteger inFlight = new AtomicInteger();
   private final Set<ClientCall<?>> calls = ConcurrentHashMap.newKeySet();
+  private final KeyUpdates updates = new KeyUpdates();
+  private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
   private final List<RequestObserver> observers = new CopyOnWriteArrayList<>();
   private final @Nullable ClientWriter writer;
   private volatile boolean closed;
@@ -142,13 +144,30 @@ final class ClientCalls implements AutoCloseable {
     return heard;
   }
 
+  /// The read-modify-write calls that wait for their requests.
+  KeyUpdates updates() {
+    return updates;
+  }
+
   boolean isClosed() {
     return closed;
+  }
+
+  /// Runs a step when the client is closed, or now if it is. The step may run twice.
+  ///
+  /// @return makes the client forget the step
+  Runnable atClose(Runnable step) {
+    atClose.add(step);
+    if (closed) {
+      step.run();
+    }
+    return () -> atClose.remove(step);
   }
 
   @Override
   public void close() {
     closed = true;
+    atClose.forEach(Runnable::run);
     calls.forEach(ClientCall::close);
     route.close();
   }

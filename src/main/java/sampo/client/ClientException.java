@@ -1,5 +1,6 @@
 package sampo.client;
 
+import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /// A request of [SampoClient] that has failed without an answer of the cluster. A request that the
@@ -99,12 +100,23 @@ public abstract sealed class ClientException extends RuntimeException {
   }
 
   /// The lock or the leadership was not free within the time that the caller wanted to wait. The
-  /// caller has left the queue, or leaves it as soon as a member answers.
+  /// caller has left the queue, or leaves it as soon as a member responds.
+  ///
+  /// If no member has said whether it is free, the cause is the failure of the last request.
   public static final class NotFree extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    NotFree(String message) {
-      super(message, null);
+    private final ByteString key;
+
+    NotFree(String message, ByteString key, @Nullable Throwable cause) {
+      super(message, cause);
+      this.key = key;
+    }
+
+    /// The key that the caller has waited for: that of an owner or of an earlier caller, or any
+    /// other older key below the name. Empty if this exception has a cause.
+    public ByteString key() {
+      return key;
     }
   }
 

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletionStage;
 /// A number that many processes count with; see [SampoClient#counter]. Its key has the number as
 /// decimal text. Thread-safe.
 ///
-/// Each change is counted once. Over gRPC, a change whose answer is lost fails with
-/// [ClientException.OutcomeUnknown], as any write.
+/// Each change is counted once. Concurrent changes of one client share their requests, and fail as
+/// [KeySpace#update] does.
 public final class Counter {
 
   private static final String ONLY = "";

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletionStage;
 
 /// A lock that a [Session] has got. Thread-safe.
-public final class HeldLock {
+public final class HeldLock implements AutoCloseable {
 
   private final SampoClient client;
   private final LockWaiter place;
@@ -33,12 +33,26 @@ public final class HeldLock {
     return place.isHeld();
   }
 
+  /// Completes when the session ends while the lock is held, and never after a release. The owner
+  /// must then stop its work: the lock does not come back, also not in a [RenewingSession].
+  public CompletionStage<Void> lost() {
+    return client.deliver(place.lost());
+  }
+
   /// Releases the lock (`Unlock` in etcd). A second call has no effect.
   ///
   /// @return completes when the lock is free. While no member is reachable, the client goes on
   ///   trying; the stage fails if the session ends before that, and then the lock becomes free with
   ///   the lease.
   public CompletionStage<Void> release() {
-    return client.deliver(place.leave());
+    return client.deliver(place.release());
+  }
+
+  /// Releases the lock, and blocks until it is free or its session has ended, at most for the
+  /// timeout of a request; after that the client goes on trying. It throws nothing, and a second
+  /// call is harmless.
+  @Override
+  public void close() {
+    place.close();
   }
 }

@@ -3,17 +3,24 @@ package sampo.client;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import sampo.client.transport.ClientThreads;
+import sampo.etcd.EtcdError;
+import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantResponse;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
+import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
+import sampo.etcd.etcdserverpb.LeaseRevokeResponse;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.threads.Failures;
 
 /// The requests, the clock and the timers of a client's sessions. What follows these stages runs on
 /// the threads of the client, and what follows those of [SampoClient] on threads that an
@@ -29,6 +36,9 @@ record InnerClient(
   /// The members that a renewal can try within its timeout.
   private static final int ATTEMPTS = 3;
 
+  /// The longest delay of one timer. Pekko's scheduler rejects those above 2^31 ticks.
+  private static final Duration LONGEST_TIMER = Duration.ofDays(1);
+
   CompletionStage<RangeResponse> get(RangeRequest request) {
     return calls.start(settings, route, ClientRequest.of(request));
   }
@@ -38,7 +48,8 @@ record InnerClient(
   }
 
   static ClientRequest<LeaseGrantResponse> grant(Duration ttl) {
-    long seconds = ttl.plusSeconds(1).minusNanos(1).toSeconds();
+    boolean isRoundedUp = ttl.getNano() > 0 && ttl.getSeconds() < Long.MAX_VALUE;
+    long seconds = ttl.getSeconds() + (isRoundedUp ? 1 : 0);
     return ClientRequest.of(LeaseGrantRequest.newBuilder().setTTL(seconds).build());
   }
 
@@ -62,8 +73,26 @@ record InnerClient(
             });
   }
 
+  /// Ends a lease. For one that has ended already, the response is empty.
+  CompletionStage<LeaseRevokeResponse> revoke(long lease) {
+    return calls
+        .start(
+            settings, route, ClientRequest.of(LeaseRevokeRequest.newBuilder().setID(lease).build()))
+        .exceptionallyCompose(
+            failure ->
+                isLeaseGone(failure)
+                    ? CompletableFuture.completedFuture(LeaseRevokeResponse.getDefaultInstance())
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  static boolean isLeaseGone(Throwable failure) {
+    return Failures.cause(failure) instanceof EtcdException rejected
+        && rejected.error() == EtcdError.LEASE_NOT_FOUND;
+  }
+
   @Override
-  public CompletionStage<Duration> renew(long lease, Duration timeout) {
+  public CompletionStage<Duration> renew(long lease, Duration atMost) {
+    var timeout = Collections.min(List.of(atMost, LONGEST_TIMER));
     var attempt = Collections.min(List.of(settings.attemptTimeout(), timeout.dividedBy(ATTEMPTS)));
     var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     return calls
@@ -78,7 +107,41 @@ record InnerClient(
 
   @Override
   public void after(Duration delay, Runnable task) {
-    var unused = threads.after(delay, task);
+    countDown(delay).thenRun(task);
+  }
+
+  /// Completes after a time of any length; never if the actor system ends before. Cancelling it
+  /// frees the timer.
+  CompletableFuture<Void> countDown(Duration time) {
+    var over = new CompletableFuture<Void>();
+    countDown(time, over);
+    return over;
+  }
+
+  private void countDown(Duration time, CompletableFuture<Void> over) {
+    if (time.compareTo(Duration.ZERO) <= 0) {
+      over.complete(null);
+      return;
+    }
+    var step = Collections.min(List.of(time, LONGEST_TIMER));
+    try {
+      var timer = threads.after(step, () -> countDown(time.minus(step), over));
+      over.whenComplete((passed, cancelled) -> timer.cancel());
+    } catch (IllegalStateException systemEnded) {
+      // The end of the actor system closes the client, which ends all that waits.
+    }
+  }
+
+  /// Completes with `awaited`, or after a time.
+  CompletableFuture<Void> within(Duration time, CompletionStage<?> awaited) {
+    var over = countDown(time);
+    awaited.whenComplete((value, failure) -> over.complete(null));
+    return over;
+  }
+
+  /// Completes a stage of the application, on the threads for its callbacks.
+  <T> void deliver(CompletableFuture<T> stage, T value, @Nullable Throwable failure) {
+    threads.callbacks().execute(() -> ClientThreads.complete(stage, value, failure));
   }
 
   /// Completes after the time between two attempts of a request.

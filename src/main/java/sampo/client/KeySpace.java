@@ -2,15 +2,18 @@ package sampo.client;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
@@ -60,7 +63,7 @@ public final class KeySpace<K, V> {
     this.values = values;
   }
 
-  private ByteString encode(K key) {
+  ByteString encode(K key) {
     return prefix.concat(keys.encode(key));
   }
 
@@ -103,12 +106,107 @@ public final class KeySpace<K, V> {
         .thenApply(found -> found.getKvsList().stream().findFirst().map(this::entryOf));
   }
 
-  private Entry<V> entryOf(KeyValue pair) {
+  Entry<V> entryOf(KeyValue pair) {
     return new Entry<>(
         values.decode(pair.getValue()),
         pair.getModRevision(),
         pair.getCreateRevision(),
         pair.getLease());
+  }
+
+  /// A key with its [Entry], in a [Page].
+  public record Item<K, V>(K key, Entry<V> entry) {
+
+    public V value() {
+      return entry.value();
+    }
+  }
+
+  /// Some keys of a list, in the order of their bytes. All pages of a list have one revision.
+  public static final class Page<K, V> {
+    private final List<Item<K, V>> items;
+    private final long revision;
+    private final @Nullable Supplier<CompletionStage<Page<K, V>>> next;
+
+    private Page(
+        List<Item<K, V>> items,
+        long revision,
+        @Nullable Supplier<CompletionStage<Page<K, V>>> next) {
+      this.items = items;
+      this.revision = revision;
+      this.next = next;
+    }
+
+    public List<Item<K, V>> items() {
+      return items;
+    }
+
+    /// The revision of the store that the list shows.
+    public long revision() {
+      return revision;
+    }
+
+    /// Whether more keys follow.
+    public boolean hasNext() {
+      return next != null;
+    }
+
+    /// Reads the next page.
+    ///
+    /// @return fails with COMPACTED if a compaction has removed the revision; list again then
+    /// @throws NoSuchElementException if this page is the last
+    public CompletionStage<Page<K, V>> next() {
+      if (next == null) {
+        throw new NoSuchElementException("this page is the last; ask hasNext() first");
+      }
+      return next.get();
+    }
+  }
+
+  /// Reads the first page of all keys, linearizably.
+  ///
+  /// @param limit the most keys of a page
+  /// @return fails with a [MalformedPair] if a codec cannot decode a key or a value
+  /// @throws IllegalArgumentException if the limit is not positive
+  public CompletionStage<Page<K, V>> list(int limit) {
+    return page(prefix.isEmpty() ? KeyRange.ZERO_BYTE : prefix, limit, 0);
+  }
+
+  /// Continues a list without its [Page], for example in another process. Otherwise as [#list].
+  ///
+  /// @param last the last key of the page before
+  /// @param revision that of the page before; 0 for the newest
+  public CompletionStage<Page<K, V>> listAfter(K last, int limit, long revision) {
+    return page(encode(last).concat(KeyRange.ZERO_BYTE), limit, revision);
+  }
+
+  private CompletionStage<Page<K, V>> page(ByteString from, int limit, long revision) {
+    if (limit < 1 || revision < 0) {
+      throw new IllegalArgumentException(
+          "a page needs a positive limit and no negative revision, not %d and %d"
+              .formatted(limit, revision));
+    }
+    var range = RangeRequest.newBuilder().setKey(from).setRangeEnd(KeyRange.endOfPrefix(prefix));
+    return client
+        .get(range.setLimit(limit).setRevision(revision).build())
+        .thenApply(
+            found -> {
+              long listed = revision == 0 ? found.getHeader().getRevision() : revision;
+              var items = found.getKvsList().stream().map(this::itemOf).toList();
+              if (!found.getMore()) {
+                return new Page<>(items, listed, null);
+              }
+              var next = found.getKvs(items.size() - 1).getKey().concat(KeyRange.ZERO_BYTE);
+              return new Page<>(items, listed, () -> page(next, limit, listed));
+            });
+  }
+
+  private Item<K, V> itemOf(KeyValue stored) {
+    try {
+      return new Item<>(keyOf(stored), entryOf(stored));
+    } catch (RuntimeException malformed) {
+      throw new MalformedPair(stored, malformed);
+    }
   }
 
   /// Writes one key that is deleted when a session ends.
@@ -120,7 +218,7 @@ public final class KeySpace<K, V> {
         .thenApply(response -> response.getHeader().getRevision());
   }
 
-  private PutRequest request(K key, V value, long lease) {
+  PutRequest request(K key, V value, long lease) {
     return PutRequest.newBuilder()
         .setKey(encode(key))
         .setValue(values.encode(value))
@@ -160,23 +258,30 @@ public final class KeySpace<K, V> {
         .thenApply(TxnResponse::getSucceeded);
   }
 
-  /// Changes one key based on its present value, as often as it takes until nobody else has changed
-  /// it meanwhile.
+  /// Changes one key based on its present value, and retries while other clients change it first.
+  ///
+  /// Concurrent updates of one key by one client, through any key space or [Counter], are applied
+  /// in the order of their calls and share one write. Each caller gets its own result, but a watch
+  /// sees only the last of them.
+  ///
+  /// The client's timeout covers the whole call. An update that fails with
+  /// [ClientException.TimedOut] is not written. One that fails with
+  /// [ClientException.OutcomeUnknown], or is cancelled, may be.
   ///
   /// @param change gets the present value, if there is one, and returns the new one. It may run
-  ///   several times.
-  /// @return the new value
+  ///   several times. The client's other updates of the key wait for it, so it should not block.
+  /// @return the new value; fails as a write does, or with the exception of `change`
   public CompletionStage<V> update(K key, Function<Optional<V>, V> change) {
-    return entry(key)
-        .thenCompose(
-            found -> {
-              V value = change.apply(found.map(Entry::value));
-              return replace(key, value, found.map(Entry::revision).orElse(0L))
-                  .thenCompose(
-                      isDone ->
-                          isDone
-                              ? CompletableFuture.completedStage(value)
-                              : client.pauseForOthers().thenCompose(over -> update(key, change)));
+    return client
+        .inner()
+        .calls()
+        .updates()
+        .update(
+            client,
+            encode(key),
+            present -> {
+              V value = change.apply(present.map(values::decode));
+              return new KeyUpdates.Changed<>(value, values.encode(value));
             });
   }
 

@@ -6,7 +6,7 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.LockRecipe;
 
 /// The leadership that a [Session] has won in an election among clients. Thread-safe.
-public final class Leadership {
+public final class Leadership implements AutoCloseable {
 
   private final SampoClient client;
   private final LockWaiter place;
@@ -31,6 +31,11 @@ public final class Leadership {
     return place.isHeld();
   }
 
+  /// Completes when the session ends while it leads, as [HeldLock#lost].
+  public CompletionStage<Void> lost() {
+    return client.deliver(place.lost());
+  }
+
   /// Changes the value of the leader (`Proclaim` in etcd).
   ///
   /// @return fails as a write does, and with ELECTION_NOT_LEADER if the leadership is lost
@@ -48,6 +53,12 @@ public final class Leadership {
   /// Gives the leadership to the next candidate (`Resign` in etcd). Otherwise as
   /// [HeldLock#release].
   public CompletionStage<Void> resign() {
-    return client.deliver(place.leave());
+    return client.deliver(place.release());
+  }
+
+  /// Resigns, and blocks as [HeldLock#close] does.
+  @Override
+  public void close() {
+    place.close();
   }
 }

@@ -1,25 +1,63 @@
 package sampo.client;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import sampo.etcd.KeyRange;
 import sampo.etcd.LockRecipe;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
+import sampo.etcd.etcdserverpb.RequestOp;
+import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.etcd.mvccpb.KeyValue;
 
-/// The order in which sessions have their turn. Each session has a key in the queue. It has its
-/// turn when fewer than `places` older keys are left among those that it waits for. Older keys only
-/// ever disappear, so a turn never ends by itself.
+/// The keys of a recipe, and the rule by which a key has its turn. All recipes on one name share
+/// the queue `NAME/`, in the order of create revisions:
 ///
-/// @param lock what the application calls it; a session is in it once
-/// @param name the queue that gets the key
-/// @param before the queue, or the prefix of several, with the keys to wait for
-/// @param places the number of sessions that can have their turn at the same time
-record LockQueue(ByteString lock, ByteString name, ByteString before, int places) {
+/// | recipe | key | has its turn when the older keys are |
+/// |---|---|---|
+/// | lock, election | `NAME/LEASE` | gone, as in etcd |
+/// | write lock | `NAME/write/LEASE` | gone |
+/// | read lock | `NAME/read/LEASE` | all readers |
+/// | semaphore | `NAME/write/N-places/LEASE` | fewer than N, and all of this semaphore |
+///
+/// Older keys only ever disappear, so a turn never ends automatically. Readers of 0.2.0 wait only
+/// for the keys below `NAME/write/`; all keys that etcd's clients need not find are there.
+///
+/// @param name the name that the application has given
+/// @param kind the text between `NAME` and `/LEASE` that all keys of this recipe begin with
+/// @param places the number of keys of this kind that can have their turn at the same time
+/// @param call distinguishes the keys of one session; 0 if the session has only one
+record LockQueue(String name, String kind, int places, long call) {
 
-  /// A lock or an election: each session waits for all before it.
+  private static final String WRITE = "/write";
+  private static final int PAGE = 500;
+
+  /// The end of the key of a recipe, after its name. Shared recipes ignore other keys below their
+  /// name, such as those of the name `NAME/7`.
+  private static final Pattern RECIPE =
+      Pattern.compile("/(-?\\p{XDigit}+|(read|write)/.*)", Pattern.DOTALL);
+
+  /// The reason why a key does not have its turn.
+  ///
+  /// @param key an older key
+  /// @param deletion a watch for the next deletion that can matter
+  record Obstacle(ByteString key, WatchCreateRequest deletion) {}
+
+  LockQueue {
+    Objects.requireNonNull(name, "name");
+  }
+
+  /// A lock or an election.
   static LockQueue exclusive(String name) {
-    return semaphore(name, 1);
+    return new LockQueue(name, "", 1, 0);
   }
 
   /// @throws IllegalArgumentException if there are no places
@@ -27,52 +65,107 @@ record LockQueue(ByteString lock, ByteString name, ByteString before, int places
     if (places < 1) {
       throw new IllegalArgumentException("a semaphore has at least one place, not " + places);
     }
-    var queue = ByteString.copyFromUtf8(name);
-    return new LockQueue(queue, queue, queue, places);
-  }
-
-  /// Readers wait for the writers before them.
-  static LockQueue reader(String name) {
-    var lock = ByteString.copyFromUtf8(name);
-    return new LockQueue(lock, part(name, "read"), part(name, "write"), 1);
-  }
-
-  /// Writers wait for all before them.
-  static LockQueue writer(String name) {
-    var lock = ByteString.copyFromUtf8(name);
-    return new LockQueue(lock, part(name, "write"), lock, 1);
-  }
-
-  private static ByteString part(String name, String kind) {
-    return ByteString.copyFromUtf8(name + "/" + kind);
-  }
-
-  /// Whether the first key of the queue has its turn.
-  boolean waitsForItself() {
-    return name.equals(before);
-  }
-
-  /// A request for the youngest keys that one with this create revision waits for.
-  RangeRequest predecessors(long revision) {
-    return LockRecipe.predecessor(before, revision).toBuilder().setLimit(places).build();
-  }
-
-  /// Whether a key has its turn.
-  ///
-  /// @param found the response to [#predecessors]
-  boolean isFree(RangeResponse found) {
-    return found.getKvsCount() < places;
-  }
-
-  /// A watch for the next deletion that can matter.
-  WatchCreateRequest deletion(RangeResponse found) {
-    var watch =
-        WatchCreateRequest.newBuilder()
-            .setStartRevision(found.getHeader().getRevision() + 1)
-            .addFilters(WatchCreateRequest.FilterType.NOPUT);
-    var all = LockRecipe.prefixOf(before);
     return places == 1
-        ? watch.setKey(found.getKvs(0).getKey()).build()
-        : watch.setKey(all).setRangeEnd(KeyRange.endOfPrefix(all)).build();
+        ? exclusive(name)
+        : new LockQueue(name, WRITE + "/" + places + "-places", places, 0);
+  }
+
+  static LockQueue reader(String name) {
+    return new LockQueue(name, "/read", Integer.MAX_VALUE, 0);
+  }
+
+  static LockQueue writer(String name) {
+    return new LockQueue(name, WRITE, 1, 0);
+  }
+
+  /// This recipe with a key that no other call of the session has: `.../call-N/LEASE`.
+  LockQueue forCall(long number) {
+    return new LockQueue(name, kind.isEmpty() ? WRITE : kind, places, number);
+  }
+
+  /// The key without `/LEASE`.
+  ByteString directory() {
+    return ByteString.copyFromUtf8(name + kind + (call == 0 ? "" : "/call-" + call));
+  }
+
+  /// Whether a key of this recipe cannot have its turn before an older key of `other` has had its
+  /// own. Readers have their turns together.
+  boolean follows(LockQueue other) {
+    return places != Integer.MAX_VALUE && kind.equals(other.kind);
+  }
+
+  /// As [LockRecipe#enter]; the first key that it reads is that of all recipes on the name.
+  TxnRequest enter(long lease, ByteString value) {
+    var oldest = LockRecipe.first(utf8(name)).toBuilder().setKeysOnly(true);
+    var first = RequestOp.newBuilder().setRequestRange(oldest);
+    return LockRecipe.enter(directory(), lease, value).toBuilder()
+        .setSuccess(1, first)
+        .setFailure(1, first)
+        .build();
+  }
+
+  /// Finds out whether the key with this create revision has its turn.
+  ///
+  /// @return empty if it has
+  CompletionStage<Optional<Obstacle>> obstacle(
+      long revision, Function<RangeRequest, CompletionStage<RangeResponse>> read) {
+    return new Search(read).before(revision);
+  }
+
+  /// Reads the older keys in pages, the youngest first, until the outcome is certain.
+  private final class Search {
+    private final Function<RangeRequest, CompletionStage<RangeResponse>> read;
+    private final ByteString ownKind = utf8(name + kind + "/");
+    private final List<ByteString> sharers = new ArrayList<>();
+
+    /// The revision of the first page. A watch from there misses the deletion of no key.
+    private long begun;
+
+    Search(Function<RangeRequest, CompletionStage<RangeResponse>> read) {
+      this.read = read;
+    }
+
+    CompletionStage<Optional<Obstacle>> before(long revision) {
+      var page = LockRecipe.predecessor(utf8(name), revision).toBuilder().setKeysOnly(true);
+      return read.apply(page.setLimit(places == 1 ? 1 : PAGE).build()).thenCompose(this::examine);
+    }
+
+    private CompletionStage<Optional<Obstacle>> examine(RangeResponse page) {
+      begun = begun == 0 ? page.getHeader().getRevision() : begun;
+      for (KeyValue older : page.getKvsList()) {
+        var key = older.getKey();
+        if (places > 1 && key.startsWith(ownKind)) {
+          sharers.add(key);
+          if (sharers.size() == places) {
+            return found(sharers.get(0), ownKind, KeyRange.endOfPrefix(ownKind));
+          }
+        } else if (places == 1 || isOfRecipe(key)) {
+          return found(key, key, ByteString.EMPTY);
+        }
+      }
+      // A key of a recipe is the only one of its revision, so the next page skips none.
+      return page.getMore()
+          ? before(page.getKvs(page.getKvsCount() - 1).getCreateRevision())
+          : CompletableFuture.completedStage(Optional.empty());
+    }
+
+    private boolean isOfRecipe(ByteString key) {
+      return RECIPE.matcher(key.substring(utf8(name).size()).toStringUtf8()).matches();
+    }
+
+    private CompletionStage<Optional<Obstacle>> found(
+        ByteString key, ByteString from, ByteString to) {
+      var deletion =
+          WatchCreateRequest.newBuilder()
+              .setKey(from)
+              .setRangeEnd(to)
+              .setStartRevision(begun + 1)
+              .addFilters(WatchCreateRequest.FilterType.NOPUT);
+      return CompletableFuture.completedStage(Optional.of(new Obstacle(key, deletion.build())));
+    }
+  }
+
+  private static ByteString utf8(String text) {
+    return ByteString.copyFromUtf8(text);
   }
 }

@@ -1,16 +1,14 @@
 package sampo.client;
 
 import com.google.protobuf.ByteString;
-import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import sampo.etcd.EtcdError;
-import sampo.etcd.EtcdException;
+import org.jspecify.annotations.Nullable;
 import sampo.etcd.LockRecipe;
 import sampo.etcd.LockRecipe.Ticket;
 import sampo.etcd.etcdserverpb.RangeRequest;
@@ -18,282 +16,361 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.threads.Failures;
 
-/// The place of a session in the queue of a lock or an election ([LockRecipe]):
+/// The place of a [LockCall] in the queue of a lock or an election ([LockRecipe]). Thread-safe.
 ///
-/// 1. A transaction adds the key of the session to the queue. It is repeated until its outcome is
-///    known.
-/// 2. While too many older keys exist ([LockQueue]), the client watches until one is deleted.
+/// 1. A transaction adds a key with the session's lease to the queue. It is retried until its
+///    outcome is known.
+/// 2. While older keys are in the way ([LockQueue]), the client watches until one is deleted. Of
+///    the places of one session and recipe only the first watches, so that a deletion causes few
+///    requests however many callers wait.
 /// 3. The client reads its own key, which is gone if the lease has expired meanwhile.
 /// 4. When the caller gives up or releases its place, a transaction deletes the key. This too is
-///    repeated until its outcome is known, because a forgotten key blocks the queue as long as the
+///    retried until its outcome is known, because a forgotten key blocks the queue as long as the
 ///    session lives.
 ///
-/// A session is in a queue once, but a call of the Lock service with its lease has the same key. So
-/// the client keeps the rules of that service for a key that it has not created: it does not delete
-/// it when the caller gives up, writes it before the caller has its turn, and starts again if it is
-/// deleted before that.
+/// A call of the Lock service with the session's lease can have the same key. So the client keeps
+/// the rules of that service for a key that it has not created: it does not delete it when the
+/// caller gives up, writes it before the caller has its turn, and starts again if it is deleted
+/// before that.
 ///
 /// The client does this itself instead of calling etcd's Lock service: the outcome of a call that
 /// waits is unknown when its member fails, and a member does not learn that a remote caller has
 /// gone.
 final class LockWaiter {
 
+  /// The progress of step 1. Its end does step 4 for a place that has begun to leave meanwhile.
+  private enum Phase {
+    NEW,
+    ENTERING,
+    ENTERED
+  }
+
   private final InnerClient client;
   private final Session session;
+  private final LockCall<?> call;
   private final LockQueue queue;
-  private final Ticket ticket;
-  private final ByteString value;
+
+  private final CompletableFuture<Void> turn = new CompletableFuture<>();
+  private final CompletableFuture<Void> deleted = new CompletableFuture<>();
+  private final CompletableFuture<Void> gone = new CompletableFuture<>();
+  private final CompletableFuture<Void> lost = new CompletableFuture<>();
+
+  /// The key; null before the first response to step 1.
+  private volatile @Nullable Ticket ticket;
 
   /// Whether somebody else has created the key.
-  private final boolean isForeign;
+  private volatile boolean isForeign;
 
-  private final AtomicBoolean leaving = new AtomicBoolean();
-  private final CompletableFuture<Void> left = new CompletableFuture<>();
+  /// These two change only under the lock of this object.
+  private volatile Phase phase = Phase.NEW;
 
-  private LockWaiter(
-      InnerClient client,
-      Session session,
-      LockQueue queue,
-      Ticket ticket,
-      ByteString value,
-      boolean isForeign) {
-    this.value = value;
-    this.isForeign = isForeign;
-    this.client = client;
+  private volatile boolean isLeaving;
+
+  LockWaiter(Session session, LockCall<?> call, LockQueue queue) {
+    this.client = session.inner();
     this.session = session;
+    this.call = call;
     this.queue = queue;
-    this.ticket = ticket;
   }
 
-  /// Waits for the first place in a queue.
+  /// Waits for the turn.
   ///
-  /// @return if it fails or is cancelled, the session leaves the queue
-  static CompletableFuture<LockWaiter> first(
-      InnerClient client, Session session, LockQueue queue, ByteString value, Duration atMost) {
-    var name = queue.lock();
-    if (!session.isAlive()) {
-      return CompletableFuture.failedFuture(ended());
+  /// @return if it fails, the place leaves the queue
+  CompletionStage<Void> start() {
+    CompletableFuture<Void> vacant;
+    try {
+      vacant = session.queues().add(this);
+    } catch (ClientException.AlreadyInQueue rejected) {
+      return CompletableFuture.failedFuture(rejected);
     }
-    if (!session.enter(name)) {
-      return CompletableFuture.failedFuture(
-          new ClientException.AlreadyInQueue(
-              "this session is in the queue %s already".formatted(name.toStringUtf8())));
-    }
-    var wait = new CompletableFuture<LockWaiter>();
-    var notFree =
-        new ClientException.NotFree(
-            "%s was not free within %d ms".formatted(name.toStringUtf8(), atMost.toMillis()));
-    var timer = client.threads().after(atMost, () -> wait.completeExceptionally(notFree));
-    var unused = wait.whenComplete((place, failure) -> timer.cancel());
-    enter(client, session, queue, value, wait);
-    return wait;
+    call.waitsAs(this);
+    vacant.thenRun(this::enter);
+    return turn;
   }
 
-  private static void enter(
-      InnerClient client,
-      Session session,
-      LockQueue queue,
-      ByteString value,
-      CompletableFuture<LockWaiter> wait) {
-    var enter = LockRecipe.enter(queue.name(), session.lease(), value);
+  private void enter() {
+    if (!session.isAlive()) {
+      sessionEnded();
+      return;
+    }
+    synchronized (this) {
+      if (isLeaving) {
+        return;
+      }
+      phase = Phase.ENTERING;
+    }
+    var enter = queue.enter(session.lease(), call.value());
     var attempts = new AtomicInteger();
     // Also a caller that has given up must know whether its key exists.
-    repeated(
-            client,
+    retried(
             () -> {
               attempts.incrementAndGet();
               return client.txn(enter);
             },
             session::isAlive)
         .whenComplete(
-            (answer, failure) -> {
+            (response, failure) -> {
               if (failure == null) {
-                var ticket = Ticket.of(queue.name(), session.lease(), answer);
+                var found = Ticket.of(queue.directory(), session.lease(), response);
                 // A key that a retry finds may be that of an earlier attempt.
-                boolean isForeign = ticket.before() != null && attempts.get() == 1;
-                new LockWaiter(client, session, queue, ticket, value, isForeign).await(wait);
+                entered(found, found.before() != null && attempts.get() == 1);
               } else {
-                session.left(queue.lock());
-                fail(wait, failure);
+                depart();
+                fail(failure);
               }
             });
   }
 
-  private static <R> CompletionStage<R> repeated(
-      InnerClient client, Supplier<CompletionStage<R>> request, BooleanSupplier goesOn) {
-    return Retries.of(request, client::pause, goesOn);
-  }
-
-  private static void fail(CompletableFuture<?> wait, Throwable failure) {
-    var cause = Failures.cause(failure);
-    boolean hasNoLease =
-        cause instanceof EtcdException refused && refused.error() == EtcdError.LEASE_NOT_FOUND;
-    wait.completeExceptionally(hasNoLease ? ended() : cause);
-  }
-
-  private static ClientException ended() {
-    return new ClientException.SessionEnded("the session has ended, and its place in the queue");
-  }
-
-  private void await(CompletableFuture<LockWaiter> wait) {
-    var unused =
-        wait.whenComplete(
-            (place, failure) -> {
-              if (failure != null) {
-                giveUp();
-              }
-            });
-    if (queue.waitsForItself() && ticket.isFirst()) {
-      take(wait);
+  private void entered(Ticket found, boolean isOfOthers) {
+    boolean hasGivenUp;
+    synchronized (this) {
+      ticket = found;
+      isForeign = isOfOthers;
+      phase = Phase.ENTERED;
+      hasGivenUp = isLeaving;
+    }
+    if (hasGivenUp) {
+      withdraw();
+    } else if (found.isFirst()) {
+      take();
     } else {
-      awaitPredecessor(wait);
+      look();
     }
   }
 
-  private void awaitPredecessor(CompletableFuture<LockWaiter> wait) {
-    read(
-        wait,
-        queue.predecessors(ticket.revision()),
-        found -> {
-          if (queue.isFree(found)) {
-            confirm(wait);
-          } else {
-            awaitDeletion(wait, found);
-          }
-        });
-  }
-
-  private void awaitDeletion(CompletableFuture<LockWaiter> wait, RangeResponse found) {
-    client
-        .awaitChange(queue.deletion(found), () -> isWaiting(wait))
-        .whenComplete(
-            (place, failure) -> {
-              if (failure == null) {
-                awaitPredecessor(wait);
-              } else {
-                fail(wait, failure);
-              }
-            });
-  }
-
-  private void confirm(CompletableFuture<LockWaiter> wait) {
-    read(
-        wait,
-        RangeRequest.newBuilder().setKey(ticket.key()).build(),
-        own -> {
-          if (own.getKvsCount() > 0 && own.getKvs(0).getCreateRevision() == ticket.revision()) {
-            take(wait);
-          } else {
-            lost(wait);
-          }
-        });
-  }
-
-  private void lost(CompletableFuture<LockWaiter> wait) {
-    if (!isForeign) {
-      wait.completeExceptionally(ended());
-    } else if (!leaving.getAndSet(true)) {
-      enter(client, session, queue, value, wait);
+  private void look() {
+    if (isWaiting()) {
+      proceed(
+          queue.obstacle(revision(), this::read),
+          found -> found.ifPresentOrElse(this::await, this::confirm));
     }
   }
 
-  private void take(CompletableFuture<LockWaiter> wait) {
-    if (!isForeign) {
-      complete(wait);
-    } else if (!wait.isDone()) {
-      var claim = LockRecipe.claim(ticket.key(), ticket.revision());
-      repeated(client, () -> client.txn(claim), () -> isWaiting(wait))
-          .whenComplete(
-              (claimed, failure) -> {
-                if (failure != null) {
-                  fail(wait, failure);
-                } else if (claimed.getSucceeded()) {
-                  complete(wait);
-                } else {
-                  lost(wait);
-                }
-              });
-    }
-  }
-
-  private void complete(CompletableFuture<LockWaiter> wait) {
-    if (session.isAlive()) {
-      wait.complete(this);
-    } else {
-      wait.completeExceptionally(ended());
-    }
-  }
-
-  /// Reads keys while the caller waits.
-  private void read(
-      CompletableFuture<LockWaiter> wait, RangeRequest request, Consumer<RangeResponse> next) {
-    if (!isWaiting(wait)) {
-      wait.completeExceptionally(ended());
+  private void await(LockQueue.Obstacle obstacle) {
+    call.waitsFor(obstacle.key());
+    if (!isWaiting()) {
       return;
     }
-    repeated(client, () -> client.get(request), () -> isWaiting(wait))
+    var ahead = session.queues().ahead(this);
+    if (ahead.isPresent()) {
+      ahead.get().turn.whenCompleteAsync((had, failure) -> look(), client.threads().own());
+    } else {
+      proceed(client.awaitChange(obstacle.deletion(), this::isWaiting), change -> look());
+    }
+  }
+
+  private void confirm() {
+    call.waitsForNobody();
+    proceed(
+        read(RangeRequest.newBuilder().setKey(key()).build()),
+        own -> {
+          if (own.getKvsCount() > 0 && own.getKvs(0).getCreateRevision() == revision()) {
+            take();
+          } else {
+            missed();
+          }
+        });
+  }
+
+  private void missed() {
+    if (isForeign) {
+      enter();
+    } else {
+      fail(session.endedFailure());
+    }
+  }
+
+  private void take() {
+    if (!isForeign) {
+      complete();
+    } else if (isWaiting()) {
+      var claim = LockRecipe.claim(key(), revision());
+      proceed(
+          retried(() -> client.txn(claim), this::isWaiting),
+          claimed -> {
+            if (claimed.getSucceeded()) {
+              complete();
+            } else {
+              missed();
+            }
+          });
+    }
+  }
+
+  private void complete() {
+    if (session.isAlive()) {
+      turn.complete(null);
+    } else {
+      fail(session.endedFailure());
+    }
+  }
+
+  private CompletionStage<RangeResponse> read(RangeRequest request) {
+    return retried(() -> client.get(request), this::isWaiting);
+  }
+
+  private <R> CompletionStage<R> retried(
+      Supplier<CompletionStage<R>> request, BooleanSupplier goesOn) {
+    return Retries.of(
+        () ->
+            request
+                .get()
+                .whenComplete(
+                    (response, failure) -> {
+                      if (failure != null) {
+                        call.retriesAfter(failure);
+                      }
+                    }),
+        client::pause,
+        goesOn);
+  }
+
+  private <R> void proceed(CompletionStage<R> step, Consumer<R> next) {
+    step.thenAccept(next)
         .whenComplete(
-            (found, failure) -> {
-              if (failure == null) {
-                next.accept(found);
-              } else {
-                fail(wait, failure);
+            (done, failure) -> {
+              if (failure != null) {
+                fail(failure);
               }
             });
   }
 
-  private boolean isWaiting(CompletableFuture<?> wait) {
-    return !wait.isDone() && session.isAlive();
+  private void fail(Throwable failure) {
+    var cause = Failures.cause(failure);
+    if (InnerClient.isLeaseGone(cause)) {
+      session.expire();
+    }
+    if (turn.completeExceptionally(session.isAlive() ? cause : session.endedFailure())) {
+      giveUp();
+    }
+  }
+
+  /// Ends the wait, or tells the owner of its loss. The key goes with the lease: the owner has the
+  /// time until then to stop its work.
+  void sessionEnded() {
+    depart();
+    if (turn.completeExceptionally(session.endedFailure())) {
+      giveUp();
+    } else if (!isLeaving) {
+      lost.complete(null);
+    }
+  }
+
+  private boolean isWaiting() {
+    return !turn.isDone() && session.isAlive();
+  }
+
+  /// Whether this place has an older key than another, and waits for its turn.
+  boolean waitsAhead(LockWaiter other) {
+    return phase == Phase.ENTERED && !turn.isDone() && revision() < other.revision();
+  }
+
+  LockQueue queue() {
+    return queue;
+  }
+
+  boolean hasEntered() {
+    return ticket != null;
   }
 
   ByteString key() {
-    return ticket.key();
+    return Objects.requireNonNull(ticket).key();
   }
 
   /// The create revision of the key.
   long revision() {
-    return ticket.revision();
+    return Objects.requireNonNull(ticket).revision();
   }
 
   long lease() {
-    return ticket.lease();
+    return session.lease();
   }
 
   /// Whether the session lives and has not left the queue.
   boolean isHeld() {
-    return !leaving.get() && session.isAlive();
+    return !isLeaving && session.isAlive();
   }
 
-  /// Leaves the queue. A second call has no effect.
+  /// Whether the key is being deleted, or will be.
+  boolean isLeaving() {
+    return isLeaving || call.isInVain();
+  }
+
+  /// Completes when the session has ended before the owner has released its place.
+  CompletionStage<Void> lost() {
+    return lost;
+  }
+
+  /// Completes when the client has done all that it can to delete the key. It never fails.
+  CompletableFuture<Void> gone() {
+    return gone;
+  }
+
+  /// Leaves the queue for an owner. A second call has no effect.
   ///
   /// @return completes when the key is deleted; fails if the session ends before a member says so
-  CompletionStage<Void> leave() {
-    return leave(LockRecipe.leave(ticket.key(), ticket.revision()));
+  CompletionStage<Void> release() {
+    boolean isFirst;
+    // If the session has expired unnoticed, the owner learns of the loss.
+    var unused = session.isAlive();
+    synchronized (this) {
+      isFirst = !isLeaving;
+      isLeaving = true;
+    }
+    if (isFirst) {
+      delete(LockRecipe.leave(key(), revision()));
+    }
+    return deleted.minimalCompletionStage();
   }
 
-  /// Leaves the queue for a caller that has not had its turn. The key stays if another call has
-  /// created or claimed it.
+  /// Releases the place, and blocks until it is [#gone], at most for the timeout of a request.
+  void close() {
+    var unused = release();
+    client.within(client.settings().timeout(), gone).join();
+  }
+
+  /// Leaves the queue for a caller that has not got its turn. A second call has no effect.
   void giveUp() {
-    if (!isForeign) {
-      leave(LockRecipe.withdraw(ticket.key(), ticket.revision(), 1));
-    } else if (!leaving.getAndSet(true)) {
-      session.left(queue.lock());
+    Phase reached;
+    synchronized (this) {
+      if (isLeaving) {
+        return;
+      }
+      isLeaving = true;
+      reached = phase;
+    }
+    turn.cancel(false);
+    if (reached == Phase.NEW) {
+      depart();
+    } else if (reached == Phase.ENTERED) {
+      withdraw();
     }
   }
 
-  private CompletionStage<Void> leave(TxnRequest leave) {
-    if (!leaving.getAndSet(true)) {
-      repeated(client, () -> client.txn(leave), session::isAlive)
-          .whenComplete(
-              (done, failure) -> {
-                session.left(queue.lock());
-                if (failure == null) {
-                  left.complete(null);
-                } else {
-                  left.completeExceptionally(Failures.cause(failure));
-                }
-              });
+  /// The key stays if another call has created or claimed it.
+  private void withdraw() {
+    if (isForeign) {
+      depart();
+    } else {
+      delete(LockRecipe.withdraw(key(), revision(), 1));
     }
-    return left.minimalCompletionStage();
+  }
+
+  private void delete(TxnRequest deletion) {
+    retried(() -> client.txn(deletion), session::isAlive)
+        .whenComplete(
+            (done, failure) -> {
+              depart();
+              if (failure == null) {
+                deleted.complete(null);
+              } else {
+                deleted.completeExceptionally(Failures.cause(failure));
+              }
+            });
+  }
+
+  private void depart() {
+    session.queues().remove(this);
+    gone.complete(null);
   }
 }

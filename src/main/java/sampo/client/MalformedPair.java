@@ -3,7 +3,8 @@ package sampo.client;
 import com.google.protobuf.ByteString;
 import sampo.etcd.mvccpb.KeyValue;
 
-/// A pair that a [Codec] cannot decode, in a watch of a [KeySpace]. The message names the key.
+/// A pair that a [Codec] cannot decode, in a watch or a list of a [KeySpace]. The message names the
+/// key.
 public final class MalformedPair extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

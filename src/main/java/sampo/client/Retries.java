@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.net.RetryPolicy;
 import sampo.threads.Failures;
@@ -39,7 +40,8 @@ final class Retries {
   /// Whether the same request may succeed at another time.
   static boolean isRetryable(Throwable failure) {
     if (failure instanceof EtcdException refused) {
-      return RetryPolicy.CLIENT_RECIPE.isRetryable(refused.code(), refused.error());
+      return refused.error() == EtcdError.RESPONSE_LOST
+          || RetryPolicy.CLIENT_RECIPE.isRetryable(refused.code(), refused.error());
     }
     return failure instanceof ClientException.NoMemberReachable
         || failure instanceof ClientException.TimedOut

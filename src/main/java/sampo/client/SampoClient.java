@@ -417,8 +417,19 @@ public final class SampoClient implements AutoCloseable {
   /// @return fails as a write does, and with [ClientException.SessionEnded] if the answer came too
   ///   late
   public CompletionStage<Session> openSession(Duration ttl) {
-    var inner = new InnerClient(threads, settings, router, calls, watchRequests);
-    return deliver(inner.openLease(ttl).thenApply(keeper -> new Session(this, inner, keeper)));
+    return Session.openFor(this, inner(), ttl);
+  }
+
+  /// A session that is [AutoCloseable], that is replaced whenever it is lost, and whose callers
+  /// wait for each other. It opens in the background.
+  ///
+  /// @param ttl as for [#openSession]
+  public RenewingSession session(Duration ttl) {
+    return RenewingSession.start(this, inner(), ttl);
+  }
+
+  InnerClient inner() {
+    return new InnerClient(threads, settings, router, calls, watchRequests);
   }
 
   /// The leaders of an election, and each new value of a leader (`Observe`): first the present

@@ -1,36 +1,64 @@
 package sampo.client;
 
-import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.LeaseRevokeResponse;
 
 /// A lease that the client keeps alive, as `concurrency.Session` of etcd's Go client. Locks and
-/// leaderships belong to a session, and end with it. Thread-safe.
+/// leaderships belong to a session, and end with it. It has one caller for each name: a second one
+/// fails with [ClientException.AlreadyInQueue]. Thread-safe.
 ///
-/// A session ends when it is closed, when its lease is gone, or when no renewal has succeeded for
-/// nine tenths of its time to live, by the local monotonic clock ([System#nanoTime]). So its owner
-/// knows of the end before the lease can have expired at the members, and has the last tenth to
-/// stop its work. An ended session never comes back to life.
+/// A session ends when it or its client is closed, when its lease is gone, or when no renewal has
+/// succeeded for nine tenths of its time to live, by the local monotonic clock ([System#nanoTime]).
+/// So its owner knows of the end before the lease can have expired at the members, and has the last
+/// tenth to stop its work. An ended session never comes back to life.
 ///
 /// The clock cannot help an owner that checks the session, is suspended, and then writes to a
 /// resource. Nor does it run in a virtual machine that is suspended. The resource must therefore
-/// compare fencing tokens: it refuses a token that is lower than the highest it has seen.
-public final class Session {
+/// compare fencing tokens: it rejects a token that is lower than the highest it has seen.
+///
+/// This class cannot be [AutoCloseable], because its [#close] returns a stage. [RenewingSession]
+/// is.
+public final class Session extends Recipes {
 
-  private final SampoClient client;
-  private final InnerClient inner;
   private final LeaseKeeper keeper;
-  private final Set<ByteString> queues = ConcurrentHashMap.newKeySet();
+  private final SessionQueues queues = new SessionQueues();
+  private @Nullable CompletableFuture<LeaseRevokeResponse> revocation;
 
-  Session(SampoClient client, InnerClient inner, LeaseKeeper keeper) {
-    this.client = client;
-    this.inner = inner;
+  private Session(SampoClient client, InnerClient inner, LeaseKeeper keeper) {
+    super(client, inner);
     this.keeper = keeper;
+  }
+
+  /// Opens a session. The stage runs on the threads of the client.
+  static CompletionStage<Session> open(SampoClient client, InnerClient inner, Duration ttl) {
+    return inner
+        .openLease(ttl)
+        .thenApply(
+            keeper -> {
+              var session = new Session(client, inner, keeper);
+              keeper.ended().thenRun(inner.calls().atClose(keeper::end));
+              keeper.ended().thenRun(() -> session.queues.all().forEach(LockWaiter::sessionEnded));
+              return session;
+            });
+  }
+
+  /// Opens a session for the application, and closes it if the application cancels the stage.
+  static CompletionStage<Session> openFor(SampoClient client, InnerClient inner, Duration ttl) {
+    var stage = new CompletableFuture<Session>();
+    open(client, inner, ttl)
+        .whenCompleteAsync(
+            (session, failure) -> {
+              if (failure != null) {
+                stage.completeExceptionally(failure);
+              } else if (!stage.complete(session)) {
+                var unused = session.revoke();
+              }
+            },
+            inner.threads().callbacks());
+    return stage;
   }
 
   /// The id of the lease, for keys that shall be deleted when the session ends.
@@ -52,104 +80,61 @@ public final class Session {
   /// Completes when the session has ended. It never fails. After the process was suspended it may
   /// complete later than [#isAlive] changes.
   public CompletionStage<Void> ended() {
-    return client.deliver(keeper.ended());
-  }
-
-  /// Waits for a lock, in the order of arrival (`Lock` in etcd).
-  ///
-  /// Fails with [ClientException.NotFree], [ClientException.SessionEnded],
-  /// [ClientException.AlreadyInQueue], and with an [sampo.etcd.EtcdException] if the user may not
-  /// write the keys. While no member is reachable, it goes on trying.
-  ///
-  /// @param name the prefix of the keys, without the slash after it. Clients of etcd's Lock service
-  ///   and of etcd's Go client with the same name share the lock.
-  /// @param atMost the time to wait. To give up earlier, cancel the stage's
-  ///   [CompletionStage#toCompletableFuture].
-  public CompletionStage<HeldLock> lock(String name, Duration atMost) {
-    return lock(LockQueue.exclusive(name), atMost);
-  }
-
-  /// Waits for a lock that many readers can have at the same time, while no writer has it. In the
-  /// order of arrival: a reader also waits for a writer that waits already. Otherwise as [#lock].
-  ///
-  /// @param name not that of a lock or a semaphore
-  public CompletionStage<HeldLock> readLock(String name, Duration atMost) {
-    return lock(LockQueue.reader(name), atMost);
-  }
-
-  /// Waits for a lock that excludes all readers and writers; see [#readLock]. A session cannot turn
-  /// its read lock into a write lock: it releases the first, and reads again what it has read.
-  public CompletionStage<HeldLock> writeLock(String name, Duration atMost) {
-    return lock(LockQueue.writer(name), atMost);
-  }
-
-  /// Waits for one of several places. Otherwise as [#lock].
-  ///
-  /// The owners have different fencing tokens at the same time, so a resource cannot refuse the
-  /// lower ones. A transaction with [Transaction#ifHeld(HeldLock)] has an effect only while the
-  /// place is held.
-  ///
-  /// @param places the number of places, which is the same for all callers
-  /// @throws IllegalArgumentException if there are no places
-  public CompletionStage<HeldLock> semaphore(String name, int places, Duration atMost) {
-    return lock(LockQueue.semaphore(name, places), atMost);
-  }
-
-  private CompletionStage<HeldLock> lock(LockQueue queue, Duration atMost) {
-    return owned(
-        LockWaiter.first(inner, this, queue, ByteString.EMPTY, atMost),
-        place -> new HeldLock(client, place));
-  }
-
-  /// Waits until this session is the leader of an election (`Campaign` in etcd). It has the errors
-  /// and parameters of [#lock].
-  ///
-  /// @param value tells others about the leader, such as its address
-  public CompletionStage<Leadership> campaign(String name, ByteString value, Duration atMost) {
-    return owned(
-        LockWaiter.first(inner, this, LockQueue.exclusive(name), value, atMost),
-        place -> new Leadership(client, place));
-  }
-
-  /// Adds a queue to those of this session.
-  ///
-  /// @return false if it is one of them already
-  boolean enter(ByteString name) {
-    return queues.add(name);
-  }
-
-  void left(ByteString name) {
-    queues.remove(name);
+    return client().deliver(keeper.ended());
   }
 
   /// Ends the session, and revokes its lease. This deletes all keys of the lease, and so releases
-  /// all locks and leaderships.
+  /// all locks and leaderships. A second call is harmless, and so is one after the lease has ended.
   ///
-  /// @return fails as a write does; then the lease expires by itself
+  /// @return fails as a write does; then the lease expires automatically
   public CompletionStage<LeaseRevokeResponse> close() {
-    keeper.end();
-    return client.revokeLease(keeper.lease());
+    return client().deliver(revoke());
   }
 
-  /// Gives the first place in a queue to the caller, or leaves the queue if the caller has
-  /// cancelled.
-  private <T> CompletableFuture<T> owned(
-      CompletableFuture<LockWaiter> wait, Function<LockWaiter, T> owner) {
-    var answer = new CompletableFuture<T>();
-    var unused = answer.whenComplete((owned, failure) -> wait.cancel(false));
-    wait.whenComplete(
-        (place, failure) ->
-            inner
-                .threads()
-                .callbacks()
-                .execute(
-                    () -> {
-                      if (failure != null) {
-                        answer.completeExceptionally(failure);
-                      } else if (!answer.complete(owner.apply(place))) {
-                        place.giveUp();
-                      }
-                    }));
-    return answer;
+  /// As [#close], with a stage that runs on the threads of the client.
+  CompletableFuture<LeaseRevokeResponse> revoke() {
+    keeper.end();
+    synchronized (keeper) {
+      if (revocation == null || revocation.isCompletedExceptionally()) {
+        revocation = inner().revoke(lease()).toCompletableFuture();
+      }
+      return revocation;
+    }
+  }
+
+  @Override
+  void enqueue(LockCall<?> call) {
+    var place = new LockWaiter(this, call, call.queue());
+    place
+        .start()
+        .whenComplete(
+            (turn, failure) -> {
+              if (failure == null) {
+                call.succeed(place);
+              } else {
+                call.fail(failure);
+              }
+            });
+  }
+
+  SessionQueues queues() {
+    return queues;
+  }
+
+  /// Runs a step of the client when the session has ended.
+  void atEnd(Runnable step) {
+    keeper.ended().thenRun(step);
+  }
+
+  /// Ends the session because a member has said that its lease is gone.
+  void expire() {
+    keeper.end();
+  }
+
+  /// The failure of a call whose place has ended with the session.
+  ClientException endedFailure() {
+    return inner().calls().isClosed()
+        ? new ClientException.Closed()
+        : new ClientException.SessionEnded("the session has ended, and its place in the queue");
   }
 }

@@ -1,6 +1,8 @@
 package sampo.client;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.Compare;
@@ -21,6 +23,9 @@ import sampo.etcd.etcdserverpb.TxnResponse;
 ///     .run();   // getSucceeded() tells which part has run
 /// ```
 ///
+/// Each condition and operation on one key also has a form for the keys and values of a [KeySpace],
+/// and [#commit] decodes what those have read.
+///
 /// The members run all of it or nothing. For what this class does not have, change the request of
 /// [#toRequest]. Not thread-safe.
 public final class Transaction {
@@ -38,22 +43,43 @@ public final class Transaction {
     return ifCreated(utf8(key), 0);
   }
 
+  /// As [#ifAbsent(String)].
+  public <K> Transaction ifAbsent(KeySpace<K, ?> space, K key) {
+    return ifCreated(space.encode(key), 0);
+  }
+
   /// Requires that a key exists.
   public Transaction ifPresent(String key) {
+    return ifPresent(utf8(key));
+  }
+
+  /// As [#ifPresent(String)].
+  public <K> Transaction ifPresent(KeySpace<K, ?> space, K key) {
+    return ifPresent(space.encode(key));
+  }
+
+  private Transaction ifPresent(ByteString key) {
     return require(
-        utf8(key),
-        Compare.CompareTarget.CREATE,
-        Compare.CompareResult.GREATER,
-        Compare.newBuilder());
+        key, Compare.CompareTarget.CREATE, Compare.CompareResult.GREATER, Compare.newBuilder());
   }
 
   /// Requires that a key exists and has this value.
   public Transaction ifValue(String key, String value) {
+    return ifValue(utf8(key), utf8(value));
+  }
+
+  /// As [#ifValue(String, String)]. The members compare the encoded bytes.
+  public <K, V> Transaction ifValue(KeySpace<K, V> space, K key, V value) {
+    var encoded = space.request(key, value, 0);
+    return ifValue(encoded.getKey(), encoded.getValue());
+  }
+
+  private Transaction ifValue(ByteString key, ByteString value) {
     return require(
-        utf8(key),
+        key,
         Compare.CompareTarget.VALUE,
         Compare.CompareResult.EQUAL,
-        Compare.newBuilder().setValue(utf8(value)));
+        Compare.newBuilder().setValue(value));
   }
 
   /// Requires that a key was put last at this revision, and so has not changed since then.
@@ -70,6 +96,11 @@ public final class Transaction {
         Compare.CompareTarget.MOD,
         Compare.CompareResult.EQUAL,
         Compare.newBuilder().setModRevision(revision));
+  }
+
+  /// As [#ifRevision(String, long)], with the revision of a [KeySpace.Entry].
+  public <K> Transaction ifRevision(KeySpace<K, ?> space, K key, long revision) {
+    return ifRevision(space.encode(key), revision);
   }
 
   /// Requires that a lock is still held, whatever the clocks say.
@@ -120,6 +151,16 @@ public final class Transaction {
   }
 
   /// Writes a key.
+  public <K, V> Transaction put(KeySpace<K, V> space, K key, V value) {
+    return put(space.request(key, value, 0));
+  }
+
+  /// Writes a key that is deleted when a session ends.
+  public <K, V> Transaction put(KeySpace<K, V> space, K key, V value, Session owner) {
+    return put(space.request(key, value, owner.lease()));
+  }
+
+  /// Writes a key.
   public Transaction put(PutRequest put) {
     return add(RequestOp.newBuilder().setRequestPut(put));
   }
@@ -133,6 +174,16 @@ public final class Transaction {
   public Transaction delete(ByteString key) {
     var delete = DeleteRangeRequest.newBuilder().setKey(key);
     return add(RequestOp.newBuilder().setRequestDeleteRange(delete));
+  }
+
+  /// Deletes a key.
+  public <K> Transaction delete(KeySpace<K, ?> space, K key) {
+    return delete(space.encode(key));
+  }
+
+  /// Reads a key, for [Result#get] and [Result#entry].
+  public <K> Transaction get(KeySpace<K, ?> space, K key) {
+    return get(RangeRequest.newBuilder().setKey(space.encode(key)).build());
   }
 
   /// Reads a key.
@@ -175,6 +226,60 @@ public final class Transaction {
   /// Runs the transaction, as [SampoClient#txn].
   public CompletionStage<TxnResponse> run() {
     return client.txn(toRequest());
+  }
+
+  /// As [#run], with a result that decodes the keys that were read.
+  public CompletionStage<Result> commit() {
+    var sent = toRequest();
+    return client.txn(sent).thenApply(response -> new Result(sent, response));
+  }
+
+  /// The outcome of a transaction.
+  public static final class Result {
+    private final List<RequestOp> operations;
+    private final TxnResponse response;
+
+    private Result(TxnRequest request, TxnResponse response) {
+      this.operations =
+          response.getSucceeded() ? request.getSuccessList() : request.getFailureList();
+      this.response = response;
+    }
+
+    /// Whether all conditions held.
+    public boolean succeeded() {
+      return response.getSucceeded();
+    }
+
+    /// The revision of the store after the transaction, which is that of its writes.
+    public long revision() {
+      return response.getHeader().getRevision();
+    }
+
+    /// The response of etcd's API.
+    public TxnResponse response() {
+      return response;
+    }
+
+    /// The value of [#entry].
+    public <K, V> Optional<V> get(KeySpace<K, V> space, K key) {
+      return entry(space, key).map(KeySpace.Entry::value);
+    }
+
+    /// The result of the last [Transaction#get(KeySpace, Object)] of a key.
+    ///
+    /// @return empty if the key did not exist
+    /// @throws IllegalArgumentException if the operations that have run did not read the key
+    public <K, V> Optional<KeySpace.Entry<V>> entry(KeySpace<K, V> space, K key) {
+      var read = RangeRequest.newBuilder().setKey(space.encode(key)).build();
+      int index = operations.lastIndexOf(RequestOp.newBuilder().setRequestRange(read).build());
+      if (index < 0) {
+        throw new IllegalArgumentException(
+            "the transaction has not read \"%s\": add get(space, key) %s otherwise()"
+                .formatted(read.getKey().toStringUtf8(), succeeded() ? "before" : "after"));
+      }
+      var found = response.getResponses(index).getResponseRange();
+      return found.getKvsList().stream().findFirst().map(space::entryOf);
+    }
   }
 
   private static ByteString utf8(String text) {

@@ -11,9 +11,12 @@
 /// | [KeySpace], [Codec], [MalformedPair] | keys and values of the application's types |
 /// | [Transaction], [Counter] | conditions and operations that run together; a shared number |
 /// | [RequestObserver] | metrics and traces of the requests |
-/// | [Session], [HeldLock], [Leadership] | a lease that is kept alive, and what a session can own |
+/// | [Session], [RenewingSession] | a lease that is kept alive; a series of them |
+/// | [Recipes], [HeldLock], [Leadership] | what a session can own |
+/// | `KeyUpdates` | combines the concurrent updates of a key |
 /// | `InnerClient` | the requests of sessions and of their locks |
 /// | `LeaseKeeper` | the renewals of a session, and its end by the local clock |
+/// | `LockCall`, `SessionQueues` | one call of a recipe; all those of a session |
 /// | `LockWaiter`, `LockQueue`, `Candidates` | the keys of locks, semaphores and elections |
 /// | `ClientCalls` | the requests in flight and their limits |
 /// | `ClientCall` | one request in flight, with its retries and its timeout |

@@ -152,6 +152,40 @@ final class SessionTest {
   }
 
   @Test
+  void aLockThatNoMemberGrantsIsNotReportedAsTakenAndLeavesNoKey() throws Exception {
+    var session = session();
+    get(client.put("registers", "the writer"));
+    member.guard =
+        ask -> {
+          if (ask.kind() == AskProtocol.Kind.TXN) {
+            member.serveWithoutAnswer(ask);
+          }
+          return ask.kind() != AskProtocol.Kind.TXN;
+        };
+    var tried = session.tryLock("job");
+    var timed = session.lock("other", Duration.ZERO);
+    assertThat(RecipeRules.failureOf(tried))
+        .isInstanceOfAny(ClientException.TimedOut.class, ClientException.OutcomeUnknown.class);
+    assertThat(RecipeRules.failureOf(timed))
+        .isInstanceOf(ClientException.NotFree.class)
+        .hasMessageContaining("no member could grant it")
+        .hasCauseInstanceOf(ClientException.class);
+    member.guard = _ -> true;
+    RecipeRules.await(() -> session.queues().all().findAny().isEmpty());
+    assertThat(keysOf("job") + keysOf("other")).isZero();
+  }
+
+  @Test
+  void aSessionThatNobodyWaitsForAnyMoreIsClosed() {
+    var cancelled = new CompletableFuture<Void>();
+    member.guard = _ -> cancelled.thenApply(_ -> true).join();
+    var patient = client.withTimeout(LONG);
+    assertThat(patient.openSession(LONG).toCompletableFuture().cancel(false)).isTrue();
+    cancelled.complete(null);
+    RecipeRules.await(() -> member.count(AskProtocol.Kind.LEASE_REVOKE) > 0);
+  }
+
+  @Test
   void clientsOfTheLockServiceShareTheLock() throws Exception {
     var caller = Caller.inside(Runnable::run);
     var locks = member.services().locks();
@@ -205,7 +239,7 @@ final class SessionTest {
   }
 
   private static void awaitLeft(Session session) {
-    Awaitility.await().until(() -> session.enter(bytes("job")));
+    Awaitility.await().until(() -> session.queues().all().findAny().isEmpty());
   }
 
   @Test

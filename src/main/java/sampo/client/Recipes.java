@@ -1,0 +1,160 @@
+package sampo.client;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/// The locks, semaphores and elections of a [Session] or a [RenewingSession]. Thread-safe.
+///
+/// - Calls are granted in the order of their arrival at the members.
+/// - Recipes on one name exclude each other. Only readers share a name, and the owners of a
+///   semaphore with the same number of places.
+/// - A name is the prefix of keys, without the slash after it. Clients of etcd's Lock service and
+///   of etcd's Go client with the same name share the lock. As there, a lock, a write lock and an
+///   election wait for *every* older key below `NAME/`, so keep other keys and names out of it.
+/// - `atMost` bounds the wait for other owners, and may have any length. With zero or less, a call
+///   gets a lock that is free. While no member responds, a call retries until both `atMost` and the
+///   timeout of a request are over.
+/// - To give up earlier, cancel the stage's [CompletionStage#toCompletableFuture]. A call that
+///   fails or is cancelled leaves the queue.
+///
+/// The stages fail with [ClientException.NotFree], [ClientException.SessionEnded],
+/// [ClientException.Closed], and with an [sampo.etcd.EtcdException] if the user may not read and
+/// write the keys. Those of a [Session] also fail with [ClientException.AlreadyInQueue].
+public abstract sealed class Recipes permits Session, RenewingSession {
+
+  private static final Duration NO_LIMIT = ChronoUnit.FOREVER.getDuration();
+
+  private final SampoClient client;
+  private final InnerClient inner;
+
+  Recipes(SampoClient client, InnerClient inner) {
+    this.client = client;
+    this.inner = inner;
+  }
+
+  /// Gives a call a place in its queue, and in the end its outcome.
+  abstract void enqueue(LockCall<?> call);
+
+  final SampoClient client() {
+    return client;
+  }
+
+  final InnerClient inner() {
+    return inner;
+  }
+
+  /// Waits for a lock that has one owner (`Lock` in etcd).
+  public CompletionStage<HeldLock> lock(String name, Duration atMost) {
+    return lock(LockQueue.exclusive(name), atMost);
+  }
+
+  /// As [#lock(String, Duration)], without a time limit.
+  public CompletionStage<HeldLock> lock(String name) {
+    return lock(name, NO_LIMIT);
+  }
+
+  /// Gets a lock if it is free, without waiting for other owners.
+  ///
+  /// @return empty if another caller has the lock or waits for it, also one of this session. If no
+  ///   member says so within the timeout of a request, the stage fails as a request does.
+  public CompletionStage<Optional<HeldLock>> tryLock(String name) {
+    return call(
+        LockQueue.exclusive(name),
+        ByteString.EMPTY,
+        Duration.ZERO,
+        place -> Optional.of(new HeldLock(client, place)),
+        Recipes::emptyIfTaken);
+  }
+
+  private static CompletableFuture<Optional<HeldLock>> emptyIfTaken(Throwable failure) {
+    if (failure instanceof ClientException.NotFree && failure.getCause() != null) {
+      return CompletableFuture.failedFuture(failure.getCause());
+    }
+    return failure instanceof ClientException.NotFree
+            || failure instanceof ClientException.AlreadyInQueue
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : CompletableFuture.failedFuture(failure);
+  }
+
+  /// Waits for a lock that many readers can have at the same time, while no writer has it. A reader
+  /// also waits for a writer that waits already.
+  public CompletionStage<HeldLock> readLock(String name, Duration atMost) {
+    return lock(LockQueue.reader(name), atMost);
+  }
+
+  /// As [#readLock(String, Duration)], without a time limit.
+  public CompletionStage<HeldLock> readLock(String name) {
+    return readLock(name, NO_LIMIT);
+  }
+
+  /// Waits for a lock that excludes all readers and writers. An owner cannot turn its read lock
+  /// into a write lock: it releases the first, and reads again what it has read.
+  public CompletionStage<HeldLock> writeLock(String name, Duration atMost) {
+    return lock(LockQueue.writer(name), atMost);
+  }
+
+  /// As [#writeLock(String, Duration)], without a time limit.
+  public CompletionStage<HeldLock> writeLock(String name) {
+    return writeLock(name, NO_LIMIT);
+  }
+
+  /// Waits for one of several places.
+  ///
+  /// The owners have different fencing tokens at the same time, so a resource cannot reject the
+  /// lower ones. A transaction with [Transaction#ifHeld(HeldLock)] has an effect only while the
+  /// place is held.
+  ///
+  /// @param places the number of places. Callers with different numbers exclude each other.
+  /// @throws IllegalArgumentException if there are no places
+  public CompletionStage<HeldLock> semaphore(String name, int places, Duration atMost) {
+    return lock(LockQueue.semaphore(name, places), atMost);
+  }
+
+  /// As [#semaphore(String, int, Duration)], without a time limit.
+  public CompletionStage<HeldLock> semaphore(String name, int places) {
+    return semaphore(name, places, NO_LIMIT);
+  }
+
+  /// Waits until the caller is the leader of an election (`Campaign` in etcd).
+  ///
+  /// @param value tells others about the leader, such as its address
+  public CompletionStage<Leadership> campaign(String name, ByteString value, Duration atMost) {
+    return call(
+        LockQueue.exclusive(name),
+        value,
+        atMost,
+        place -> new Leadership(client, place),
+        CompletableFuture::failedFuture);
+  }
+
+  /// As [#campaign(String, ByteString, Duration)], without a time limit.
+  public CompletionStage<Leadership> campaign(String name, ByteString value) {
+    return campaign(name, value, NO_LIMIT);
+  }
+
+  private CompletionStage<HeldLock> lock(LockQueue queue, Duration atMost) {
+    return call(
+        queue,
+        ByteString.EMPTY,
+        atMost,
+        place -> new HeldLock(client, place),
+        CompletableFuture::failedFuture);
+  }
+
+  private <T> CompletionStage<T> call(
+      LockQueue queue,
+      ByteString value,
+      Duration atMost,
+      Function<LockWaiter, T> granted,
+      Function<Throwable, CompletableFuture<T>> failed) {
+    var call = new LockCall<>(inner, queue, value, atMost, granted, failed);
+    var stage = call.start();
+    enqueue(call);
+    return stage;
+  }
+}

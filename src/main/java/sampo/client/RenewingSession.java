@@ -1,0 +1,243 @@
+package sampo.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.threads.Failures;
+
+/// A [Session] that is replaced by a new one whenever it is lost, and that all threads of an
+/// application can share; see [SampoClient#session]. Thread-safe.
+///
+/// ```java
+/// try (var session = client.session(Duration.ofSeconds(15));
+///     var lock = session.lock("job").toCompletableFuture().join()) {
+///   storage.write(report, lock.fencingToken());
+/// }
+/// ```
+///
+/// - Each call of a recipe has its own key, so callers wait for each other as those of different
+///   sessions do. Locks are not reentrant: an owner that asks for its lock again waits for itself.
+/// - The locks and leaderships of a lost session stay lost, and [HeldLock#lost] tells their owners.
+///   Its lease is left to expire, so that they have the time to stop.
+/// - Calls that wait go on in the next session, at the end of their queue.
+public final class RenewingSession extends Recipes implements AutoCloseable {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
+
+  /// The time between two attempts to open a session that no caller waits for.
+  private static final Duration BACKOFF = Duration.ofSeconds(1);
+
+  private final Duration ttl;
+  private final AtomicLong calls = new AtomicLong();
+
+  /// Guards the fields below. Nothing that completes a stage runs under it.
+  private final Object state = new Object();
+
+  private final List<Consumer<Session>> listeners = new ArrayList<>();
+  private @Nullable Session latest;
+  private @Nullable CompletableFuture<Session> opening;
+  private boolean isBackingOff;
+  private boolean isClosed;
+
+  private RenewingSession(SampoClient client, InnerClient inner, Duration ttl) {
+    super(client, inner);
+    this.ttl = Objects.requireNonNull(ttl, "ttl");
+  }
+
+  static RenewingSession start(SampoClient client, InnerClient inner, Duration ttl) {
+    var renewing = new RenewingSession(client, inner, ttl);
+    renewing.renew();
+    return renewing;
+  }
+
+  /// The session that is alive, or else the next one; for keys that shall end with it.
+  ///
+  /// @return fails as [SampoClient#openSession] does, and with [ClientException.SessionEnded] after
+  ///   [#close]
+  public CompletionStage<Session> current() {
+    return client().deliver(session());
+  }
+
+  /// Whether a session is alive at present.
+  public boolean isAlive() {
+    var session = latest();
+    return session != null && session.isAlive();
+  }
+
+  /// Calls a listener once with the session that is alive, and once with each later one, on the
+  /// threads for callbacks. It can put the keys again that a lost session has taken with it.
+  public void onOpen(Consumer<Session> listener) {
+    Objects.requireNonNull(listener, "listener");
+    Session session;
+    synchronized (state) {
+      listeners.add(listener);
+      session = latest;
+    }
+    if (session != null && session.isAlive()) {
+      tell(listener, session);
+    }
+  }
+
+  /// Ends the session and the calls that wait, and opens no other. Blocks until the lease is
+  /// revoked, at most for the timeout of a request; after that the lease expires automatically. It
+  /// throws nothing, and a second call is harmless.
+  @Override
+  public void close() {
+    end().join();
+  }
+
+  /// As [#close], without blocking. The stage never fails.
+  public CompletionStage<Void> closeAsync() {
+    return client().deliver(end());
+  }
+
+  private CompletableFuture<Void> end() {
+    Session session;
+    CompletableFuture<Session> awaited;
+    synchronized (state) {
+      isClosed = true;
+      session = latest;
+      awaited = opening;
+    }
+    if (awaited != null) {
+      awaited.completeExceptionally(closed());
+    }
+    return session == null
+        ? CompletableFuture.completedFuture(null)
+        : session.revoke().handle((revoked, failure) -> null);
+  }
+
+  private static ClientException closed() {
+    return new ClientException.SessionEnded("the session is closed");
+  }
+
+  private @Nullable Session latest() {
+    synchronized (state) {
+      return latest;
+    }
+  }
+
+  /// The session that is alive, or the outcome of one attempt to open one, which callers share.
+  private CompletionStage<Session> session() {
+    var known = latest();
+    boolean isAlive = known != null && known.isAlive();
+    var next = new CompletableFuture<Session>();
+    synchronized (state) {
+      if (isClosed) {
+        return CompletableFuture.failedFuture(closed());
+      } else if (latest != null && (isAlive || latest != known)) {
+        return CompletableFuture.completedFuture(latest);
+      } else if (opening != null) {
+        return opening;
+      }
+      opening = next;
+    }
+    Session.open(client(), inner(), ttl)
+        .whenComplete(
+            (session, failure) -> {
+              if (failure == null) {
+                opened(session, next);
+              } else {
+                notOpened(Failures.cause(failure), next);
+              }
+            });
+    return next;
+  }
+
+  private void opened(Session session, CompletableFuture<Session> awaited) {
+    boolean isWanted;
+    List<Consumer<Session>> told;
+    synchronized (state) {
+      opening = null;
+      isWanted = !isClosed;
+      latest = isWanted ? session : latest;
+      told = List.copyOf(listeners);
+    }
+    if (isWanted) {
+      told.forEach(listener -> tell(listener, session));
+      awaited.complete(session);
+      session.atEnd(this::renew);
+    } else {
+      var unused = session.revoke();
+    }
+  }
+
+  private void notOpened(Throwable failure, CompletableFuture<Session> awaited) {
+    boolean hasTimer;
+    synchronized (state) {
+      opening = null;
+      hasTimer = isBackingOff;
+      isBackingOff = true;
+    }
+    awaited.completeExceptionally(failure);
+    if (!hasTimer && !isOver()) {
+      inner().countDown(BACKOFF).thenRun(this::endBackoff);
+    }
+  }
+
+  private void endBackoff() {
+    synchronized (state) {
+      isBackingOff = false;
+    }
+    renew();
+  }
+
+  private void renew() {
+    var unused = session();
+  }
+
+  private boolean isOver() {
+    synchronized (state) {
+      return isClosed || inner().calls().isClosed();
+    }
+  }
+
+  private void tell(Consumer<Session> listener, Session session) {
+    CompletableFuture.runAsync(() -> listener.accept(session), inner().threads().callbacks())
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                LOGGER.warn("a listener of a renewing session has failed", Failures.cause(failure));
+              }
+            });
+  }
+
+  @Override
+  void enqueue(LockCall<?> call) {
+    if (!call.isOpen()) {
+      return;
+    }
+    session()
+        .thenCompose(
+            session -> {
+              var place =
+                  new LockWaiter(session, call, call.queue().forCall(calls.incrementAndGet()));
+              return place.start().thenRun(() -> call.succeed(place));
+            })
+        .whenComplete(
+            (granted, failure) -> {
+              if (failure != null) {
+                retry(call, Failures.cause(failure));
+              }
+            });
+  }
+
+  private void retry(LockCall<?> call, Throwable failure) {
+    if (!(failure instanceof ClientException.SessionEnded) && !Retries.isRetryable(failure)) {
+      call.fail(failure);
+    } else if (isOver()) {
+      call.fail(inner().calls().isClosed() ? new ClientException.Closed() : closed());
+    } else {
+      call.retriesAfter(failure);
+      inner().pause().thenRun(() -> enqueue(call));
+    }
+  }
+}
