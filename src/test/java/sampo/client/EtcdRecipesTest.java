@@ -46,5 +46,4 @@ final class EtcdRecipesTest extends RecipeRules {
       }
     }
   }
-
 }

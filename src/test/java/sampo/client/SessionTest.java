@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sampo.api.ask.AskProtocol;
@@ -45,6 +46,12 @@ final class SessionTest {
               Duration.ofSeconds(1),
               Duration.ofMillis(10),
               100));
+
+  /// On a busy machine the first request takes longer than the timeout of this client.
+  @BeforeEach
+  void connect() {
+    RecipeRules.await(() -> get(client.put("first", "").handle((_, failure) -> failure == null)));
+  }
 
   @AfterEach
   void stop() {
@@ -154,7 +161,6 @@ final class SessionTest {
   @Test
   void aLockThatNoMemberGrantsIsNotReportedAsTakenAndLeavesNoKey() throws Exception {
     var session = session();
-    get(client.put("registers", "the writer"));
     member.guard =
         ask -> {
           if (ask.kind() == AskProtocol.Kind.TXN) {
