@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import sampo.api.gateway.Gateway;
 import sampo.api.http.Request;
-import sampo.memory.MemoryBudget;
+import sampo.memory.ClientMemory;
+import sampo.service.request.Permissions;
 
 /// The JSON bodies of unary calls. The first byte of an input chooses the path.
 final class JsonBodies implements Target.Reader {
@@ -31,7 +32,7 @@ final class JsonBodies implements Target.Reader {
 
   private final Gateway gateway =
       new Gateway(
-          new EmptyAnswers(), Runnable::run, 4 << 20, new MemoryBudget(() -> Long.MAX_VALUE));
+          new EmptyAnswers(), Runnable::run, 4 << 20, ClientMemory.unlimited(), Permissions.open());
 
   @Override
   public void read(byte[] input) throws Exception {

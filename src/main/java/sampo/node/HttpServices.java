@@ -81,7 +81,9 @@ final class HttpServices implements AutoCloseable {
             maxMessageBytes,
             inFlight,
             untilEnded(member.bulkReads()));
-    var gateway = new Gateway(inside.channel(), jsonReader, limits.maxBodyBytes(), memory.calls());
+    var gateway =
+        new Gateway(
+            inside.channel(), jsonReader, limits.maxBodyBytes(), memory, member.permissions());
     var site = new HttpConnections.Site(gateway.below(routes), gateway, access);
     return new HttpServices(
         new HttpConnections(site, limits, memory), observing, inside, jsonReader);

@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import sampo.api.ClientAddress;
+import sampo.service.request.Caller;
 
 /// Converts the headers of an HTTP request to the metadata of a gRPC call.
 final class CallHeaders {
@@ -39,6 +40,13 @@ final class CallHeaders {
     metadata.discardAll(CLIENT);
     metadata.put(CLIENT, http.get(ClientAddress.HEADER, ""));
     return metadata;
+  }
+
+  /// The sender of a request, as the services will see it.
+  static Caller caller(HttpHeaders http) {
+    var metadata = of(http);
+    return new Caller(Runnable::run, new Caller.Credentials(metadata.get(TOKEN), null))
+        .from(ClientAddress.parse(metadata.get(CLIENT)));
   }
 
   private static String token(String authorization) {

@@ -22,7 +22,8 @@ import sampo.api.http.Request;
 import sampo.api.http.Response;
 import sampo.api.http.Routes;
 import sampo.api.http.StreamEndpoint;
-import sampo.memory.MemoryBudget;
+import sampo.memory.ClientMemory;
+import sampo.service.request.Permissions;
 
 /// The JSON gateway: serves all paths below `/v3/`.
 public final class Gateway implements Endpoint, StreamEndpoint {
@@ -34,10 +35,14 @@ public final class Gateway implements Endpoint, StreamEndpoint {
   /// millisecond.
   static final int INLINE_BYTES = 16 << 10;
 
+  /// A request up to this size needs no memory for large requests, as over gRPC.
+  private static final int UNCLAIMED_BYTES = 64 << 10;
+
   private final Channel services;
   private final Executor readers;
   private final int maxMessageBytes;
-  private final MemoryBudget memory;
+  private final ClientMemory memory;
+  private final Permissions permissions;
 
   /// @param services the channel to the gRPC services of the member; its callbacks run on threads
   ///   that may block
@@ -45,7 +50,14 @@ public final class Gateway implements Endpoint, StreamEndpoint {
   ///   wait.
   /// @param maxMessageBytes size limit of a message of a stream, in JSON
   /// @param memory the memory of clients
-  public Gateway(Channel services, Executor readers, int maxMessageBytes, MemoryBudget memory) {
+  /// @param permissions tells the user in whose share a large request waits
+  public Gateway(
+      Channel services,
+      Executor readers,
+      int maxMessageBytes,
+      ClientMemory memory,
+      Permissions permissions) {
+    this.permissions = permissions;
     this.memory = memory;
     this.services = services;
     this.readers = readers;
@@ -91,7 +103,8 @@ public final class Gateway implements Endpoint, StreamEndpoint {
       Method<Q, R> method, Request head, Outbound answer) {
     var call =
         channel(CallHeaders.of(head.headers())).newCall(method.descriptor(), CallOptions.DEFAULT);
-    var stream = new GatewayStream<>(method, call, answer, readers, maxMessageBytes, memory);
+    var stream =
+        new GatewayStream<>(method, call, answer, readers, maxMessageBytes, memory.calls());
     stream.start();
     return stream;
   }
@@ -103,6 +116,23 @@ public final class Gateway implements Endpoint, StreamEndpoint {
       begin(method, request, response);
       return response.future();
     }
+    Runnable read = () -> beginLater(method, request, response);
+    if (request.body().length <= UNCLAIMED_BYTES || method.mayWaitWithoutLimit()) {
+      read.run();
+      return response.future();
+    }
+    // As over gRPC, large requests wait here, so that they do not overfill the queue of proposals.
+    var flow = CallHeaders.caller(request.headers()).flow(permissions);
+    var claim = memory.requests().budget().claim(request.body().length, flow, read);
+    var _ = response.future().whenComplete((_, _) -> claim.release());
+    if (claim.isImmediate()) {
+      read.run();
+    }
+    return response.future();
+  }
+
+  private <Q extends Message, R extends Message> void beginLater(
+      Method<Q, R> method, Request request, UnaryResponse<R> response) {
     try {
       CompletableFuture.runAsync(() -> begin(method, request, response), readers)
           .exceptionally(
@@ -110,9 +140,8 @@ public final class Gateway implements Endpoint, StreamEndpoint {
                 response.onError(broken);
                 return null;
               });
-      return response.future();
     } catch (RejectedExecutionException stopping) {
-      return refuse(Status.UNAVAILABLE.withDescription("the member stops"));
+      response.onError(Status.UNAVAILABLE.withDescription("the member stops").asException());
     }
   }
 

@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import sampo.etcd.v3electionpb.ElectionGrpc;
+import sampo.etcd.v3lockpb.LockGrpc;
 
 /// A method of the gRPC API.
 ///
@@ -25,6 +27,12 @@ record Method<Q extends Message, R extends Message>(MethodDescriptor<Q, R> descr
 
   boolean isStream() {
     return descriptor.getType() != MethodType.UNARY;
+  }
+
+  /// Whether a call waits for other clients, and so must not hold what they need.
+  boolean mayWaitWithoutLimit() {
+    return descriptor.equals(LockGrpc.getLockMethod())
+        || descriptor.equals(ElectionGrpc.getCampaignMethod());
   }
 
   boolean takesStream() {

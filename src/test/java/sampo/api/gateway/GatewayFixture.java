@@ -39,6 +39,7 @@ import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.memory.ClientMemory;
+import sampo.service.request.Permissions;
 
 /// The gateway on a real socket, with streaming services that the test controls.
 final class GatewayFixture implements AutoCloseable {
@@ -76,7 +77,7 @@ final class GatewayFixture implements AutoCloseable {
     services = InProcessChannelBuilder.forName(name).executor(answers).build();
     var limits = new HttpLimits(8192, 8192, 1 << 20, Duration.ofSeconds(1), Duration.ofMinutes(1));
     var memory = ClientMemory.unlimited();
-    var gateway = new Gateway(services, answers, limits.maxBodyBytes(), memory.calls());
+    var gateway = new Gateway(services, answers, limits.maxBodyBytes(), memory, Permissions.open());
     connections =
         new HttpConnections(
             new HttpConnections.Site(gateway, gateway, AccessRules.OPEN), limits, memory);

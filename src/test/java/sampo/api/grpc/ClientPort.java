@@ -128,7 +128,11 @@ public final class ClientPort implements AutoCloseable {
     var memory = context.memory();
     var gateway =
         new Gateway(
-            inProcess.channel(), context.bulkReads(), limits.maxBodyBytes(), memory.calls());
+            inProcess.channel(),
+            context.bulkReads(),
+            limits.maxBodyBytes(),
+            memory,
+            context.permissions());
     var page =
         new Dashboard(
             context, member.services(), new DashboardSettings(true, false, List.of()), reports);
