@@ -236,15 +236,16 @@ port_owner() {
 
 # Sends an HTTP request to 127.0.0.1 and prints the body of the response. Fails after SECONDS.
 #
-#   http_send SECONDS PORT METHOD PATH [JSON]
+#   http_send SECONDS PORT METHOD PATH [JSON [HEADER]]
 http_send() {
   timeout "$1" bash -c '
     exec 3<>"/dev/tcp/127.0.0.1/$0" || exit 1
     printf "%s %s HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n" "$1" "$2" >&3
+    [[ -z $4 ]] || printf "%s\r\n" "$4" >&3
     [[ -z $3 ]] || printf "Content-Type: application/json\r\nContent-Length: %s\r\n" "${#3}" >&3
     printf "\r\n%s" "$3" >&3
     while IFS= read -r line <&3 && [[ $line != $'"'\r'"' ]]; do :; done
-    cat <&3' "${@:2:3}" "${5:-}" 2>/dev/null
+    cat <&3' "${@:2:3}" "${5:-}" "${6:-}" 2>/dev/null
 }
 
 http_get() { http_send 2 "$1" GET "$2"; }

@@ -3,10 +3,10 @@ package actors.exchange;
 import actors.peers.PeerMessage;
 import actors.peers.Peers;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -44,6 +44,9 @@ public final class ReportExchange {
   /// A larger report would not fit into one message.
   private static final int MAX_BYTES = 1 << 20;
 
+  /// The most questions of a member that one report responds to. Further ones are dropped.
+  private static final int MAX_WAITING = 16;
+
   private static final Logger LOGGER = LoggerFactory.getLogger(ReportExchange.class);
 
   /// The messages of this actor.
@@ -75,8 +78,8 @@ public final class ReportExchange {
   public record Ask(MemberId member, String name, CompletableFuture<ByteString> answer)
       implements Local {}
 
-  /// The report for `question` is ready.
-  private record Created(ReportQuestion question, ByteString json) implements Local {}
+  /// A report is ready.
+  private record Created(Work work, ByteString json) implements Local {}
 
   /// The surroundings of this actor.
   ///
@@ -98,7 +101,9 @@ public final class ReportExchange {
   private final Context context;
   private final Consumer<Message> self;
   private final Map<Long, Ask> asked = new HashMap<>();
-  private final Set<Work> inProgress = new HashSet<>();
+
+  /// The ids of the questions that wait for each report.
+  private final Map<Work, List<Long>> inProgress = new HashMap<>();
 
   /// @param self sends a message to this actor, from any thread
   ReportExchange(Context context, Consumer<Message> self) {
@@ -146,14 +151,22 @@ public final class ReportExchange {
     }
   }
 
-  /// Creates one report of each name at a time for a member, however often it asks.
+  /// Creates one report of each name at a time for a member, however often it asks. Questions that
+  /// arrive meanwhile get the same report: without a response, this member would count as down.
   private void onQuestion(ReportQuestion question) {
     var work = new Work(question.from(), question.name());
-    if (!context.others().test(question.from()) || !inProgress.add(work)) {
+    if (!context.others().test(question.from())) {
+      return;
+    }
+    var waiting = inProgress.computeIfAbsent(work, _ -> new ArrayList<>());
+    if (waiting.size() < MAX_WAITING) {
+      waiting.add(question.askId());
+    }
+    if (waiting.size() > 1) {
       return;
     }
     try {
-      context.readers().execute(() -> self.accept(new Created(question, report(question.name()))));
+      context.readers().execute(() -> self.accept(new Created(work, report(work.name()))));
     } catch (RejectedExecutionException stopping) {
       inProgress.remove(work);
     }
@@ -170,10 +183,10 @@ public final class ReportExchange {
   }
 
   private void onCreated(Created created) {
-    var question = created.question();
-    inProgress.remove(new Work(question.from(), question.name()));
-    context
-        .peers()
-        .tell(question.from(), new ReportAnswer(context.self(), question.askId(), created.json()));
+    var work = created.work();
+    for (long id : inProgress.getOrDefault(work, List.of())) {
+      context.peers().tell(work.asker(), new ReportAnswer(context.self(), id, created.json()));
+    }
+    inProgress.remove(work);
   }
 }

@@ -143,6 +143,16 @@ public enum EtcdError {
   /// ErrGRPCAuthFailed: an Authenticate with a wrong name or password.
   AUTH_FAILED(
       Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
+  /// A stale login with a wrong name or password (no constant in etcd).
+  STALE_AUTH_FAILED(
+      Code.UNAVAILABLE,
+      "etcdserver: authentication failed, invalid user ID or password; this member has no leader,"
+          + " and may lack the latest passwords"),
+  /// A stale login of a user who may not monitor (no constant in etcd).
+  STALE_AUTH_DENIED(
+      Code.UNAVAILABLE,
+      "etcdserver: no leader: until this member has one, only users with the role root or the"
+          + " permission sampo:monitor can log in"),
   /// ErrGRPCPermissionNotGiven: a RoleGrantPermission without a permission.
   PERMISSION_NOT_GIVEN(Code.INVALID_ARGUMENT, "etcdserver: permission not given"),
   /// ErrGRPCPermissionDenied: a request that the roles of the user do not allow.

@@ -17,12 +17,16 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Compares the answers of all members, and finds what no member can see alone.
+/// Compares the reports of all members, and finds what no member can see alone. `sampo doctor` and
+/// the web page both show its [Result].
 public final class ClusterDiagnosis {
 
   /// Ends the reason for the silence of a member that runs, but serves no reports.
   public static final String NO_REPORTS =
       "has no reports: it is an etcd, an older Sampo, or sampo.dashboard is off";
+
+  /// Begins the reason for the silence of a member that responds, but rejects the request.
+  public static final String REJECTS = "rejects the request: ";
 
   private static final Duration CLOCKS = Duration.ofSeconds(1);
 
@@ -33,6 +37,10 @@ public final class ClusterDiagnosis {
   ///
   /// @param clockMillis by how much its clock is ahead of that of this machine
   public record Answer(Health health, long clockMillis) {}
+
+  /// @param members the number of members that have responded
+  /// @param stale whether one of them has no leader, so that its report may be stale
+  public record Result(int members, boolean stale, List<Finding> findings) {}
 
   private final List<Answer> answers;
   private final Map<String, String> silent;
@@ -45,21 +53,40 @@ public final class ClusterDiagnosis {
     this.silent = new TreeMap<>(silent);
   }
 
+  /// By how much the clock of a member is at least ahead (or behind, if negative), so that a slow
+  /// response is not taken for a wrong clock. All times are in milliseconds since 1970.
+  ///
+  /// @param reported the time in its report
+  /// @param began when the request was sent
+  /// @param ended when the response arrived
+  public static long clockMillis(long reported, long began, long ended) {
+    return reported - Math.clamp(reported, began, Math.max(began, ended));
+  }
+
   /// All findings, those of the members included, those that need action first.
   ///
   /// @param silent why other members did not answer, by their names
-  public static List<Finding> of(List<Answer> answers, Map<String, String> silent) {
+  /// @param production whether to add what a production cluster lacks
+  public static Result result(
+      List<Answer> answers, Map<String, String> silent, boolean production) {
     var cluster = new ClusterDiagnosis(answers, silent);
     answers.forEach(answer -> cluster.findings.addAll(answer.health.findings()));
     cluster.losses();
+    cluster.spareMember(production);
     cluster.membership();
     cluster.links();
     cluster.clocks();
     cluster.lag();
     cluster.versions();
     cluster.settings();
+    var setup = new SetupDiagnosis(cluster.members().toList());
+    cluster.findings.addAll(setup.secrets());
+    if (production) {
+      cluster.findings.addAll(setup.production());
+    }
     cluster.findings.sort(Comparator.comparing(Finding::severity).thenComparing(Finding::member));
-    return cluster.findings;
+    boolean stale = cluster.members().anyMatch(member -> member.leader() == null);
+    return new Result(answers.size(), stale, cluster.findings);
   }
 
   private void add(
@@ -72,21 +99,77 @@ public final class ClusterDiagnosis {
   }
 
   private void losses() {
+    Stream.concat(silent.keySet().stream(), members().map(Health::member))
+        .filter(this::isLockedOut)
+        .forEach(
+            name ->
+                add(
+                    "member-locked-out",
+                    warning,
+                    name,
+                    "It runs, but the other members that respond cannot connect to it. Do not"
+                        + " replace it: give all members the same peer secret, or certificates of"
+                        + " the same CA, or repair the network between their peer URLs. Their logs"
+                        + " name the cause.",
+                    memberList()));
     silent.forEach(
-        (name, reason) ->
+        (name, reason) -> {
+          if (!isLockedOut(name)) {
             add(
                 "member-down",
                 warning,
                 name,
-                "It does not answer: " + reason + ". Start it, or replace it if it is lost.",
-                "sampo member list -w table"));
+                reason.startsWith(REJECTS)
+                    ? "It runs, but " + reason + ". Look at its log."
+                    : "It does not answer: " + reason + ". Start it, or replace it if it is lost.",
+                memberList());
+          }
+        });
+  }
+
+  /// The command that lists the members, also without a quorum.
+  private String memberList() {
+    return members().anyMatch(member -> member.leader() != null)
+        ? "sampo member list -w table"
+        : "sampo member list --consistency=s -w table";
+  }
+
+  /// Whether a member runs without a leader, and none of the others that respond hears it.
+  private boolean isLockedOut(String name) {
+    var others = members().filter(member -> !member.member().equals(name)).toList();
+    boolean runs =
+        members().anyMatch(member -> member.member().equals(name) && member.leader() == null)
+            || silent.getOrDefault(name, "").startsWith(REJECTS)
+            || others.stream().anyMatch(other -> names(other, failedHandshakes(other), name));
+    return runs
+        && !others.isEmpty()
+        && others.stream()
+            .allMatch(
+                other ->
+                    names(other, other.silent(), name)
+                        || names(other, failedHandshakes(other), name));
+  }
+
+  private static List<String> failedHandshakes(Health member) {
+    var setup = member.setup();
+    return setup == null ? List.of() : setup.failedHandshakes();
+  }
+
+  /// Whether one of the ids in a report is that of the member with this name.
+  private static boolean names(Health report, List<String> ids, String name) {
+    return ids.stream().anyMatch(id -> id.equals(name) || name.equals(report.members().get(id)));
+  }
+
+  private void spareMember(boolean production) {
     int voters = members().mapToInt(member -> member.voters().size()).max().orElse(0);
-    long up = members().filter(member -> member.voters().contains(member.id())).count();
+    var responding = members().filter(member -> member.voters().contains(member.id())).toList();
+    long connected = responding.stream().filter(member -> !isLockedOut(member.member())).count();
+    long up = responding.isEmpty() ? 0 : Math.max(1, connected);
     int quorum = voters / 2 + 1;
     if (voters == 1) {
       add(
           "single-member",
-          info,
+          production ? warning : info,
           "",
           "The cluster has one member, so nobody takes over when it fails. Add two.",
           "sampo member add NAME URL");
@@ -99,7 +182,7 @@ public final class ClusterDiagnosis {
               ? "%d of %d voters answer, and writes need %d.".formatted(up, voters, quorum)
               : "One more loss stops the cluster: %d of %d voters answer, and writes need %d."
                   .formatted(up, voters, quorum),
-          voters == 2 ? "sampo member add NAME URL" : "sampo member list -w table");
+          voters == 2 ? "sampo member add NAME URL" : memberList());
     }
   }
 

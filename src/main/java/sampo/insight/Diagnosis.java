@@ -253,6 +253,16 @@ public final class Diagnosis {
     }
   }
 
+  /// @param reason why the member cannot use its current certificate, key or secret
+  public void tlsFiles(String reason) {
+    add(
+        "tls-files",
+        warning,
+        "It cannot use its changed TLS files, and would not start again: %s. Repair them before a restart."
+            .formatted(reason),
+        "");
+  }
+
   /// @param watcher the address of the client that is farthest behind
   public void watcher(String watcher, long revisions) {
     if (revisions > WATCH_LAG) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param voters the ids of those that vote
 /// @param silent the ids of those that this member does not hear
 /// @param settings those that should be the same at all members, by the names of their flags
+/// @param setup null in the report of Sampo 0.2.0
 public record Health(
     String member,
     String id,
@@ -30,4 +31,21 @@ public record Health(
     List<String> voters,
     List<String> silent,
     Map<String, String> settings,
-    List<Finding> findings) {}
+    List<Finding> findings,
+    @Nullable Setup setup) {
+
+  /// How a member is protected.
+  ///
+  /// @param clientTls whether it serves TLS, and plaintext only to its own machine
+  /// @param peerTls whether a process needs a secret or a certificate to connect to its peer port
+  /// @param secrets the fingerprints of its peer secrets, first the presented one
+  /// @param failedHandshakes the ids of the members that run, but to which TLS rejects connections
+  public record Setup(
+      boolean authentication,
+      boolean clientTls,
+      boolean peerTls,
+      boolean compaction,
+      boolean backups,
+      List<String> secrets,
+      List<String> failedHandshakes) {}
+}

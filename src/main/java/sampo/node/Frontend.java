@@ -338,6 +338,7 @@ public final class Frontend {
         .with("automatic compaction", compaction::tick)
         .with("the alarm of the quota", () -> quota.tick(requests))
         .with("the end of stalled snapshots", () -> services.maintenance().tick(System.nanoTime()))
+        .with("the logins without a leader", () -> services.auth().tick(System.nanoTime()))
         .with("the removal of this member", () -> endIfRemoved(core, self));
   }
 

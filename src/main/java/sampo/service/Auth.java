@@ -78,6 +78,8 @@ import sampo.threads.Failures;
 ///    the entry.
 /// 4. If users or roles changed after step 1, the proposal fails with AUTH_OLD_REVISION, and
 ///    everything is repeated.
+///
+/// A request with `allow_stale` does not wait for a leader: see [StaleLogins].
 public final class Auth {
 
   /// How often Authenticate runs its steps at most.
@@ -94,12 +96,26 @@ public final class Auth {
   private final RaftRequests raftRequests;
   private final Passwords passwords;
   private final Headers headers;
+  private final StaleLogins staleLogins;
 
   public Auth(MemberContext member, RaftRequests raftRequests, Passwords passwords) {
     this.member = member;
     this.raftRequests = raftRequests;
     this.passwords = passwords;
     this.headers = new Headers(member);
+    this.staleLogins =
+        new StaleLogins(
+            member.permissions(),
+            member::hasLeader,
+            member.limits().electionTimeout(),
+            headers::now);
+  }
+
+  /// Notes whether this member has a leader. Must be called several times a second, by one thread.
+  ///
+  /// @param nowNanos in [System#nanoTime] units
+  public void tick(long nowNanos) {
+    staleLogins.tick(nowNanos);
   }
 
   // -- auth as a whole
@@ -143,11 +159,13 @@ public final class Auth {
       AuthenticateRequest request, Caller caller) {
     var ended = new AtomicBoolean();
     var flow = caller.flow(member.permissions());
+    Function<@Nullable User, CompletableFuture<Boolean>> isRight =
+        user -> passwords.isRight(user, request.getPassword(), flow, ended::get);
     var response =
-        authenticate(
-            request,
-            user -> passwords.isRight(user, request.getPassword(), flow, ended::get),
-            MAX_ATTEMPTS);
+        request.getAllowStale()
+            ? staleLogins.login(
+                request.getName(), isRight, () -> authenticate(request, isRight, MAX_ATTEMPTS))
+            : authenticate(request, isRight, MAX_ATTEMPTS);
     var _ = response.whenComplete((_, _) -> ended.set(true));
     return response;
   }

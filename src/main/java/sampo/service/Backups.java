@@ -31,7 +31,8 @@ import sampo.state.backup.EtcdBackup;
 /// writes the bytes of all messages to a file. The last message contains the SHA-256 digest of all
 /// bytes before it.
 ///
-/// 1. The client must have the role root, and keep it until the backup ends.
+/// 1. The client must have the role root, and keep it until the backup ends. Its login may be
+///    stale.
 /// 2. At most [#MAX_CONCURRENT] backups run at the same time; further ones fail with
 ///    TOO_MANY_REQUESTS.
 /// 3. A [Pump] reads the store and sends the messages at the speed of the client.
@@ -82,6 +83,10 @@ final class Backups {
     return new Stream(caller, Pump.of(client, caller, member, true));
   }
 
+  private static void requireRoot(AccessCheck check) {
+    check.allowingStale().requireRoot();
+  }
+
   private final class Stream implements RequestListener<SnapshotRequest> {
     private final Caller caller;
     private final Pump<SnapshotResponse> pump;
@@ -103,9 +108,13 @@ final class Backups {
         return;
       }
       asked = true;
+      if (!member.hasLeader() && !member.permissions().isAhead(caller, member.views())) {
+        begin(null); // checks the permission too, and does not wait for a leader to reject it
+        return;
+      }
       var _ =
           raftRequests
-              .admit(caller, AccessCheck::requireRoot, CompletableFuture::completedFuture)
+              .admit(caller, Backups::requireRoot, CompletableFuture::completedFuture)
               .whenComplete((_, refused) -> caller.thread().execute(() -> begin(refused)));
     }
 
@@ -124,7 +133,7 @@ final class Backups {
       Messages messages;
       try {
         messages =
-            new Messages(this, member.permissions().admitStream(caller, AccessCheck::requireRoot));
+            new Messages(this, member.permissions().admitStream(caller, Backups::requireRoot));
       } catch (RuntimeException broken) {
         permits.release();
         pump.fail(broken);

@@ -120,7 +120,10 @@ public final class Maintenance {
   public CompletableFuture<StatusResponse> status(Caller caller) {
     var read =
         new DeferredRead<>(
-            () -> member.permissions().read(caller, AccessCheck::requireUser, this::status),
+            () ->
+                member
+                    .permissions()
+                    .read(caller, check -> check.allowingStale().requireUser(), this::status),
             Runnable::run);
     if (member.permissions().isAhead(caller, member.views())) {
       return raftRequests.read(read);

@@ -95,7 +95,9 @@ public final class Members {
   public CompletableFuture<MemberListResponse> list(MemberListRequest request, Caller caller) {
     var read =
         new DeferredRead<>(
-            () -> permissions.read(caller, AccessCheck::requireUser, this::response),
+            () ->
+                permissions.read(
+                    caller, check -> check.allowingStale().requireUser(), this::response),
             caller.thread());
     if (request.getLinearizable() || permissions.isAhead(caller, member.views())) {
       return raftRequests.read(read);

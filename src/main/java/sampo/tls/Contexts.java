@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// @param server for connections that others open to this member
 /// @param client for connections that this member opens
 /// @param expiry when the server's certificate expires
-record Contexts(SSLContext server, SSLContext client, Instant expiry) {
+/// @param fingerprints those of the secrets in the order of their lines; empty for certificates
+record Contexts(SSLContext server, SSLContext client, Instant expiry, List<String> fingerprints) {
 
   /// The contents of the files at one moment.
   record FileContents(Map<Path, byte[]> bytes) {
@@ -84,7 +85,8 @@ record Contexts(SSLContext server, SSLContext client, Instant expiry) {
           skipsVerification
               ? new InsecureTrust()
               : trust(files.trusted(), files.revoked(), read, names);
-      return new Contexts(context(ofServer, trust), context(ofClient, trust), ofServer.expiry());
+      return new Contexts(
+          context(ofServer, trust), context(ofClient, trust), ofServer.expiry(), List.of());
     } catch (GeneralSecurityException unusable) {
       throw new InvalidTls("%s: %s".formatted(files.certificate(), unusable.getMessage()));
     }

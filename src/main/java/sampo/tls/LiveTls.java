@@ -44,7 +44,7 @@ public final class LiveTls implements AutoCloseable {
   private final Worker reloader;
   private final ExecutorService handshakes;
   private Contexts.FileContents lastRead;
-  private String lastError = "";
+  private volatile String lastError = "";
   private volatile Contexts contexts;
 
   private LiveTls(
@@ -92,6 +92,7 @@ public final class LiveTls implements AutoCloseable {
       String side, TlsSettings settings, Path folder, List<String> hosts, Options options) {
     var material = material(settings, folder, hosts);
     var tls = new LiveTls(side, settings, material, options, InstantSource.system());
+    tls.logSecrets();
     tls.watchFiles(options.reloadInterval());
     return tls;
   }
@@ -121,6 +122,7 @@ public final class LiveTls implements AutoCloseable {
         contexts = material.load().apply(read);
         lastRead = read;
         LOGGER.info("{} certificates read again, valid until {}", side, contexts.expiry());
+        logSecrets();
       }
       lastError = "";
     } catch (InvalidTls unusable) {
@@ -130,6 +132,23 @@ public final class LiveTls implements AutoCloseable {
       }
       lastError = error;
     }
+  }
+
+  private void logSecrets() {
+    var all = secretFingerprints();
+    if (!all.isEmpty()) {
+      LOGGER.info("{} secret: presents {}, accepts {}", side, all.get(0), String.join(" ", all));
+    }
+  }
+
+  /// The fingerprints of the accepted secrets, first the presented one; empty for certificates.
+  public List<String> secretFingerprints() {
+    return contexts.fingerprints();
+  }
+
+  /// Why the current files cannot be used, so that a restart would fail; empty if they can.
+  public String reloadFailure() {
+    return lastError;
   }
 
   /// Creates the engine for a connection that was opened to this member.

@@ -41,6 +41,12 @@ final class SecretFile {
         : meant;
   }
 
+  /// The secrets as their author meant them, which are the same for all encodings of a file.
+  static List<String> meant(byte[] content) {
+    var meant = lines(text(content));
+    return secrets(content).containsAll(meant) ? meant : secrets(content);
+  }
+
   /// Whether the shown keys differ from those of the same file in plain UTF-8.
   static boolean changesKeys(byte[] content) {
     return !secrets(content).equals(secrets(text(content).getBytes(UTF_8)));

@@ -3,6 +3,8 @@ package sampo.tls;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -33,7 +35,8 @@ import org.slf4j.LoggerFactory;
 /// computed from it.
 ///
 /// Every process that connects learns the public key, and could try secrets against it. So a secret
-/// must be long and random; nothing slows such an attack down.
+/// must be long and random; nothing slows such an attack down. The fingerprint of a secret is
+/// computed from that public key alone, so it tells less than a connection attempt.
 public final class SharedSecret {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SharedSecret.class);
@@ -117,6 +120,23 @@ public final class SharedSecret {
             .formatted(file, SecretFile.MIN_CHARACTERS));
   }
 
+  private static List<String> fingerprints(List<Line> lines, byte[] content) {
+    return SecretFile.meant(content).stream()
+        .flatMap(secret -> lines.stream().filter(line -> secret.equals(line.secret())))
+        .map(line -> fingerprint(line.members()))
+        .distinct()
+        .toList();
+  }
+
+  /// The first 24 bits of the SHA-256 of a public key, in hexadecimal.
+  private static String fingerprint(PublicKey key) {
+    try {
+      return HEX.formatHex(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), 0, 3);
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new AssertionError("every Java platform has SHA-256", impossible);
+    }
+  }
+
   /// @throws InvalidTls if the file has no secret or one that is too short
   static Contexts contexts(Path file, byte[] content) {
     var lines = secrets(file, content).stream().map(line -> Line.of(file, line)).toList();
@@ -141,7 +161,7 @@ public final class SharedSecret {
           new Credentials(List.of(certificate), shown.own().getPrivate()).keyManagers(),
           new TrustManager[] {trust},
           null);
-      return new Contexts(context, context, SecretKeys.EXPIRY);
+      return new Contexts(context, context, SecretKeys.EXPIRY, fingerprints(lines, content));
     } catch (GeneralSecurityException | OperatorCreationException unusable) {
       throw new InvalidTls("%s: %s".formatted(file, unusable.getMessage()));
     }

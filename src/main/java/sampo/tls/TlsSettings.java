@@ -42,7 +42,7 @@ public record TlsSettings(
 
   /// Whether a client must present a certificate: always if there is a CA to verify it (etcd:
   /// "Transport security model").
-  boolean requiresClientCertificate() {
+  public boolean requiresClientCertificate() {
     return source instanceof CertificateSource.Secret
         || (source instanceof CertificateSource.Files files
             && (clientCertAuth || files.trusted() != null));

@@ -57,7 +57,8 @@ final class ReportExchangeTest {
     assertThat(reads).hasSize(1);
     reads.remove().run();
     exchange.receive(own.remove());
-    assertThat(sent).containsExactly(new ReportAnswer(ONE, 1, JSON));
+    assertThat(sent)
+        .containsExactly(new ReportAnswer(ONE, 1, JSON), new ReportAnswer(ONE, 2, JSON));
     exchange.receive(new ReportQuestion(TWO, 3, "load"));
     assertThat(reads).hasSize(1);
   }

@@ -37,7 +37,8 @@ final class UndoCluster implements AutoCloseable {
     endpoints.add(endpoint);
   }
 
-  /// Starts members in this JVM. `DIR` in a flag stands for [#directory].
+  /// Starts members in this JVM. `DIR` in a flag stands for [#directory], and `MEMBER` for the
+  /// name.
   UndoCluster(int size, String... more) throws IOException, InterruptedException {
     var own =
         List.of(more).stream().map(flag -> flag.replace("DIR", directory.toString())).toList();
@@ -46,7 +47,12 @@ final class UndoCluster implements AutoCloseable {
             .mapToObj(
                 i ->
                     new MemberFlags(
-                        "m" + i, directory.resolve("m" + i), Ports.free(), Ports.free(), "", own))
+                        "m" + i,
+                        directory.resolve("m" + i),
+                        Ports.free(),
+                        Ports.free(),
+                        "",
+                        own.stream().map(flag -> flag.replace("MEMBER", "m" + i)).toList()))
             .toList();
     var peers =
         members.stream()

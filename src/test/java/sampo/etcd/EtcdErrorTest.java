@@ -54,6 +54,8 @@ class EtcdErrorTest {
           EtcdError.DELETES_TOO_MUCH,
           EtcdError.TOO_MUCH_AUTH_OR_ALARMS,
           EtcdError.RESPONSE_LOST,
+          EtcdError.STALE_AUTH_FAILED,
+          EtcdError.STALE_AUTH_DENIED,
           EtcdError.WRITE_FORGOTTEN,
           EtcdError.ENTRY_REFUSED);
 

@@ -6,8 +6,12 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import sampo.insight.ClusterDiagnosis.Answer;
 import sampo.insight.Finding.Severity;
 
@@ -111,12 +115,12 @@ final class DiagnosisTest {
 
   @Test
   void membersThatAgreeHaveNoFindings() {
-    assertThat(ClusterDiagnosis.of(List.of(member(1), member(2), member(3)), Map.of())).isEmpty();
+    assertThat(findings(List.of(member(1), member(2), member(3)), Map.of())).isEmpty();
   }
 
   @Test
   void oneMoreLossIsForeseen() {
-    assertThat(ClusterDiagnosis.of(List.of(member(1), member(2)), Map.of("m3", "refused")))
+    assertThat(findings(List.of(member(1), member(2)), Map.of("m3", "refused")))
         .extracting(Finding::id)
         .containsExactlyInAnyOrder("member-down", "no-spare-member");
   }
@@ -140,12 +144,61 @@ final class DiagnosisTest {
                 VOTERS,
                 List.of("1"),
                 Map.of("quota-backend-bytes", "7"),
-                List.of()),
+                List.of(),
+                null),
             5000);
-    assertThat(ClusterDiagnosis.of(List.of(member(1), member(2), other), Map.of()))
+    assertThat(findings(List.of(member(1), member(2), other), Map.of()))
         .extracting(Finding::id)
         .containsExactlyInAnyOrder(
             "members-differ", "leaders-differ", "link-down", "clocks-differ", "settings-differ");
+  }
+
+  /// The first letter of each member is the secret that it presents.
+  @ParameterizedTest
+  @CsvSource({
+    "a a a, ''",
+    "ab a a, peer-secret-rotation",
+    "ba ab ab, peer-secret-rotation",
+    "b ba ba, peer-secret-rotation",
+    "ba ab a, peer-secrets-differ",
+    "b ba ab, peer-secrets-differ",
+    "b b a, peer-secrets-differ"
+  })
+  void onlyARotationThatWouldLockAMemberOutIsCritical(String files, String expected) {
+    var members =
+        Stream.of(files.split(" ", -1))
+            .map(file -> List.of(file.split("", file.length())))
+            .map(secrets -> new Health.Setup(true, true, true, true, true, secrets, List.of()))
+            .toList();
+    var answers = IntStream.range(0, 3).mapToObj(i -> member(i + 1, "0.3.0", members.get(i)));
+    assertThat(ClusterDiagnosis.result(answers.toList(), Map.of(), true).findings())
+        .extracting(Finding::id)
+        .isEqualTo(expected.isEmpty() ? List.of() : List.of(expected));
+  }
+
+  @Test
+  void productionNamesTheMembersThatLackSomething() {
+    var all = new Health.Setup(true, true, true, true, true, List.of(), List.of());
+    var few = new Health.Setup(true, true, false, true, false, List.of(), List.of());
+    var members = List.of(member(1, "0.3.0", all), member(2, "0.3.0", few), member(3));
+    assertThat(ClusterDiagnosis.result(members, Map.of(), true).findings())
+        .satisfiesExactly(
+            peers -> assertThat(peers.text()).contains("the peer port of m2 can pose"),
+            old -> assertThat(old.id() + " " + old.member()).isEqualTo("setup-unknown m3"));
+  }
+
+  @Test
+  void aMemberThatRejectsTheRequestIsNotToBeReplaced() {
+    var silent = Map.of("m3", ClusterDiagnosis.REJECTS + "permission denied");
+    assertThat(findings(List.of(member(1), member(2)), silent))
+        .anyMatch(one -> one.text().startsWith("It runs, but rejects"))
+        .noneMatch(one -> one.text().contains("replace"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 0", "9000, 0", "400, -600", "9700, 700"})
+  void aSlowResponseIsNoWrongClock(long reported, long offset) {
+    assertThat(ClusterDiagnosis.clockMillis(reported, 1000, 9000)).isEqualTo(offset);
   }
 
   private static final List<String> VOTERS = List.of("1", "2", "3");
@@ -153,14 +206,14 @@ final class DiagnosisTest {
   @Test
   void anUnfinishedUpgradeIsFound() {
     var mixed = List.of(member(1, "0.3.0"), member(2, "0.3.1"), member(3, null));
-    assertThat(ClusterDiagnosis.of(mixed, Map.of()))
+    assertThat(findings(mixed, Map.of()))
         .singleElement()
         .extracting(Finding::text)
         .isEqualTo(
             "The members run different releases: m1: 0.3.0, m2: 0.3.1, m3: 0.2.0. Finish the"
                 + " upgrade.");
     var first = Map.of("m3", "127.0.0.1:1 " + ClusterDiagnosis.NO_REPORTS);
-    assertThat(ClusterDiagnosis.of(List.of(member(1), member(2)), first))
+    assertThat(findings(List.of(member(1), member(2)), first))
         .extracting(Finding::id)
         .contains("versions-differ");
   }
@@ -168,11 +221,15 @@ final class DiagnosisTest {
   @Test
   void theOrderOfTheResponsesChangesNoFinding() {
     var shuffled = List.of(member(3, null), member(1, "0.3.0"), member(2, null));
-    assertThat(ClusterDiagnosis.of(shuffled, Map.of()))
+    assertThat(findings(shuffled, Map.of()))
         .singleElement()
         .extracting(Finding::text)
         .asString()
         .contains("m1: 0.3.0, m2 and m3: 0.2.0");
+  }
+
+  private static List<Finding> findings(List<Answer> answers, Map<String, String> silent) {
+    return ClusterDiagnosis.result(answers, silent, false).findings();
   }
 
   private static Answer member(int number) {
@@ -180,6 +237,11 @@ final class DiagnosisTest {
   }
 
   private static Answer member(int number, @Nullable String sampoVersion) {
+    return member(number, sampoVersion, null);
+  }
+
+  private static Answer member(
+      int number, @Nullable String sampoVersion, Health.@Nullable Setup setup) {
     var health =
         new Health(
             "m" + number,
@@ -196,7 +258,8 @@ final class DiagnosisTest {
             VOTERS,
             List.of(),
             Map.of("quota-backend-bytes", "2147483648"),
-            List.of());
+            List.of(),
+            setup);
     return new Answer(health, number);
   }
 }

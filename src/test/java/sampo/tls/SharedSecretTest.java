@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -104,6 +105,27 @@ final class SharedSecretTest {
     connect(member, released);
     connect(released, member);
     assertRefused(member, open("other", '\uFEFF' + OTHER));
+  }
+
+  @Test
+  void aFingerprintTellsLessThanTheHandshake() throws Exception {
+    var member = open("member", SECRET, OTHER);
+    var client = open("client", SECRET).clientEngine("10.0.0.1", 1);
+    LiveTlsTest.handshake(member.serverEngine(), client);
+    byte[] shown = client.getSession().getPeerCertificates()[0].getPublicKey().getEncoded();
+    assertThat(member.secretFingerprints())
+        .containsExactly(
+            HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(shown), 0, 3),
+            open("other", OTHER).secretFingerprints().getFirst())
+        .doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void fingerprintsDoNotDependOnTheEncoding(Charset charset) throws IOException {
+    byte[] content = ('\uFEFF' + SECRET + "\r\n" + OTHER).getBytes(charset);
+    assertThat(opened(Files.write(folder.resolve("saved"), content)).secretFingerprints())
+        .isEqualTo(open("clean", SECRET, OTHER).secretFingerprints());
   }
 
   /// A certificate of one's own making shows no secret.

@@ -11,7 +11,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import sampo.api.ClientAddress;
@@ -25,7 +24,6 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.service.request.Caller;
 import sampo.service.request.MemberContext;
-import sampo.state.auth.AccessCheck;
 
 /// The web page of a member, and the requests by which it gets its data. The requests have the
 /// permissions of the user whose token is in their `Authorization` header. They are audited, but do
@@ -35,9 +33,6 @@ public final class Dashboard {
   private static final String PAGE = "/dashboard";
   private static final String FILES = "/dashboard/";
   private static final String API = "/dashboard/api/";
-
-  /// How long another member may take for its report.
-  private static final long TIMEOUT_SECONDS = 3;
 
   private final MemberContext member;
   private final MemberServices services;
@@ -75,6 +70,7 @@ public final class Dashboard {
             operation("login", session::login),
             operation("session", (_, caller) -> session.describe(caller)),
             operation("members", (_, caller) -> now(members(caller))),
+            operation("findings", new Findings(member, services.members()::list, reports)::all),
             operation("tree", keys::tree),
             operation("search", keys::search),
             operation("deleted", keys::deleted),
@@ -164,7 +160,7 @@ public final class Dashboard {
         .permissions()
         .read(
             caller,
-            AccessCheck::requireUser,
+            Reports.Readers.USERS::check,
             () -> {
               var all = new JsonArray();
               services.members().list().forEach(one -> all.add(json(one)));
@@ -190,20 +186,33 @@ public final class Dashboard {
     if (report == null) {
       throw new Refusal(HttpResponseStatus.NOT_FOUND, "There is no report " + name + ".");
     }
-    var whose = request.first("member");
+    boolean isRoot =
+        member
+            .permissions()
+            .read(
+                caller,
+                report.readers()::check,
+                () -> member.permissions().of(caller).allowingStale().isRoot());
+    return content(name, report, request.first("member"))
+        .thenApply(
+            json -> {
+              if (!isRoot) {
+                report.redaction().accept(json);
+              }
+              return json;
+            });
+  }
+
+  private CompletionStage<JsonElement> content(String name, Reports.Report report, String whose) {
     long id = whose.isEmpty() ? member.memberId() : Long.parseUnsignedLong(whose, 16);
     if (id == member.memberId()) {
-      return now(member.permissions().read(caller, report.readers()::check, report.content()));
+      return now(report.content().get());
     }
-    member.permissions().read(caller, report.readers()::check, () -> name);
     if (services.members().list().stream().noneMatch(one -> one.getID() == id)) {
       throw new Refusal(HttpResponseStatus.NOT_FOUND, "There is no member " + whose + ".");
     }
     return reports
-        .others()
-        .ask(id, name)
-        .toCompletableFuture()
-        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        .of(id, name)
         .handle(
             (json, failure) -> {
               if (failure != null) {

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import sampo.state.auth.AccessCheck;
@@ -18,12 +20,17 @@ public final class Reports {
   public enum Readers {
     /// Everybody who is logged in.
     USERS,
-    /// The users with the role root, because the report names keys and clients.
+    /// The users who may monitor, because the report names clients and prefixes of keys.
+    MONITORS,
+    /// The users with the role root, because the report names keys or locations.
     ROOT;
 
-    void check(AccessCheck check) {
+    /// Reports are about one member, so a stale login may read them.
+    void check(AccessCheck any) {
+      var check = any.allowingStale();
       switch (this) {
         case USERS -> check.requireUser();
+        case MONITORS -> check.requireMonitor();
         case ROOT -> check.requireRoot();
       }
     }
@@ -37,7 +44,11 @@ public final class Reports {
   }
 
   /// @param content called on a thread for bulk reads
-  record Report(Readers readers, Supplier<JsonElement> content) {}
+  /// @param redaction removes what only the role root may see, also from the reports of others
+  record Report(Readers readers, Supplier<JsonElement> content, Consumer<JsonElement> redaction) {}
+
+  /// How long another member may take for its report.
+  private static final long TIMEOUT_SECONDS = 3;
 
   private final Map<String, Report> byName = new ConcurrentHashMap<>();
   private volatile Others others = (_, _) -> CompletableFuture.completedFuture(ByteString.EMPTY);
@@ -49,7 +60,18 @@ public final class Reports {
   ///   block for up to 2 seconds
   /// @throws IllegalArgumentException if the name is taken
   public Reports with(String name, Readers readers, Supplier<JsonElement> content) {
-    if (byName.putIfAbsent(name, new Report(readers, content)) != null) {
+    return with(name, readers, content, _ -> {});
+  }
+
+  /// Adds a report with details that only the role root may see.
+  ///
+  /// @param redaction removes them from the JSON, for all other readers
+  public Reports with(
+      String name,
+      Readers readers,
+      Supplier<JsonElement> content,
+      Consumer<JsonElement> redaction) {
+    if (byName.putIfAbsent(name, new Report(readers, content, redaction)) != null) {
       throw new IllegalArgumentException("two reports with the name " + name);
     }
     return this;
@@ -68,6 +90,14 @@ public final class Reports {
   /// The access to the reports of the other members.
   public Others others() {
     return others;
+  }
+
+  /// The JSON of a report of another member; empty if it has none. Fails after a timeout.
+  CompletableFuture<ByteString> of(long member, String name) {
+    return others
+        .ask(member, name)
+        .toCompletableFuture()
+        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /// The JSON of a report, for another member, which has checked who may read it; empty if there is

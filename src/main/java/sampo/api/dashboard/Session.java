@@ -9,7 +9,6 @@ import sampo.api.Interceptor;
 import sampo.api.MemberServices;
 import sampo.api.http.Request;
 import sampo.config.SampoVersion;
-import sampo.etcd.EtcdException;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.etcdserverpb.AuthRoleGetRequest;
@@ -18,8 +17,8 @@ import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.service.Auth;
 import sampo.service.request.Caller;
 import sampo.service.request.MemberContext;
-import sampo.state.auth.AccessCheck;
 import sampo.state.auth.Principal;
+import sampo.state.auth.StaleTokens;
 
 /// The user of the page, and what this user may do.
 final class Session {
@@ -48,6 +47,7 @@ final class Session {
         AuthenticateRequest.newBuilder()
             .setName(KeyValues.text(credentials, "name"))
             .setPassword(KeyValues.text(credentials, "password"))
+            .setAllowStale(true)
             .build();
     return interceptor
         .call("Authenticate", login, caller, false, auth::authenticate)
@@ -55,6 +55,7 @@ final class Session {
             done -> {
               var json = new JsonObject();
               json.addProperty("token", done.getToken());
+              json.addProperty("stale", StaleTokens.isStale(done.getToken()));
               return json;
             });
   }
@@ -68,26 +69,22 @@ final class Session {
     json.addProperty("editable", isEditable());
     if (!member.permissions().areEnforced()) {
       json.addProperty("root", true);
+      json.addProperty("monitor", true);
       return CompletableFuture.completedFuture(json);
     }
-    var check = member.permissions().of(caller);
+    var login = member.permissions().of(caller);
+    var check = login.allowingStale();
     check.requireUser();
-    boolean root = isRoot(check);
+    boolean root = check.isRoot();
+    boolean stale = login.principal() instanceof Principal.Stale;
     json.addProperty("root", root);
+    json.addProperty("monitor", check.mayMonitor());
+    json.addProperty("stale", stale);
     if (!(check.principal() instanceof Principal.Named(var name, var _))) {
       return CompletableFuture.completedFuture(json);
     }
     json.addProperty("user", name);
-    return root ? CompletableFuture.completedFuture(json) : withRanges(json, name, caller);
-  }
-
-  private static boolean isRoot(AccessCheck check) {
-    try {
-      check.requireRoot();
-      return true;
-    } catch (EtcdException denied) {
-      return false;
-    }
+    return root || stale ? CompletableFuture.completedFuture(json) : withRanges(json, name, caller);
   }
 
   /// Adds the keys that a user may read, with which the tree of keys begins, and those that the

@@ -66,16 +66,23 @@ public final class EndpointCommand {
     /// @return the exit code
     abstract int print(List<Targets.Target> asked, List<CompletableFuture<A>> answers);
 
+    /// Whether the command also works at members without a leader.
+    boolean allowsStale() {
+      return false;
+    }
+
     @Override
     public final Integer call() {
-      try (Connection cluster = options.connect();
+      try (Connection cluster = allowsStale() ? options.connectAllowingStale() : options.connect();
           var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-        var asked = targets.of(cluster, options);
+        var asked =
+            allowsStale() ? targets.allowingStale(cluster, options) : targets.of(cluster, options);
         var answers =
             asked.stream()
                 .map(one -> CompletableFuture.supplyAsync(() -> ask(cluster, one), threads))
                 .toList();
         answers.forEach(answer -> answer.handle((_, _) -> true).join());
+        options.warnIfStale(cluster, asked.stream().map(Targets.Target::address).toList());
         return print(asked, answers);
       }
     }
@@ -184,6 +191,11 @@ public final class EndpointCommand {
             + " downgrade target version, downgrade enabled."
       })
   static final class Status extends OfEach<StatusResponse> {
+    @Override
+    boolean allowsStale() {
+      return true;
+    }
+
     @Override
     StatusResponse ask(Connection cluster, Targets.Target target) {
       return cluster.at(

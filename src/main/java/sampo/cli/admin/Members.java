@@ -58,9 +58,11 @@ public class Members implements Callable<Integer>, Tabular {
           CommandFailed.UNSUPPORTED,
           "unknown consistency flag \"%s\": use l or s".formatted(consistency));
     }
-    var request = MemberListRequest.newBuilder().setLinearizable(consistency.equals("l")).build();
-    try (Connection cluster = options.connect()) {
+    boolean linearizable = consistency.equals("l");
+    var request = MemberListRequest.newBuilder().setLinearizable(linearizable).build();
+    try (Connection cluster = linearizable ? options.connect() : options.connectAllowingStale()) {
       var response = cluster.read(ClusterGrpc.getMemberListMethod(), request);
+      options.warnIfStale(cluster, cluster.endpoints());
       options.print(list(response, isHex(spec)));
     }
     return 0;

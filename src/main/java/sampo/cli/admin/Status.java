@@ -2,6 +2,7 @@ package sampo.cli.admin;
 
 import io.grpc.StatusRuntimeException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -37,9 +38,9 @@ public final class Status implements Callable<Integer>, Tabular {
   @Override
   public Integer call() {
     Map<String, StatusResponse> answers = new LinkedHashMap<>();
-    try (Connection cluster = options.connect()) {
+    try (Connection cluster = options.connectAllowingStale()) {
       int exitCode = 0;
-      for (var target : targets.of(cluster, options)) {
+      for (var target : targets.allowingStale(cluster, options)) {
         var endpoint = target.address();
         try {
           answers.put(
@@ -54,6 +55,7 @@ public final class Status implements Callable<Integer>, Tabular {
                   "Failed to get the status of endpoint %s (%s)%n", endpoint, ExitCodes.reason(e));
         }
       }
+      options.warnIfStale(cluster, List.copyOf(answers.keySet()));
       options.output().status(answers);
       return exitCode;
     }

@@ -30,6 +30,7 @@ import sampo.cli.process.CommandFailed;
 import sampo.config.GoDuration;
 import sampo.config.InvalidSettings;
 import sampo.config.Urls;
+import sampo.text.Characters;
 import sampo.tools.proxy.Endpoint;
 
 /// The options of every client command: endpoints, timeouts, output format, TLS and user.
@@ -102,6 +103,29 @@ public final class ClientOptions {
 
   public Connection connect() {
     return connect(endpoints(), dial());
+  }
+
+  /// As [#connect()], for diagnostics and backups: the user can also log in at a member without a
+  /// leader. The command must call [#warnIfStale].
+  public Connection connectAllowingStale() {
+    var dial = dial();
+    var login = dial.login();
+    return connect(
+        endpoints(),
+        login == null ? dial : new Dial(dial.tls(), login.allowingStale(commandTimeout)));
+  }
+
+  /// Warns of each of these endpoints whose member has checked the password without a leader.
+  public void warnIfStale(Connection cluster, List<String> used) {
+    used.stream().filter(cluster::isStale).forEach(this::warnOfStale);
+  }
+
+  /// Warns that the result is from a member without a leader.
+  public void warnOfStale(String member) {
+    var err = spec.commandLine().getErr();
+    err.printf(
+        "warning: %s has no leader, so the result may be stale%n", Characters.visible(member));
+    err.flush();
   }
 
   /// Connections to other members than those of `--endpoints`, with the same timeouts.

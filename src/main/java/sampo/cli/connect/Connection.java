@@ -33,7 +33,7 @@ import sampo.cli.process.NoMemberResponds;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.net.RetryPolicy;
-import sampo.tools.probe.Login;
+import sampo.state.auth.StaleTokens;
 
 /// The connections of a command to the members, which it tries in the given order.
 ///
@@ -135,7 +135,12 @@ public final class Connection implements AutoCloseable {
   /// @throws StatusRuntimeException if the request has failed; also from the iterator
   /// @throws NoMemberResponds if no member could be reached
   public <Q, A> Iterator<A> stream(MethodDescriptor<Q, A> method, Q request) {
-    for (String endpoint : endpoints) {
+    return stream(endpoints, method, request);
+  }
+
+  /// As [#stream(MethodDescriptor, Object)], at the first of these members.
+  public <Q, A> Iterator<A> stream(List<String> members, MethodDescriptor<Q, A> method, Q request) {
+    for (String endpoint : members) {
       if (isSilent(endpoint)) {
         continue;
       }
@@ -198,23 +203,58 @@ public final class Connection implements AutoCloseable {
     return ClientCalls.blockingBidiStreamingCall(channel, method, CallOptions.DEFAULT);
   }
 
-  /// The token of a user from the first member that can be reached; null while authentication is
-  /// off.
+  /// Logs the user in at the first member that has a leader, or else at the first one that allows a
+  /// stale login.
   ///
+  /// @return the endpoint of that member; all endpoints if there is no user
   /// @throws StatusRuntimeException if the login has failed
   /// @throws NoMemberResponds if no member could be reached
-  public @Nullable String token(Login login) {
+  public List<String> logIn() {
+    if (dial.login() == null) {
+      return endpoints;
+    }
+    StatusRuntimeException rejected = null;
     for (String endpoint : endpoints) {
       try {
-        return login.token(channel(endpoint));
+        if (!isSilent(endpoint) && !StaleTokens.isStale(token(endpoint))) {
+          return List.of(endpoint);
+        }
       } catch (StatusRuntimeException e) {
-        if (!isUnavailable(e)) {
+        if (!neverReached(e) && !RetryPolicy.CLIENT_CALL.isRetryable(e.getStatus())) {
           throw e;
         }
         note(endpoint, e);
+        rejected = neverReached(e) ? rejected : e;
       }
     }
-    throw noMemberAnswers();
+    var stale = endpoints.stream().filter(this::isStale).limit(1).toList();
+    if (stale.isEmpty()) {
+      throw rejected == null ? noMemberAnswers() : rejected;
+    }
+    return stale;
+  }
+
+  /// The user's token from one member; null without a user, and while authentication is off.
+  ///
+  /// @throws StatusRuntimeException if the login has failed
+  public @Nullable String token(String endpoint) {
+    var login = dial.login();
+    return login == null ? null : login.at(endpoint).token(channel(endpoint));
+  }
+
+  /// As [#token], but not the token that the member has rejected.
+  public @Nullable String tokenInsteadOf(String endpoint, @Nullable String rejected) {
+    var login = dial.login();
+    if (login != null) {
+      login.at(endpoint).invalidate(rejected);
+    }
+    return token(endpoint);
+  }
+
+  /// Whether the user's login at a member is stale.
+  public boolean isStale(String endpoint) {
+    var login = dial.login();
+    return login != null && login.at(endpoint).isStale();
   }
 
   /// Keeps why a member could not be reached, for the error if none can.

@@ -54,7 +54,7 @@ public record Dial(@Nullable SslContext tls, @Nullable Login login, String flags
     // The first interceptor is the innermost, so it also sees the calls of the login.
     builder.intercept(new TransportErrors(endpoint, flags));
     if (login != null) {
-      builder.intercept(login);
+      builder.intercept(login.at(endpoint));
     }
     return builder;
   }

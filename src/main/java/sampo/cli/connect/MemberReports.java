@@ -14,12 +14,16 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.cli.process.CommandFailed;
 import sampo.etcd.EtcdError;
@@ -27,7 +31,7 @@ import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.insight.ClusterDiagnosis;
-import sampo.tools.probe.Login;
+import sampo.state.auth.AccessCheck;
 
 /// Reads what all members of a cluster say about themselves, at `/dashboard/api` of their client
 /// URLs.
@@ -35,14 +39,16 @@ public final class MemberReports implements AutoCloseable {
 
   private static final Gson JSON = new Gson();
   private static final String HTTPS = "https://";
-  private static final String NEEDS_ROOT = "log in as a user with the role root (--user)";
+  private static final String NEEDS_ROOT =
+      "log in as a user with the role root (--user), or with the permission " + AccessCheck.MONITOR;
 
   private final ClientOptions options;
   private final Connection cluster;
   private final HttpClient http;
   private final Duration timeout;
-  private final @Nullable Login login;
-  private @Nullable String token;
+
+  /// The tokens of the members that have rejected that of another member, by their endpoints.
+  private final Map<String, String> ownTokens = new ConcurrentHashMap<>();
 
   /// A member that has answered.
   ///
@@ -75,9 +81,7 @@ public final class MemberReports implements AutoCloseable {
 
   public MemberReports(ClientOptions options) {
     this.options = options;
-    var dial = options.dial();
-    this.login = dial.login();
-    this.cluster = options.connect(options.endpoints(), dial);
+    this.cluster = options.connectAllowingStale();
     this.timeout = options.commandTimeout();
     var builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
@@ -102,25 +106,44 @@ public final class MemberReports implements AutoCloseable {
           ? new CommandFailed(CommandFailed.FAILED, "authentication is on: " + NEEDS_ROOT)
           : refused;
     }
-    token = login == null ? null : cluster.token(login);
+    var token = cluster.token(cluster.logIn().getFirst());
+    var answered = new LinkedHashMap<Member, Answer>();
+    var failed = new LinkedHashMap<Member, String>();
+    askAll(members, member -> ask(member, members.size(), token, reports), answered, failed);
+    // A member whose disk stalls knows no new token, and an older release knows no monitors.
+    var rejecting =
+        failed.keySet().stream()
+            .filter(member -> failed.getOrDefault(member, "").startsWith(ClusterDiagnosis.REJECTS))
+            .toList();
+    if (!answered.isEmpty()) {
+      var via = answered.firstEntry().getValue().endpoint();
+      askAll(rejecting, member -> relay(member, via, token, reports), answered, new HashMap<>());
+    }
+    var silent = new LinkedHashMap<String, String>();
+    failed.keySet().removeAll(answered.keySet());
+    failed.forEach((member, reason) -> silent.put(name(member), reason));
+    return new Answers(
+        members.stream().map(answered::get).filter(Objects::nonNull).toList(), silent);
+  }
+
+  private static void askAll(
+      List<Member> members,
+      Function<Member, Answer> ask,
+      Map<Member, Answer> answered,
+      Map<Member, String> failed) {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var asked = new LinkedHashMap<Member, CompletableFuture<Answer>>();
       for (var member : members) {
-        asked.put(
-            member,
-            CompletableFuture.supplyAsync(() -> ask(member, members.size(), reports), threads));
+        asked.put(member, CompletableFuture.supplyAsync(() -> ask.apply(member), threads));
       }
-      var answered = new ArrayList<Answer>();
-      var silent = new LinkedHashMap<String, String>();
       asked.forEach(
           (member, answer) -> {
             try {
-              answered.add(answer.join());
-            } catch (CompletionException failed) {
-              silent.put(name(member), reason(failed));
+              answered.put(member, answer.join());
+            } catch (CompletionException failure) {
+              failed.put(member, reason(failure));
             }
           });
-      return new Answers(answered, silent);
     }
   }
 
@@ -135,7 +158,7 @@ public final class MemberReports implements AutoCloseable {
 
   /// Tries the URLs of a member. The only member of a cluster is also where the user has found it,
   /// which may be the address of a tunnel.
-  private Answer ask(Member member, int members, String... reports) {
+  private Answer ask(Member member, int members, @Nullable String token, String... reports) {
     var urls = new ArrayList<>(member.getClientURLsList().stream().map(options::endpoint).toList());
     if (members == 1) {
       urls.addAll(options.endpoints());
@@ -143,7 +166,7 @@ public final class MemberReports implements AutoCloseable {
     RuntimeException last = new Refused("it has no client URL");
     for (var url : urls) {
       try {
-        return ask(url, reports);
+        return read(url, report -> get(url, report, token), reports);
       } catch (RuntimeException failed) {
         last = failed;
       }
@@ -151,21 +174,50 @@ public final class MemberReports implements AutoCloseable {
     throw last;
   }
 
-  private Answer ask(String endpoint, String... reports) {
+  /// Gets the reports of a member from another one, which requests them over the peer connection.
+  private Answer relay(Member member, String via, @Nullable String token, String... reports) {
+    var query = "?member=" + Long.toHexString(member.getID());
+    var endpoint = member.getClientURLsList().stream().map(options::endpoint).findFirst();
+    return read(endpoint.orElse(via), report -> get(via, report + query, token), reports);
+  }
+
+  private static Answer read(String endpoint, Function<String, JsonObject> get, String... reports) {
     var answers = new LinkedHashMap<String, JsonObject>();
     long clock = 0;
     for (var report : reports) {
       long began = System.currentTimeMillis();
-      var answer = get(endpoint, report);
+      var answer = get.apply(report);
       if (answer.has("time")) {
-        clock = answer.get("time").getAsLong() - (began + System.currentTimeMillis()) / 2;
+        long time = answer.get("time").getAsLong();
+        clock = ClusterDiagnosis.clockMillis(time, began, System.currentTimeMillis());
       }
       answers.put(report, answer);
     }
     return new Answer(endpoint, answers, clock);
   }
 
-  private JsonObject get(String endpoint, String report) {
+  /// Logs in at the member itself if it rejects the token: it may have no leader.
+  ///
+  /// @param usual the token for members at which the user has not logged in
+  private JsonObject get(String endpoint, String report, @Nullable String usual) {
+    var own = ownTokens.get(endpoint);
+    var token = own == null ? usual : own;
+    var response = send(endpoint, report, token);
+    if (response.statusCode() == 401) {
+      try {
+        token = cluster.tokenInsteadOf(endpoint, token);
+      } catch (StatusRuntimeException rejected) {
+        throw new Refused(ClusterDiagnosis.REJECTS + endpoint + ": " + ExitCodes.reason(rejected));
+      }
+      if (token != null) {
+        ownTokens.put(endpoint, token);
+        response = send(endpoint, report, token);
+      }
+    }
+    return parse(endpoint, response);
+  }
+
+  private HttpResponse<String> send(String endpoint, String report, @Nullable String token) {
     if (endpoint.startsWith("unix")) {
       throw new Refused("sampo reads reports over TCP only, and " + endpoint + " is a file");
     }
@@ -179,7 +231,7 @@ public final class MemberReports implements AutoCloseable {
       request.header("authorization", token);
     }
     try {
-      return parse(endpoint, http.send(request.build(), BodyHandlers.ofString()));
+      return http.send(request.build(), BodyHandlers.ofString());
     } catch (IOException unreachable) {
       throw new Refused("no answer at " + endpoint + " (" + Connection.cause(unreachable) + ")");
     } catch (InterruptedException interrupted) {
@@ -199,7 +251,11 @@ public final class MemberReports implements AutoCloseable {
       }
       var error = body.getAsJsonObject().get("error").getAsString();
       throw new Refused(
-          endpoint + ": " + error + (response.statusCode() == 403 ? ": " + NEEDS_ROOT : ""));
+          ClusterDiagnosis.REJECTS
+              + endpoint
+              + ": "
+              + error
+              + (response.statusCode() == 403 ? ": " + NEEDS_ROOT : ""));
     } catch (JsonParseException | IllegalStateException | NullPointerException noJson) {
       throw new Refused(endpoint + " answered HTTP " + response.statusCode());
     }
@@ -207,7 +263,9 @@ public final class MemberReports implements AutoCloseable {
 
   /// The reason why all members have refused; null if one has answered.
   public static @Nullable String refusal(Answers answers) {
-    return answers.members().isEmpty() ? String.join("; ", answers.silent().values()) : null;
+    return answers.members().isEmpty()
+        ? String.join("; ", answers.silent().values()).replace(ClusterDiagnosis.REJECTS, "")
+        : null;
   }
 
   @Override

@@ -3,10 +3,10 @@ package sampo.cli.diagnose;
 import com.google.gson.GsonBuilder;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
 import sampo.cli.connect.MemberReports;
 import sampo.cli.output.Answer;
@@ -25,7 +25,7 @@ import sampo.text.Characters;
     description = {
       "Diagnoses the cluster.",
       "Queries all members, and reports current and upcoming problems with what to do about each."
-          + " With authentication it needs the role root.",
+          + " With authentication it needs the role root or the permission sampo:monitor.",
       "Exit code: 0 if no action is needed, 1 for a warning or a critical finding, 2 if no member"
           + " responds."
     },
@@ -34,6 +34,13 @@ import sampo.text.Characters;
 public final class Doctor implements Callable<Integer>, Tabular {
 
   @Mixin private ClientOptions options = new ClientOptions();
+
+  @Option(
+      names = "--production",
+      description =
+          "Also warn of what a production cluster lacks: authentication, TLS, compaction, backups,"
+              + " a spare member.")
+  private boolean production;
 
   @Override
   public Integer call() {
@@ -50,18 +57,21 @@ public final class Doctor implements Callable<Integer>, Tabular {
                       new ClusterDiagnosis.Answer(
                           one.as("health", Health.class), one.clockMillis()))
               .toList();
-      var findings = ClusterDiagnosis.of(members, answers.silent());
-      options.print(answer(members.size(), findings));
-      return findings.stream().allMatch(one -> one.severity() == Finding.Severity.info) ? 0 : 1;
+      var result = ClusterDiagnosis.result(members, answers.silent(), production);
+      members.stream()
+          .map(ClusterDiagnosis.Answer::health)
+          .filter(health -> health.leader() == null)
+          .forEach(health -> options.warnOfStale(health.member()));
+      options.print(answer(result));
+      return result.findings().stream().allMatch(one -> one.severity() == Finding.Severity.info)
+          ? 0
+          : 1;
     }
   }
 
-  private static Answer answer(int members, List<Finding> findings) {
-    var json =
-        new GsonBuilder()
-            .disableHtmlEscaping()
-            .create()
-            .toJson(Map.of("members", members, "findings", findings));
+  private static Answer answer(ClusterDiagnosis.Result result) {
+    var findings = result.findings();
+    var json = new GsonBuilder().disableHtmlEscaping().create().toJson(result);
     var answer =
         Answer.ofMembers(json)
             .table(
@@ -90,7 +100,7 @@ public final class Doctor implements Callable<Integer>, Tabular {
     }
     return answer.line(
         "Members asked: %d. Findings: %s."
-            .formatted(members, findings.isEmpty() ? "none" : findings.size()));
+            .formatted(result.members(), findings.isEmpty() ? "none" : findings.size()));
   }
 
   private static List<String> row(Finding one) {

@@ -13,6 +13,7 @@ import sampo.cli.output.Answer;
 import sampo.cli.output.OutputFormat;
 import sampo.cli.process.CommandFailed;
 import sampo.cli.process.Keyboard;
+import sampo.insight.Health;
 
 /// `sampo top`.
 @Command(
@@ -21,7 +22,7 @@ import sampo.cli.process.Keyboard;
       "Shows the load of all members.",
       "Lists requests by kind, the busiest key prefixes and clients, and the slowest requests. On a"
           + " terminal it refreshes until you press q; in a pipe it prints once. With"
-          + " authentication it needs the role root."
+          + " authentication it needs the role root or the permission sampo:monitor."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
@@ -101,6 +102,7 @@ public final class Top implements Callable<Integer> {
                 member -> {
                   var one = member.report("load").deepCopy();
                   one.addProperty("endpoint", member.endpoint());
+                  one.addProperty("stale", member.as("health", Health.class).leader() == null);
                   one.add("now", latest(member.report("history")));
                   return one;
                 })

@@ -49,6 +49,11 @@ final class TopScreen {
         .silent()
         .forEach(
             (name, reason) -> lines.add(Characters.visible("%-12s %s".formatted(name, reason))));
+    answers.members().stream()
+        .map(member -> member.as("health", Health.class))
+        .filter(health -> health.leader() == null)
+        .map(health -> "%-12s has no leader, so its data may be stale".formatted(health.member()))
+        .forEach(line -> lines.add(Characters.visible(line)));
     lines.add(legend());
     var tables = new ArrayList<>(List.of(requests(), prefixes(), clients(), slowest()));
     var delayed = delayed();

@@ -34,7 +34,7 @@ import sampo.state.backup.BackupFile;
     description = {
       "Saves a backup of one member's keys, leases, users and roles.",
       "The file has etcd's format, and gets its name only when it is complete and verified.",
-      "With authentication, the user must have the role root."
+      "With authentication, the user must have the role root. It needs no quorum."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
@@ -73,7 +73,7 @@ final class SnapshotSave implements Callable<Integer> {
   }
 
   private void saveToStream() throws IOException {
-    try (Connection cluster = options.connect();
+    try (Connection cluster = options.connectAllowingStale();
         OutputStream out =
             file.toString().equals("/dev/stdout")
                 ? new FileOutputStream(FileDescriptor.out)
@@ -95,7 +95,7 @@ final class SnapshotSave implements Callable<Integer> {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      try (Connection cluster = options.connect()) {
+      try (Connection cluster = options.connectAllowingStale()) {
         receive(cluster, Channels.newOutputStream(channel));
         channel.force(true);
         Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
@@ -107,9 +107,12 @@ final class SnapshotSave implements Callable<Integer> {
   }
 
   /// Writes the chunks of a backup, and compares the digest, which is the last chunk.
-  private static void receive(Connection cluster, OutputStream out) throws IOException {
+  private void receive(Connection cluster, OutputStream out) throws IOException {
+    var members = cluster.logIn();
     Iterator<SnapshotResponse> pieces =
-        cluster.stream(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
+        cluster.stream(
+            members, MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
+    options.warnIfStale(cluster, members);
     MessageDigest digest = BackupFile.sha256();
     var progress = ProgressBar.onTerminal();
     long received = 0;

@@ -13,6 +13,7 @@ import sampo.config.HttpUrl;
 import sampo.config.Settings;
 import sampo.config.ThreadCount;
 import sampo.metrics.Metrics;
+import sampo.raft.MemberId;
 import sampo.remoting.peerport.PeerTls;
 import sampo.tls.LiveTls;
 import sampo.tls.TlsSettings;
@@ -22,6 +23,7 @@ public final class Certificates implements AutoCloseable {
 
   private final @Nullable LiveTls clients;
   private final @Nullable LiveTls peers;
+  private volatile @Nullable PeerTls peerPort;
 
   private Certificates(@Nullable LiveTls clients, @Nullable LiveTls peers) {
     this.clients = clients;
@@ -80,9 +82,33 @@ public final class Certificates implements AutoCloseable {
     var loader = Certificates.class.getClassLoader();
     var setup =
         ActorSystemSetup.create(BootstrapSetup.create(config.file()).withClassloader(loader));
-    return config.usesPeerTls()
-        ? setup.withSetup(new PeerTls(Objects.requireNonNull(peers, "peer certificate"), cluster))
-        : setup;
+    if (!config.usesPeerTls()) {
+      return setup;
+    }
+    var tls = new PeerTls(Objects.requireNonNull(peers, "peer certificate"), cluster);
+    peerPort = tls;
+    return setup.withSetup(tls);
+  }
+
+  /// Whether a member runs, but TLS has recently rejected a connection to it.
+  public boolean hasFailedHandshake(MemberId member) {
+    var tls = peerPort;
+    return tls != null && tls.hasFailedHandshake(member);
+  }
+
+  /// The fingerprints of the peer secrets, first the presented one; empty without a secret.
+  public List<String> secretFingerprints() {
+    return peers == null ? List.of() : peers.secretFingerprints();
+  }
+
+  /// Why the current files cannot be used, so that a restart would fail.
+  public List<String> reloadFailures() {
+    return Stream.of(clients, peers)
+        .filter(Objects::nonNull)
+        .map(LiveTls::reloadFailure)
+        .filter(failure -> !failure.isEmpty())
+        .distinct()
+        .toList();
   }
 
   @Override

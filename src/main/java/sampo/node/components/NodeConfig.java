@@ -102,7 +102,7 @@ public final class NodeConfig {
   }
 
   /// Whether the peer URLs have TLS, or the members share a secret.
-  boolean usesPeerTls() {
+  public boolean usesPeerTls() {
     return settings.security().peers().isForAllUrls()
         || settings.listenPeerUrls().getFirst().secure();
   }

@@ -13,7 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import sampo.config.AutoCompaction;
+import sampo.config.HttpUrl;
 import sampo.config.SampoVersion;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.Member;
@@ -24,6 +26,7 @@ import sampo.insight.History;
 import sampo.insight.Insight;
 import sampo.memory.HeapNeed;
 import sampo.node.components.MemberComponents;
+import sampo.raft.MemberId;
 import sampo.state.watch.Hub;
 
 /// Measures what the [Diagnosis] of a member judges.
@@ -80,7 +83,34 @@ final class HealthChecks {
         status.voters().stream().map(voter -> hex(voter.value())).toList(),
         silent(status),
         shared(),
-        diagnosis().findings());
+        diagnosis().findings(),
+        setup());
+  }
+
+  private Health.Setup setup() {
+    var settings = parts.settings();
+    var urls =
+        Stream.concat(
+                settings.listenClientUrls().stream(), settings.service().http().httpUrls().stream())
+            .toList();
+    return new Health.Setup(
+        parts.auth().permissions().areEnforced(),
+        urls.stream().anyMatch(HttpUrl::secure)
+            && urls.stream().allMatch(url -> url.secure() || isLocal(url)),
+        parts.config().usesPeerTls() && settings.security().peers().requiresClientCertificate(),
+        !(settings.service().space().autoCompaction() instanceof AutoCompaction.Off),
+        settings.service().backups().location() != null,
+        parts.certificates().secretFingerprints(),
+        members.get().stream()
+            .map(Member::getID)
+            .filter(id -> parts.certificates().hasFailedHandshake(new MemberId(id)))
+            .filter(id -> !parts.leaderHistory().isConnected(new MemberId(id)))
+            .map(HealthChecks::hex)
+            .toList());
+  }
+
+  private static boolean isLocal(HttpUrl url) {
+    return url.isUnixSocket() || url.host().matches("localhost|127\\.[\\d.]+|\\[?::1]?");
   }
 
   private static String hex(long id) {
@@ -228,6 +258,7 @@ final class HealthChecks {
   }
 
   private void certificates(Diagnosis found) {
+    parts.certificates().reloadFailures().forEach(found::tlsFiles);
     var metrics = parts.instruments().registry();
     for (var side : List.of("client", "peer")) {
       metrics

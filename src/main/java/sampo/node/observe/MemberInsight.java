@@ -4,9 +4,11 @@ import static java.util.stream.Collectors.toSet;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import java.lang.management.ManagementFactory;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -115,12 +117,16 @@ public final class MemberInsight {
   /// and clients.
   public void addTo(Reports reports) {
     reports
-        .with("load", Reports.Readers.ROOT, () -> Json.WRITER.toJsonTree(load()))
-        .with("history", Reports.Readers.ROOT, () -> Json.WRITER.toJsonTree(history.hour()))
-        .with(PeerHistories.RECENT, Reports.Readers.ROOT, this::recent)
-        .with("copies", Reports.Readers.ROOT, copies::json)
-        .with("counts", Reports.Readers.ROOT, this::counts)
-        .with("health", Reports.Readers.ROOT, () -> Json.WRITER.toJsonTree(health.report()))
+        .with(
+            "load",
+            Reports.Readers.MONITORS,
+            () -> Json.WRITER.toJsonTree(load()),
+            MemberInsight::cutKeys)
+        .with("history", Reports.Readers.MONITORS, () -> Json.WRITER.toJsonTree(history.hour()))
+        .with(PeerHistories.RECENT, Reports.Readers.MONITORS, this::recent)
+        .with("copies", Reports.Readers.MONITORS, copies::json)
+        .with("counts", Reports.Readers.MONITORS, this::counts)
+        .with("health", Reports.Readers.MONITORS, () -> Json.WRITER.toJsonTree(health.report()))
         .with("watchers", Reports.Readers.ROOT, () -> WatcherList.of(hub));
   }
 
@@ -132,6 +138,16 @@ public final class MemberInsight {
     var json = new JsonObject();
     json.addProperty("keys", count(parts, KeyRange.ZERO_BYTE, KeyRange.ZERO_BYTE));
     return json;
+  }
+
+  /// Cuts the keys of the slowest requests to the prefixes by which load is counted.
+  private static void cutKeys(JsonElement load) {
+    for (var slow : load.getAsJsonObject().getAsJsonArray("slowest")) {
+      var key = Base64.getDecoder().decode(slow.getAsJsonObject().get("keyBase64").getAsString());
+      var prefix = Insight.prefixOf(KeyRange.of(ByteString.copyFrom(key), ByteString.EMPTY));
+      slow.getAsJsonObject()
+          .addProperty("keyBase64", Base64.getEncoder().encodeToString(prefix.toByteArray()));
+    }
   }
 
   private Load load() {

@@ -12,6 +12,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.Future;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +108,9 @@ record PeerChannels(
             (_, failure) -> {
               if (failure != null) {
                 var _ = channel.close();
+                if (tls != null && failure.getCause() instanceof ConnectException) {
+                  tls.isDown(connect.remoteAddress());
+                }
               }
             });
   }
@@ -118,7 +122,7 @@ record PeerChannels(
       return CompletableFuture.completedFuture(ready);
     }
     var client = tls.client(peer.getHostString(), peer.getPort());
-    ready.channel().pipeline().addFirst(client);
+    ready.channel().pipeline().addFirst(client, tls.failuresOf(peer));
     return stage(client.handshakeFuture())
         .thenCompose(
             _ ->

@@ -1,13 +1,19 @@
 package sampo.remoting.peerport;
 
 import actors.peers.PeerAddresses;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -16,6 +22,7 @@ import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.setup.Setup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.raft.MemberId;
 import sampo.text.HostNames;
 import sampo.tls.LiveTls;
 
@@ -38,6 +45,12 @@ public final class PeerTls extends Setup {
 
   private static final String SAME_SETTINGS =
       "All members need the same --peer-secret-file, or certificates of the same CA";
+
+  /// How long a failed handshake counts. Remoting connects again several times within it.
+  private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  /// When the last handshake with each member failed, in [System#nanoTime] units.
+  private final Map<MemberId, Long> failures = new ConcurrentHashMap<>();
 
   private final LiveTls tls;
   private final PeerAddresses cluster;
@@ -71,10 +84,45 @@ public final class PeerTls extends Setup {
 
   /// Whether an application listens at the address of a member. It must not get its messages.
   public boolean isImpostor(String host, int port, SSLSession session) {
-    return LiveTls.isApplication(session)
-        && cluster.members().values().stream()
-            .map(AddressFromURIString::parse)
-            .anyMatch(member -> member.host().contains(host) && member.port().contains(port));
+    return LiveTls.isApplication(session) && membersAt(host, port).findAny().isPresent();
+  }
+
+  private Stream<MemberId> membersAt(String host, int port) {
+    return cluster.members().entrySet().stream()
+        .filter(
+            member -> {
+              var address = AddressFromURIString.parse(member.getValue());
+              return address.host().contains(host) && address.port().contains(port);
+            })
+        .map(Map.Entry::getKey);
+  }
+
+  /// The handler that follows [#client], and notes if either side rejects the other. With TLS 1.3
+  /// the rejection of this member arrives after the handshake has succeeded here.
+  ChannelHandler failuresOf(InetSocketAddress peer) {
+    return new ChannelInboundHandlerAdapter() {
+      @Override
+      public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        if (failure.getCause() instanceof SSLException) {
+          membersAt(peer.getHostString(), peer.getPort())
+              .forEach(member -> failures.put(member, System.nanoTime()));
+        }
+        context.fireExceptionCaught(failure);
+      }
+    };
+  }
+
+  /// Notes that no process accepts connections at an address.
+  void isDown(InetSocketAddress peer) {
+    if (!failures.isEmpty()) {
+      membersAt(peer.getHostString(), peer.getPort()).forEach(failures::remove);
+    }
+  }
+
+  /// Whether a member runs, but TLS has recently rejected a connection to it. Thread-safe.
+  public boolean hasFailedHandshake(MemberId member) {
+    Long failed = failures.get(member);
+    return failed != null && System.nanoTime() - failed < RECENT_NANOS;
   }
 
   /// Warns if the certificate of a member is for another address than the one that it connects

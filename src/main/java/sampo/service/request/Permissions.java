@@ -12,6 +12,7 @@ import sampo.state.auth.AuthState;
 import sampo.state.auth.AuthStore;
 import sampo.state.auth.Principal;
 import sampo.state.auth.SimpleTokens;
+import sampo.state.auth.StaleTokens;
 import sampo.state.auth.Tokens;
 import sampo.state.mvcc.View;
 
@@ -29,6 +30,7 @@ public final class Permissions {
 
   private final AuthStore authStore;
   private final Tokens tokens;
+  private final StaleTokens staleTokens = new StaleTokens();
   private volatile boolean awaitsAuth;
 
   public Permissions(AuthStore authStore, Tokens tokens) {
@@ -69,6 +71,10 @@ public final class Permissions {
     return tokens;
   }
 
+  public StaleTokens staleTokens() {
+    return staleTokens;
+  }
+
   /// Returns the check of a caller's permissions by the current users and roles.
   ///
   /// Fails with INVALID_AUTH_TOKEN, and with AUTH_OLD_REVISION if a JWT is older than the last
@@ -90,8 +96,10 @@ public final class Permissions {
       return switch (principal) {
         case Principal.Named(var name, var _) when isProved(state.users().get(name)) ->
             new Principal.Named(name, state.revision());
+        case Principal.Stale stale when isProved(state.users().get(stale.name())) -> stale;
         case Principal.Inside inside -> inside;
-        case Principal.Named _, Principal.Anonymous _ -> Principal.Anonymous.ANONYMOUS;
+        case Principal.Named _, Principal.Stale _, Principal.Anonymous _ ->
+            Principal.Anonymous.ANONYMOUS;
       };
     }
 
@@ -109,7 +117,7 @@ public final class Permissions {
     boolean byPassword =
         caller.identity() instanceof Caller.Credentials(var token, var _) && token != null;
     var user =
-        byPassword && check.principal() instanceof Principal.Named(var name, var _)
+        byPassword && check.allowingStale().principal() instanceof Principal.Named(var name, var _)
             ? check.state().users().get(name)
             : null;
     return new Admission(check.principal(), user == null ? ByteString.EMPTY : user.getPassword());
@@ -181,7 +189,11 @@ public final class Permissions {
       return "";
     }
     try {
-      return principal(caller, state) instanceof Principal.Named(var name, var _) ? name : "";
+      return switch (principal(caller, state)) {
+        case Principal.Named named -> named.name();
+        case Principal.Stale stale -> stale.name();
+        case Principal.Inside _, Principal.Anonymous _ -> "";
+      };
     } catch (EtcdException unproved) {
       return "";
     }
@@ -205,13 +217,14 @@ public final class Permissions {
           ? Principal.Anonymous.ANONYMOUS
           : new Principal.Named(name, state.revision());
     }
-    var named = tokens.named(token, state);
-    if (named == null) {
+    Principal proved =
+        StaleTokens.isStale(token) ? staleTokens.named(token, state) : tokens.named(token, state);
+    if (proved == null) {
       throw EtcdError.INVALID_AUTH_TOKEN.exception();
     }
-    if (named.revision() < state.revision()) {
+    if (proved instanceof Principal.Named named && named.revision() < state.revision()) {
       throw EtcdError.AUTH_OLD_REVISION.exception();
     }
-    return named;
+    return proved;
   }
 }

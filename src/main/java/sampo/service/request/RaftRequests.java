@@ -154,6 +154,7 @@ public final class RaftRequests {
     return switch (check.principal()) {
       case Principal.Inside _ -> request.toBuilder();
       case Principal.Anonymous _ -> request.toBuilder().setAuthRevision(check.state().revision());
+      case Principal.Stale _ -> throw EtcdError.NO_LEADER.exception();
       case Principal.Named(var name, var revision) ->
           request.toBuilder().setUser(name).setAuthRevision(revision);
     };

@@ -10,12 +10,32 @@ import sampo.etcd.KeyRange;
 /// The methods return normally if the action is allowed. Otherwise they fail with an
 /// [sampo.etcd.EtcdException]: USER_EMPTY if the principal has not been authenticated,
 /// AUTH_OLD_REVISION if users or roles have changed since it was authenticated, USER_NOT_FOUND if
-/// an administrator is required and its certificate names no user, and PERMISSION_DENIED in all
-/// other cases. While auth is off, everything is allowed.
+/// an administrator is required and its certificate names no user, NO_LEADER if its login is stale,
+/// and PERMISSION_DENIED in all other cases. While auth is off, everything is allowed.
 ///
 /// @param state the users and roles
 /// @param principal the principal that sent the request
 public record AccessCheck(AuthState state, Principal principal) {
+
+  /// The key whose read permission allows monitoring. A range that contains it does not count.
+  public static final String MONITOR = "sampo:monitor";
+
+  /// The same check, in which a stale login counts as its user. Only for diagnostics and backups.
+  public AccessCheck allowingStale() {
+    return principal instanceof Principal.Stale(var name)
+        ? new AccessCheck(state, new Principal.Named(name, state.revision()))
+        : this;
+  }
+
+  /// Whether the principal has the role root, or the permission [#MONITOR].
+  public boolean mayMonitor() {
+    return permissions(false).mayMonitor();
+  }
+
+  /// Requires the role root, or the permission [#MONITOR].
+  public void requireMonitor() {
+    refuseUnless(mayMonitor());
+  }
 
   /// Whether the principal may read and write all keys.
   public boolean isUnlimited() {
@@ -68,7 +88,8 @@ public record AccessCheck(AuthState state, Principal principal) {
     refuseUnless(permissions(true).mayWrite(key, rangeEnd));
   }
 
-  private boolean isRoot() {
+  /// Whether the principal has the role root.
+  public boolean isRoot() {
     return permissions(false, EtcdError.USER_NOT_FOUND).isRoot();
   }
 
@@ -86,6 +107,7 @@ public record AccessCheck(AuthState state, Principal principal) {
     return switch (principal) {
       case Principal.Inside _ -> UserPermissions.ALL;
       case Principal.Anonymous _ -> throw EtcdError.USER_EMPTY.exception();
+      case Principal.Stale _ -> throw EtcdError.NO_LEADER.exception();
       case Principal.Named(var name, var revision) -> {
         if (fresh && revision < state.revision()) {
           throw EtcdError.AUTH_OLD_REVISION.exception();

@@ -17,4 +17,8 @@ public sealed interface Principal {
   ///
   /// @param revision the auth revision at which the client was authenticated
   record Named(String name, long revision) implements Principal {}
+
+  /// A client with one of the [StaleTokens]. It is allowed nothing, except by the rules that use
+  /// [AccessCheck#allowingStale].
+  record Stale(String name) implements Principal {}
 }

@@ -11,14 +11,19 @@ import sampo.etcd.authpb.Role;
 final class UserPermissions {
 
   /// The permissions of the role root.
-  static final UserPermissions ALL = new UserPermissions(true, new KeyRanges(), new KeyRanges());
+  static final UserPermissions ALL =
+      new UserPermissions(true, true, new KeyRanges(), new KeyRanges());
+
+  private static final ByteString MONITOR = ByteString.copyFromUtf8(AccessCheck.MONITOR);
 
   private final boolean all;
+  private final boolean monitors;
   private final KeyRanges reads;
   private final KeyRanges writes;
 
-  private UserPermissions(boolean all, KeyRanges reads, KeyRanges writes) {
+  private UserPermissions(boolean all, boolean monitors, KeyRanges reads, KeyRanges writes) {
     this.all = all;
+    this.monitors = monitors;
     this.reads = reads;
     this.writes = writes;
   }
@@ -41,7 +46,22 @@ final class UserPermissions {
         }
       }
     }
-    return new UserPermissions(false, reads, writes);
+    boolean monitors =
+        roles.stream()
+            .flatMap(role -> role.getKeyPermissionList().stream())
+            .anyMatch(UserPermissions::allowsMonitoring);
+    return new UserPermissions(false, monitors, reads, writes);
+  }
+
+  private static boolean allowsMonitoring(Permission permission) {
+    var type = permission.getPermType();
+    return (type == Permission.Type.READ || type == Permission.Type.READWRITE)
+        && permission.getKey().equals(MONITOR)
+        && permission.getRangeEnd().isEmpty();
+  }
+
+  boolean mayMonitor() {
+    return monitors;
   }
 
   /// Whether the user has the role root, which allows everything and not only access to keys.

@@ -15,9 +15,11 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future.State;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.AuthenticateResponse;
+import sampo.state.auth.StaleTokens;
 
 /// Sends calls in the name of a user. It authenticates with the password and uses the token for all
 /// calls. If a member rejects the token, it authenticates again. Calls that have a token already
@@ -35,6 +38,7 @@ import sampo.etcd.etcdserverpb.AuthenticateResponse;
 /// - A stream is not opened again, but the next stream gets a new token.
 /// - While authentication is disabled, calls are sent without a token.
 /// - If the login fails, the call fails with the same status.
+/// - The login of [#allowingStale] also succeeds at a member without a leader.
 public final class Login implements ClientInterceptor {
 
   static final Metadata.Key<String> TOKEN =
@@ -49,9 +53,66 @@ public final class Login implements ClientInterceptor {
   /// Whether the token was given, so that there is no password to get another one with.
   private boolean isFixed;
 
+  /// The timeout of a login that may be stale; null if it must not be.
+  private final @Nullable Duration staleTimeout;
+
+  /// The logins that may be stale, by their endpoints.
+  private final Map<String, Login> members = new ConcurrentHashMap<>();
+
   public Login(String user, String password) {
+    this(user, password, null);
+  }
+
+  private Login(String user, String password, @Nullable Duration staleTimeout) {
     this.user = user;
     this.password = password;
+    this.staleTimeout = staleTimeout;
+  }
+
+  /// The login of the same user for diagnostics and backups. Use it through [#at].
+  ///
+  /// @param timeout must include the time that a member needs to notice that it has no leader
+  public Login allowingStale(Duration timeout) {
+    return isFixed ? this : new Login(user, password, timeout);
+  }
+
+  /// The login for the calls to one member. If it may be stale, each member has its own, because a
+  /// member without a leader knows only the tokens that it has issued. A JWT is valid at all.
+  public Login at(String endpoint) {
+    if (staleTimeout == null) {
+      return this;
+    }
+    var jwt = members.values().stream().map(Login::current).filter(Login::isJwt).findAny();
+    return members.computeIfAbsent(
+        endpoint,
+        _ -> {
+          var own = new Login(user, password, staleTimeout);
+          jwt.ifPresent(
+              token -> own.credential = CompletableFuture.completedFuture(new Credential(token)));
+          return own;
+        });
+  }
+
+  private static boolean isJwt(String token) {
+    return token.chars().filter(character -> character == '.').count() == 2;
+  }
+
+  /// The token in use; empty if there is none.
+  private synchronized String current() {
+    var current = credential;
+    return current != null && current.state() == State.SUCCESS
+        ? Objects.requireNonNullElse(current.resultNow().token(), "")
+        : "";
+  }
+
+  /// Whether the token in use is that of a member without a leader.
+  public boolean isStale() {
+    return StaleTokens.isStale(current());
+  }
+
+  /// Makes [#token] authenticate again, if it has returned this token.
+  public void invalidate(@Nullable String rejected) {
+    invalidate(new Credential(rejected));
   }
 
   /// Sends all calls with a token that was issued elsewhere, such as a JWT.
@@ -173,11 +234,12 @@ public final class Login implements ClientInterceptor {
   private CompletableFuture<Credential> logIn(Channel channel, @Nullable Deadline deadline) {
     var login = new CompletableFuture<Credential>();
     var stub = AuthGrpc.newStub(channel);
+    var timeout = Objects.requireNonNullElse(staleTimeout, TIMEOUT);
     (deadline == null
-            ? stub.withDeadlineAfter(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+            ? stub.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
             : stub.withDeadline(deadline))
         .authenticate(
-            request(user, password),
+            request(user, password).toBuilder().setAllowStale(staleTimeout != null).build(),
             new StreamObserver<>() {
               @Override
               public void onNext(AuthenticateResponse response) {

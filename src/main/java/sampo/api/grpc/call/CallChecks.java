@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.metrics.GrpcMetrics;
@@ -37,8 +38,9 @@ public final class CallChecks {
 
   /// Returns the error for a unary call that is to be refused; null to accept it.
   ///
-  /// A learner serves only status requests and serializable reads. A client that requires a leader
-  /// (`hasleader: true`) is refused while there is none, so that it tries another member.
+  /// A learner serves only status requests, serializable reads, and logins that may be stale. A
+  /// client that requires a leader (`hasleader: true`) is refused while there is none, so that it
+  /// tries another member.
   @Nullable EtcdError refuse(Metadata headers, Object request) {
     if (member.isLearner() && !servedByLearner(request)) {
       return notServed();
@@ -97,6 +99,7 @@ public final class CallChecks {
 
   private static boolean servedByLearner(Object request) {
     return request instanceof StatusRequest
+        || (request instanceof AuthenticateRequest login && login.getAllowStale())
         || (request instanceof RangeRequest range && range.getSerializable());
   }
 
