@@ -462,6 +462,17 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-sharding-typed_${scala.binary}</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.lmdbjava</groupId>
+          <artifactId>lmdbjava</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -720,7 +731,7 @@
                 <sourceFileInclude>sampo/config/**/*.java</sourceFileInclude>
                 <sourceFileInclude>sampo/etcd/*.java</sourceFileInclude>
                 <sourceFileInclude>sampo/junit/*.java</sourceFileInclude>
-                <sourceFileInclude>sampo/pekko/*.java</sourceFileInclude>
+                <sourceFileInclude>sampo/pekko/**/*.java</sourceFileInclude>
               </sourceFileIncludes>
             </configuration>
           </execution>

@@ -55,6 +55,11 @@ public final class NodeConfig {
   /// Bytes that a message between members may take in addition to its largest entry.
   private static final long MESSAGE_OVERHEAD = 768 << 10;
 
+  /// An application that embeds a member may have Cluster Sharding on its class path. Its check
+  /// would keep the member from joining those without that library.
+  private static final Map<String, Object> NO_SHARDING_CHECK =
+      Map.of("pekko.cluster.configuration-compatibility-check.checkers.pekko-cluster-sharding", "");
+
   private final Settings settings;
   private final Config file;
   private final MemoryPlan memory;
@@ -69,6 +74,7 @@ public final class NodeConfig {
     var whole =
         ConfigFactory.parseMap(more)
             .withFallback(ConfigFactory.parseMap(overrides(settings)))
+            .withFallback(ConfigFactory.parseMap(NO_SHARDING_CHECK))
             .withFallback(ConfigFactory.parseMap(journal(settings)))
             .withFallback(ConfigFactory.parseMap(remoting(settings, defaults)))
             .withFallback(defaults);
