@@ -9,7 +9,7 @@
   <artifactId>sampo-pekko</artifactId>
   <version>${project.version}</version>
   <name>Sampo for Pekko</name>
-  <description>Leases, service discovery, Cluster Bootstrap and health checks of Apache Pekko on Sampo or etcd.</description>
+  <description>Leases, service discovery, Cluster Bootstrap, health checks and durable state of Apache Pekko on Sampo or etcd.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -35,6 +35,13 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-coordination_${scala.binary}</artifactId>
+      <version>${pekko.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- the durable state store; it brings Pekko Persistence -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-query_${scala.binary}</artifactId>
       <version>${pekko.version}</version>
       <scope>provided</scope>
     </dependency>

@@ -113,6 +113,6 @@ final class ClientArtifactTest {
   void thePartsForPekkoNeedOnlyTheClient() throws IOException {
     var files = new ArrayList<>(filesOf("client"));
     files.addAll(filesOf("pekko"));
-    assertAreIn(files, needed(one -> one.getPackageName().equals("sampo.pekko")));
+    assertAreIn(files, needed(one -> one.getPackageName().startsWith("sampo.pekko")));
   }
 }

@@ -53,6 +53,7 @@ final class ImportRulesTest {
           List.of(
               "sampo",
               "sampo.cli.text",
+              "sampo.pekko.state",
               "sampo.tools.bench",
               "sampo.tools.copy",
               "sampo.tools.probe",
@@ -136,7 +137,7 @@ final class ImportRulesTest {
     "sampo.client..",
     "sampo.junit",
     "sampo.node..",
-    "sampo.pekko",
+    "sampo.pekko..",
     "sampo.remoting..",
     "sampo.wire"
   };

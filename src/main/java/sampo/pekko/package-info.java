@@ -4,6 +4,7 @@
 /// - [ServiceRegistration], [RegisteredServices], [SampoDiscovery]: services that find each other.
 /// - [SampoJoinDecider]: nodes that form one cluster, for Pekko Cluster Bootstrap.
 /// - [SampoHealthCheck]: a readiness check, for Pekko Management.
+/// - `sampo.pekko.state`: a durable state store, for Pekko Persistence.
 /// - [ClientSystem]: the client that these parts share.
 /// - `KeptKeys`: keys that exist as long as a process runs.
 @NullMarked

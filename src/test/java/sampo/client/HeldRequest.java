@@ -1,0 +1,31 @@
+package sampo.client;
+
+import java.util.concurrent.CompletableFuture;
+import sampo.api.ask.AskProtocol;
+import sampo.etcd.EtcdError;
+
+/// A request that a [TinyMember] has received, and whose fate the test decides.
+public final class HeldRequest {
+
+  private final TinyMember member;
+  private final CompletableFuture<AskProtocol.Ask> ask = new CompletableFuture<>();
+
+  /// Holds the next request of a kind. The member serves all others.
+  public HeldRequest(TinyMember member, AskProtocol.Kind kind) {
+    this.member = member;
+    member.guard = next -> next.kind() != kind || !ask.complete(next);
+  }
+
+  public void awaitArrival() {
+    ask.join();
+  }
+
+  /// Serves the request, and loses the response.
+  public void apply() {
+    member.serveWithoutAnswer(ask.join());
+  }
+
+  public void respond(EtcdError error) {
+    ask.join().replyTo().tell(new AskProtocol.Refused(error));
+  }
+}
