@@ -42,6 +42,7 @@ public record Interceptor(Insight insight, Permissions permissions) {
     } catch (RuntimeException rejected) {
       served = CompletableFuture.failedFuture(rejected);
     }
+    caller.completion().awaits(served);
     if (trace != null) {
       trace.awaits(served);
     }

@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +26,8 @@ import sampo.threads.Failures;
 
 /// One request in flight.
 ///
-/// 1. The call takes the best member that [Route] knows, or searches for members if there is none.
+/// 1. The call waits for its turn ([InFlightLimit]). Then it takes the best member that [Route]
+///    knows, or searches for members if there is none.
 /// 2. It checks that the member is reachable, unless the member has just answered something.
 /// 3. It sends the request.
 /// 4. If a read gets no answer, or an error that may pass, the call tries the next member, until
@@ -75,6 +78,11 @@ final class ClientCall<R> {
   /// The state of the request.
   private sealed interface Stage {}
 
+  /// The request waits for its turn.
+  private enum Waiting implements Stage {
+    WAITING
+  }
+
   /// The request has not been sent.
   private enum Seeking implements Stage {
     SEEKING
@@ -95,6 +103,9 @@ final class ClientCall<R> {
   /// The times of `knock-timeout` in which members that have never been reachable can start.
   private static final int TIMEOUT = 3;
 
+  private static final Set<AskProtocol.Kind> READS =
+      Set.of(AskProtocol.Kind.RANGE, AskProtocol.Kind.TXN);
+
   private final ClientThreads threads;
   private final ClientSettings settings;
   private final Route route;
@@ -102,8 +113,9 @@ final class ClientCall<R> {
   private final @Nullable ClientWriter writer;
   private final ObservedRequest observed;
   private final CompletableFuture<R> result = new CompletableFuture<>();
-  private final AtomicReference<Stage> stage = new AtomicReference<>(Seeking.SEEKING);
+  private final AtomicReference<Stage> stage = new AtomicReference<>(Waiting.WAITING);
   private final Set<MemberConnection> tried = new HashSet<>();
+  private final Map<MemberConnection, Duration> longerAttempts = new HashMap<>(0);
   private final long begunNanos = System.nanoTime();
   private final long deadlineNanos;
 
@@ -130,19 +142,31 @@ final class ClientCall<R> {
     this.deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
   }
 
+  /// Starts the timeout. The request is sent after [#begin] or [#beginAfterWait].
   CompletableFuture<R> start() {
     try {
       var timer = threads.after(settings.timeout(), () -> end(this::timedOut));
       result.whenComplete((answer, failure) -> timer.cancel());
-      if (writer == null) {
-        attempt();
-      } else {
-        number(writer);
-      }
     } catch (IllegalStateException systemEnded) {
       end(this::closed);
     }
     return result;
+  }
+
+  void begin() {
+    if (stage.compareAndSet(Waiting.WAITING, Seeking.SEEKING)) {
+      guard(writer == null ? this::attempt : () -> number(writer));
+    }
+  }
+
+  /// A request that has no time left for its response is not sent. It would only delay the next
+  /// ones, and leave the outcome of a write unknown.
+  void beginAfterWait() {
+    if (isNearlyOver()) {
+      end(this::timedOut);
+    } else {
+      begin();
+    }
   }
 
   /// Ends the request because the client is closed.
@@ -186,13 +210,32 @@ final class ClientCall<R> {
         .whenComplete(
             (numbered, failure) -> {
               if (failure != null) {
-                end(was -> notSent(Failures.cause(failure)));
+                guard(() -> notRegistered(writer, Failures.cause(failure)));
                 return;
               }
               write = numbered;
               result.whenComplete((answer, unanswered) -> endWrite());
               guard(this::attempt);
             });
+  }
+
+  /// The registration has the timeout of the client, and this request may have a longer one.
+  private void notRegistered(ClientWriter writer, Throwable failure) {
+    if (Retries.isRetryable(failure) && !isHopeless() && !isNearlyOver() && !result.isDone()) {
+      threads.after(settings.retryPause(), () -> guard(() -> number(writer)));
+    } else {
+      end(was -> notSent(failure));
+    }
+  }
+
+  /// Whether at most a tenth of the timeout is left.
+  private boolean isNearlyOver() {
+    return deadlineNanos - System.nanoTime() <= settings.timeout().toNanos() / 10;
+  }
+
+  private boolean isHopeless() {
+    return route.isHopeless(
+        System.nanoTime() - begunNanos > TIMEOUT * settings.knockTimeout().toNanos());
   }
 
   private RuntimeException notSent(Throwable registration) {
@@ -223,8 +266,7 @@ final class ClientCall<R> {
   }
 
   private void pause() {
-    boolean isOver = System.nanoTime() - begunNanos > TIMEOUT * settings.knockTimeout().toNanos();
-    if (route.isHopeless(isOver) && stage.get() instanceof Seeking) {
+    if (isHopeless() && stage.get() instanceof Seeking) {
       end(was -> noMemberReachable());
     } else if (stage.get() != Over.OVER) {
       threads.after(settings.retryPause(), () -> guard(this::attempt));
@@ -250,7 +292,9 @@ final class ClientCall<R> {
       var numbered = write;
       var id = numbered == null ? null : numbered.id();
       observed.sent();
-      var sent = connection.ask(request.kind(), request.bytes(), id, maxWait());
+      var sent =
+          connection.ask(
+              request.kind(), request.bytes(), id, maxWait(connection), () -> !result.isDone());
       proceed(
           sent.handle((answer, failure) -> () -> onEnd(connection, answer, failure)),
           Runnable::run);
@@ -284,9 +328,12 @@ final class ClientCall<R> {
     return now instanceof Sent sent ? sent.refused : Optional.empty();
   }
 
-  private Duration maxWait() {
+  /// A large read may need longer than one attempt, and would never be served by more of them. So
+  /// it gets twice the time at a member that has already left it without a response.
+  private Duration maxWait(MemberConnection connection) {
     var left = Duration.ofNanos(Math.max(deadlineNanos - System.nanoTime(), 1_000_000));
-    return isRepeatable() ? Collections.min(List.of(left, settings.attemptTimeout())) : left;
+    var attempt = longerAttempts.getOrDefault(connection, settings.attemptTimeout());
+    return isRepeatable() ? Collections.min(List.of(left, attempt)) : left;
   }
 
   private boolean isRepeatable() {
@@ -316,6 +363,9 @@ final class ClientCall<R> {
   private void unanswered(MemberConnection connection) {
     route.noAnswer(connection);
     mayBeApplied = true;
+    if (!isWrite() && READS.contains(request.kind())) {
+      longerAttempts.put(connection, maxWait(connection).multipliedBy(2));
+    }
     if (isRepeatable()) {
       tried.add(connection);
       attempt();
@@ -389,8 +439,13 @@ final class ClientCall<R> {
           : error.exception();
     } else if (was instanceof Sent sent) {
       return unansweredWithin(millis, sent);
+    } else if (was instanceof Waiting && route.next(Set.of()) != null) {
+      return new ClientException.TimedOut(
+          ("this request was not sent, because it has waited for earlier ones for most of its %d ms"
+                  + " (sampo.client.max-in-flight): send fewer at a time, or use a longer timeout")
+              .formatted(millis));
     }
-    return writer != null && write == null
+    return writer != null && write == null && was instanceof Seeking
         ? new ClientException.TimedOut(
             "this client could not register within %d ms, so the write was not sent: %s"
                 .formatted(millis, route.describe()))
@@ -439,7 +494,12 @@ final class ClientCall<R> {
     try {
       step.run();
     } catch (RuntimeException failure) {
-      end(was -> was instanceof Sent ? closed(was) : failure);
+      // Pekko's timers throw this exception when the actor system has ended.
+      end(
+          was ->
+              was instanceof Sent || failure instanceof IllegalStateException
+                  ? closed(was)
+                  : failure);
     }
   }
 }

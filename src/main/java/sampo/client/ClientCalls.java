@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import sampo.api.ask.AskProtocol;
 import sampo.api.ask.FrameLimit;
 import sampo.api.ask.wire.WriterResponse;
 import sampo.client.transport.ClientThreads;
@@ -17,12 +17,19 @@ import sampo.client.transport.ClientThreads;
 /// The requests of a client that are in flight. Thread-safe.
 final class ClientCalls implements AutoCloseable {
 
+  /// The limit does not concern watches, which wait most of the time, renewals of leases, without
+  /// which a busy application would lose its locks, and the registration that writes wait for.
+  private static final Set<AskProtocol.Kind> UNLIMITED =
+      Set.of(
+          AskProtocol.Kind.WATCH,
+          AskProtocol.Kind.LEASE_KEEP_ALIVE,
+          AskProtocol.Kind.REGISTER_WRITER);
+
   private final ClientThreads threads;
   private final ClientCall.Route route;
-  private final int maxInFlight;
+  private final InFlightLimit limit;
   private final int maxBytes;
   private final AtomicLong watches = new AtomicLong();
-  private final AtomicInteger inFlight = new AtomicInteger();
   private final Set<ClientCall<?>> calls = ConcurrentHashMap.newKeySet();
   private final KeyUpdates updates = new KeyUpdates();
   private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
@@ -34,7 +41,10 @@ final class ClientCalls implements AutoCloseable {
   ClientCalls(ActorSystem<?> system, ClientSettings settings, ClientCall.Route route) {
     this.threads = ClientThreads.of(system);
     this.route = route;
-    this.maxInFlight = settings.maxInFlight();
+    this.limit =
+        new InFlightLimit(
+            settings.maxInFlight(),
+            system.settings().config().getBytes("sampo.client.max-waiting-bytes"));
     this.writer =
         settings.repeatWrites() ? new ClientWriter(() -> register(settings, route)) : null;
     this.maxBytes =
@@ -48,7 +58,7 @@ final class ClientCalls implements AutoCloseable {
         .thenApply(WriterResponse::getWriter);
   }
 
-  /// The largest request and the largest response.
+  /// The largest request, and the largest response of a member that sends no chunks.
   int maxBytes() {
     return maxBytes;
   }
@@ -90,8 +100,6 @@ final class ClientCalls implements AutoCloseable {
     return answer;
   }
 
-  /// The limit does not concern watches, which wait most of the time, and renewals of leases,
-  /// without which a busy application would lose its locks.
   <R> CompletionStage<R> start(
       ClientSettings settings,
       ClientCall.Route route,
@@ -107,27 +115,31 @@ final class ClientCalls implements AutoCloseable {
                       .formatted(request.bytes().size(), maxBytes)
                   + " (pekko.remote.artery.advanced.maximum-frame-size)"));
     }
-    int counted =
-        switch (request.kind()) {
-          case WATCH, LEASE_KEEP_ALIVE, REGISTER_WRITER -> 0;
-          default -> 1;
-        };
-    if (inFlight.addAndGet(counted) > maxInFlight && counted > 0) {
-      inFlight.addAndGet(-counted);
-      return CompletableFuture.failedFuture(
-          new ClientException.TooManyInFlight(
-              "%d requests are under way already (sampo.client.max-in-flight)"
-                  .formatted(maxInFlight)));
-    }
     var numbering = request.nature() == ClientRequest.Nature.WRITE ? writer : null;
-    return start(new ClientCall<>(threads, settings, route, request, numbering, observed), counted);
+    var call = new ClientCall<>(threads, settings, route, request, numbering, observed);
+    if (UNLIMITED.contains(request.kind())) {
+      return start(call, null);
+    }
+    var place = limit.enter(request.bytes().size(), () -> beginAfterWait(call));
+    return place != null
+        ? start(call, place)
+        : CompletableFuture.failedFuture(new ClientException.TooManyInFlight(limit.describeFull()));
+  }
+
+  /// The requests that [#close] ends must not make way for others.
+  private void beginAfterWait(ClientCall<?> call) {
+    if (closed) {
+      call.close();
+    } else {
+      call.beginAfterWait();
+    }
   }
 
   /// Completes the stage of the caller after the request has left the count of requests in flight,
   /// and the writes that the client waits for. Otherwise a callback that sends the next request
-  /// could exceed the limit, and the members would still apply a delayed copy of this write after
+  /// would wait for the limit, and the members would still apply a delayed copy of this write after
   /// the next one.
-  private <R> CompletionStage<R> start(ClientCall<R> call, int counted) {
+  private <R> CompletionStage<R> start(ClientCall<R> call, InFlightLimit.@Nullable Place place) {
     calls.add(call);
     var heard = new CompletableFuture<R>();
     call.start()
@@ -135,11 +147,16 @@ final class ClientCalls implements AutoCloseable {
             (response, failure) -> {
               calls.remove(call);
               call.endWrite();
-              inFlight.addAndGet(-counted);
+              if (place != null) {
+                limit.leave(place);
+              }
               ClientThreads.complete(heard, response, failure);
+              limit.startWaiting();
             });
     if (closed) {
       call.close();
+    } else if (place == null || !place.waits()) {
+      call.begin();
     }
     return heard;
   }

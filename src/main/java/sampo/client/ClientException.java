@@ -31,7 +31,8 @@ public abstract sealed class ClientException extends RuntimeException {
   }
 
   /// Members were reachable, but none answered a read or the registration of this client within the
-  /// timeout. Nothing was changed, and the request can be repeated.
+  /// timeout; or a request has waited too long for its turn. Nothing was changed, and the request
+  /// can be repeated.
   public static final class TimedOut extends ClientException {
     private static final long serialVersionUID = 1L;
 
@@ -71,7 +72,8 @@ public abstract sealed class ClientException extends RuntimeException {
     }
   }
 
-  /// The client has as many requests in flight as its settings allow. The request was not sent.
+  /// The client has as many requests in flight as its settings allow, and those that wait for their
+  /// turn fill `sampo.client.max-waiting-bytes`. The request was not sent.
   public static final class TooManyInFlight extends ClientException {
     private static final long serialVersionUID = 1L;
 

@@ -20,7 +20,7 @@ import sampo.tls.ClientContext;
 /// @param knockTimeout for the check whether a member is reachable. A member that has answered
 ///   something more recently than that is not checked.
 /// @param retryPause the time before a request is sent again
-/// @param maxInFlight the number of requests in flight
+/// @param maxInFlight the number of requests in flight above which further ones wait
 /// @param repeatWrites whether a write is sent again after a missing answer
 /// @param user null for a client without a user
 /// @param endpoints an etcd cluster that the client uses over gRPC, instead of the contact points

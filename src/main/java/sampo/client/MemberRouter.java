@@ -26,6 +26,7 @@ import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
+import sampo.threads.JvmShutdown;
 
 /// Chooses the member for each request of a client: the leader if it is reachable. Thread-safe.
 ///
@@ -268,6 +269,11 @@ final class MemberRouter implements ClientCall.Route {
 
   @Override
   public String describe() {
+    if (system.settings().config().getBoolean("pekko.jvm-shutdown-hooks")
+        && JvmShutdown.hasBegun()) {
+      return "the JVM is shutting down, and Pekko's shutdown hook ends remoting: set"
+          + " pekko.jvm-shutdown-hooks = off, or use SampoClient.configOf(...)";
+    }
     return connections.isEmpty()
         ? "no contact points are given (sampo.client.contact-points)"
         : connections.values().stream()

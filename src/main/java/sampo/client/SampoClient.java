@@ -194,8 +194,8 @@ public final class SampoClient implements AutoCloseable {
   /// otherwise. With the secret of the members (`sampo.client.peer-secret-file`), remoting uses
   /// TLS.
   ///
-  /// Pekko terminates this actor system at SIGTERM, and with it the client, unless the application
-  /// sets `pekko.jvm-shutdown-hooks = off`.
+  /// Pekko ends the remoting of this actor system at SIGTERM, and with it the client, unless the
+  /// application sets `pekko.jvm-shutdown-hooks = off`.
   public static Config config() {
     return SystemConfig.shared(
         ConfigFactory.defaultOverrides().withFallback(ConfigFactory.defaultApplication()));
@@ -316,7 +316,7 @@ public final class SampoClient implements AutoCloseable {
   ///
   /// The source fails with an [sampo.etcd.EtcdException] if the user may not read all of the keys,
   /// or no longer, with [ClientException.MemberFailed] if an event does not fit into a frame of
-  /// remoting, and with [ClientException.Closed].
+  /// remoting and the member is of 0.2.0 or earlier, and with [ClientException.Closed].
   ///
   /// @param request as in etcd: a key or a range, filters, whether events have the previous pair,
   ///   and the first revision; without one, all changes after the start of the source are

@@ -34,6 +34,9 @@ final class WatchSteps {
 
   private static final int LARGEST_PAGE = 1024;
 
+  /// The size that pages approach when values are large.
+  private static final long PAGE_BYTES = 2 << 20;
+
   /// The requests that a watch sends, which are those of [SampoClient].
   interface Requests {
     CompletionStage<RangeResponse> range(RangeRequest request);
@@ -201,16 +204,26 @@ final class WatchSteps {
             : new Pages(
                 revision,
                 found.getKvs(found.getKvsCount() - 1).getKey().concat(KeyRange.ZERO_BYTE),
-                Math.min(2 * pages.limit, LARGEST_PAGE)),
+                nextLimit(pages, found)),
         new WatchUpdate.Listed(revision, found.getKvsList(), isLast));
   }
 
-  /// A page may be too large for one message, or its revision compacted. Other failures end the
-  /// watch, unless another member or another time may help.
+  private static int nextLimit(Pages pages, RangeResponse found) {
+    long fitting = PAGE_BYTES * found.getKvsCount() / found.getSerializedSize();
+    return (int) Math.max(1, Math.min(fitting, Math.min(2 * pages.limit, LARGEST_PAGE)));
+  }
+
+  /// A page may be too large for a member or for the timeout, or its revision compacted. Other
+  /// failures end the watch, unless another member or another time may help.
   private CompletionStage<Pair<State, WatchUpdate>> afterFailure(State state, Throwable failure) {
     if (state instanceof Pages pages) {
       if (failure instanceof ClientException.MemberFailed && pages.limit > 1) {
         return step(new Pages(pages.revision, pages.from, pages.limit / 2));
+      }
+      if (failure instanceof ClientException.TimedOut late) {
+        var smaller = new Pages(pages.revision, pages.from, Math.max(1, pages.limit / 4));
+        return CompletableFuture.completedStage(
+            Pair.create(new Paused(smaller), new WatchUpdate.Interrupted(late)));
       }
       if (failure instanceof EtcdException refused && refused.error() == EtcdError.COMPACTED) {
         return CompletableFuture.completedStage(

@@ -18,7 +18,7 @@
 /// | `LeaseKeeper` | the renewals of a session, and its end by the local clock |
 /// | `LockCall`, `SessionQueues` | one call of a recipe; all those of a session |
 /// | `LockWaiter`, `LockQueue`, `Candidates` | the keys of locks, semaphores and elections |
-/// | `ClientCalls` | the requests in flight and their limits |
+/// | `ClientCalls`, `InFlightLimit` | the requests in flight, and those that wait for their turn |
 /// | `ClientCall` | one request in flight, with its retries and its timeout |
 /// | `MemberRouter`, `EndpointRouter` | the known members; which one gets the next request |
 /// | `SecretEngines` | TLS with the secret of the members |

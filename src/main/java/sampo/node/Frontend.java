@@ -121,7 +121,7 @@ public final class Frontend {
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, open);
     requireRootUser(parts, member, services, timeouts);
-    serveRemoting(core.actors().system(), services);
+    serveRemoting(core.actors().system(), member, services);
     register(parts, member, requests, maintenance.size(), services.maintenance(), hub);
     var ports = open.add(ClientPorts.open(parts, member, services));
     return new Frontend(services, ports, becomeReady(core, member, requests, timeouts), open);
@@ -196,8 +196,9 @@ public final class Frontend {
   }
 
   /// Serves the processes that reach this member by Pekko remoting, but are no members.
-  private static void serveRemoting(ActorSystem<?> system, MemberServices services) {
-    AskServer.start(system, services);
+  private static void serveRemoting(
+      ActorSystem<?> system, MemberContext member, MemberServices services) {
+    AskServer.start(system, services, member.memory().calls());
     JoinRequests.start(system, services.members()::join);
   }
 

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import sampo.client.SampoClient;
+import sampo.threads.JvmShutdown;
 import scala.concurrent.ExecutionContext;
 import scala.runtime.BoxedUnit;
 
@@ -55,11 +56,8 @@ public final class ClientSystem implements Extension {
 
   /// A JVM that shuts down ends the client after its last shutdown hook, which may need it.
   private BoxedUnit terminate() {
-    try {
-      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+    if (!JvmShutdown.hasBegun()) {
       system.terminate();
-    } catch (IllegalStateException shuttingDown) {
-      // The JVM has no other way to tell.
     }
     return BoxedUnit.UNIT;
   }

@@ -182,22 +182,6 @@ final class ClientLimitsTest {
   }
 
   @Test
-  void requestsBeyondTheLimitAreRefused() {
-    try (var client =
-        SampoClient.create(application, settings(member.address()).withMaxInFlight(1))) {
-      client.get("a").toCompletableFuture().join();
-      member.guard = _ -> false;
-      var first = client.get("a");
-      failureOf(client.get("b"))
-          .isInstanceOf(ClientException.TooManyInFlight.class)
-          .hasMessageContaining("sampo.client.max-in-flight");
-      member.guard = _ -> true;
-      first.toCompletableFuture().join();
-      assertThat(client.get("b").toCompletableFuture().join().getKvsCount()).isZero();
-    }
-  }
-
-  @Test
   void aRequestLargerThanAFrameIsNotSent() {
     try (var client = SampoClient.create(application, settings(member.address()))) {
       client.get("a").toCompletableFuture().join();
@@ -220,7 +204,7 @@ final class ClientLimitsTest {
 
   /// The frames of this application are smaller than those of the member.
   @Test
-  void responsesAreLimitedByTheFrameOfTheMember() {
+  void responsesAreNotLimitedByTheFrameOfEitherSide() {
     var value = ByteString.copyFrom(new byte[200 << 10]);
     var all =
         RangeRequest.newBuilder()
@@ -235,9 +219,7 @@ final class ClientLimitsTest {
       for (var key : new String[] {"e", "f", "g"}) {
         client.put(ByteString.copyFromUtf8(key), value).toCompletableFuture().join();
       }
-      failureOf(client.get(all))
-          .isInstanceOf(ClientException.MemberFailed.class)
-          .hasMessageContaining("ask for less, by limit or keys_only");
+      assertThat(client.get(all).toCompletableFuture().join().getKvsCount()).isEqualTo(7);
     }
   }
 }

@@ -5,11 +5,13 @@ import actors.Raft;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.Member;
+import sampo.memory.ClientMemory;
 import sampo.raft.proposal.PendingReplies;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.apply.AlarmMachine;
@@ -41,6 +43,7 @@ public final class TinyCluster implements AutoCloseable {
   private volatile StateMachine machine = machine(WriterTable.of(store));
   private final ExecutorService applier = Executors.newSingleThreadExecutor();
   final long id;
+  final ClientMemory memory;
   private long index;
   volatile long term = 1;
   volatile long leader = 1;
@@ -50,7 +53,23 @@ public final class TinyCluster implements AutoCloseable {
   }
 
   TinyCluster(long id) {
+    this(id, ClientMemory.unlimited());
+  }
+
+  TinyCluster(ClientMemory memory) {
+    this(77, memory);
+  }
+
+  private TinyCluster(long id, ClientMemory memory) {
     this.id = id;
+    this.memory = memory;
+  }
+
+  /// Takes no proposals and no linearizable reads from the queues until the result is run.
+  Runnable pause() {
+    var resumed = new CompletableFuture<Void>();
+    applier.execute(resumed::join);
+    return () -> resumed.complete(null);
   }
 
   private StateMachine machine(WriterTable writers) {

@@ -97,15 +97,24 @@ public final class TinyMember implements AutoCloseable {
         });
   }
 
+  /// The actor behind the guard.
+  ActorRef<AskProtocol.Ask> server() {
+    return Objects.requireNonNull(server);
+  }
+
+  /// Serves a request that the guard has held back.
+  void serve(AskProtocol.Ask ask) {
+    server().tell(ask);
+  }
+
   /// Serves a request, and loses the answer.
   void serveWithoutAnswer(AskProtocol.Ask ask) {
     ActorRef<AskProtocol.Answer> nobody = system.deadLetters();
-    Objects.requireNonNull(server)
-        .tell(new AskProtocol.Ask(ask.kind(), ask.request(), nobody, ask.token(), ask.write()));
+    serve(new AskProtocol.Ask(ask.kind(), ask.request(), nobody, ask.token(), ask.write()));
   }
 
   private Behavior<AskProtocol.Ask> keeper() {
-    return AskServer.create(services(), FRAME - (4 << 10));
+    return AskServer.create(services(), cluster.memory.calls(), FRAME - (4 << 10));
   }
 
   public MemberServices services() {
@@ -115,14 +124,15 @@ public final class TinyMember implements AutoCloseable {
             id,
             this::status,
             cluster.store::view,
-            new BulkReads(Runnable::run, 1),
+            new BulkReads(Runnable::run, 100),
             RequestLimits.defaults(),
-            new Permissions(cluster.authStore, cluster.authStore.tokens()));
+            new Permissions(cluster.authStore, cluster.authStore.tokens()),
+            cluster.memory);
     var replies =
         new PendingReplies(
             new RequestIds(id, 1),
             1000,
-            Duration.ofSeconds(5),
+            Duration.ofMinutes(5),
             TimeoutCause.UNKNOWN,
             System::nanoTime);
     var raftRequests =

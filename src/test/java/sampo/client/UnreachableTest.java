@@ -14,12 +14,14 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.assertj.core.api.AbstractThrowableAssert;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import process.fixture.Ports;
+import sampo.api.ask.AskProtocol;
 import sampo.api.grpc.ClientPort;
 import sampo.config.InvalidSettings;
 
@@ -126,6 +128,52 @@ final class UnreachableTest {
   void aSecretForMembersWithoutAny() {
     useSecret(secret);
     failureAt(cluster.start().address()).hasMessageContaining("has no TLS");
+  }
+
+  @Test
+  void theClientPortOfAMemberForAnApplicationWithASecret() {
+    useSecret(secret);
+    theClientPortOfAMember();
+  }
+
+  /// The application advertises a port at which nobody listens, as behind NAT.
+  @Test
+  void aMemberThatCannotConnectToTheApplication() {
+    int advertised = Ports.free();
+    try (var client =
+        SampoClient.builder()
+            .contactPoints(cluster.start().address())
+            .setting("pekko.remote.artery.canonical.hostname", "127.0.0.1")
+            .setting("pekko.remote.artery.canonical.port", advertised)
+            .setting("pekko.remote.artery.bind.port", 0)
+            .timeout(Duration.ofMillis(500))
+            .connect()) {
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(50))
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(client.get("a").toCompletableFuture()::join)
+                      .hasCauseInstanceOf(ClientException.NoMemberReachable.class)
+                      .hasMessageContainingAll(
+                          "this application at 127.0.0.1:" + advertised,
+                          "NAT",
+                          "sampo.client.endpoints",
+                          "sampo.client.pekko"));
+    }
+  }
+
+  /// The registration as a writer ends with the timeout of the client.
+  @Test
+  void aWriteWithALongerTimeoutOutlastsTheRegistration() {
+    var member = cluster.start();
+    member.guard =
+        ask -> ask.kind() != AskProtocol.Kind.REGISTER_WRITER || member.count(ask.kind()) > 1;
+    var settings =
+        ClientSettings.of(application.settings().config())
+            .withContactPoints(member.address())
+            .withTimeout(Duration.ofMillis(500));
+    var put = SampoClient.create(application, settings).withTimeout(TIMEOUT).put("a", "1");
+    assertThat(put.toCompletableFuture().join().getHeader().getRevision()).isEqualTo(2);
   }
 
   @Test

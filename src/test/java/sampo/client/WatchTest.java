@@ -167,13 +167,10 @@ final class WatchTest {
   }
 
   @Test
-  void anEventLargerThanAFrameFailsTheWatch() throws Exception {
+  void anEventLargerThanAFrameArrives() throws Exception {
     put(member, "a", 300_000);
     var updates = run(client.watch(all(2).build()));
-    assertThatThrownBy(() -> next(updates))
-        .cause()
-        .isInstanceOf(ClientException.MemberFailed.class)
-        .hasMessageContaining("the event of revision 2 needs 300");
+    assertThat(take(updates, 1).getFirst().getKv().getValue().size()).isEqualTo(300_000);
   }
 
   @Test
@@ -226,7 +223,7 @@ final class WatchTest {
   }
 
   @Test
-  void pagesShrinkUntilTheyFitIntoAFrame() throws Exception {
+  void pagesLargerThanAFrameArrive() throws Exception {
     for (int i = 0; i < 10; i++) {
       get(client.put("a/" + i, "x".repeat(100_000)));
     }

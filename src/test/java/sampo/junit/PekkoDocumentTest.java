@@ -1,6 +1,7 @@
 package sampo.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +34,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import sampo.client.Codec;
 import sampo.client.KeySpace;
+import sampo.client.RunningWatch;
 import sampo.client.SampoClient;
+import sampo.client.WatchUpdate;
 import sampo.pekko.ClientSystem;
 
 /// The examples of `docs/pekko.md`: those in Java are this source and run here, and the settings
@@ -63,6 +67,46 @@ final class PekkoDocumentTest {
     CompletionStage<Optional<Cart>> found = carts.get("42");
     carts.listAndWatch().runForeach(cache::apply, system);
     return found;
+  }
+
+  private static void connect(String endpoint) {
+    try (var client = SampoClient.connect(endpoint)) {
+      client.put("greeting", "hello").toCompletableFuture().join();
+    }
+  }
+
+  private static SampoClient build(String endpoint, String password) {
+    var client =
+        SampoClient.builder()
+            .endpoints(endpoint)
+            .trustedCertificates(Path.of("/etc/shop/ca.pem")) // TLS; see also clientCertificate
+            .user("shop", password)
+            .timeout(Duration.ofSeconds(5)) // of a request, with its retries
+            .connect();
+    return client;
+  }
+
+  private static RunningWatch watch(SampoClient client, List<String> log) {
+    RunningWatch watch =
+        client.watch(
+            "greeting",
+            update -> {
+              if (update instanceof WatchUpdate.Events changes) {
+                changes.events().forEach(event -> log.add(event.getKv().getValue().toStringUtf8()));
+              }
+            });
+    watch.started().toCompletableFuture().join(); // it misses no later change
+    return watch;
+  }
+
+  @Test
+  void theExamplesOfPlainJavaWork(SampoClient client, URI member) {
+    List<String> log = new CopyOnWriteArrayList<>();
+    try (var _ = watch(client, log)) {
+      connect(member.getAuthority());
+      await().until(() -> log.equals(List.of("hello")));
+    }
+    assertThatThrownBy(() -> build(member.getAuthority(), "secret")).hasMessageContaining("ca.pem");
   }
 
   private static CompletionStage<Long> write(SampoClient client) {
@@ -171,10 +215,10 @@ final class PekkoDocumentTest {
     for (String name : List.of("PekkoDocumentTest.java", "CartsTest.java")) {
       sources.append(tokens(Files.readString(SOURCES.resolve(name))));
     }
-    assertThat(examples("java")).hasSize(5);
+    assertThat(examples("java")).hasSize(8);
     for (String example : examples("java")) {
       for (String part : example.split("\n\n(?=\\S)", -1)) {
-        assertThat(sources).contains(tokens(part));
+        assertThat(sources).contains(tokens(part.replace("\"10.0.0.1:2379\"", "endpoint")));
       }
     }
   }
@@ -196,7 +240,9 @@ final class PekkoDocumentTest {
     assertThat(paths(example)).isNotEmpty();
     for (String path : paths(example)) {
       // Pekko has defaults for all leases.
-      String general = path.replace("coordination.lease.sampo.", "coordination.lease.");
+      String general =
+          path.replace("coordination.lease.sampo.", "coordination.lease.")
+              .replace("sampo.client.pekko.", "pekko.");
       assertThat(
               names.matcher(path).matches()
                   || known.hasPathOrNull(path)

@@ -24,6 +24,8 @@ record AskEncoding(ActorRefResolver refs) {
       return manifest(ask.token(), ask.write());
     } else if (message instanceof AskProtocol.Done) {
       return "D1";
+    } else if (message instanceof AskProtocol.Chunk) {
+      return "C1";
     }
     return message instanceof AskProtocol.Refused ? "R1" : "X1";
   }
@@ -40,6 +42,10 @@ record AskEncoding(ActorRefResolver refs) {
       write(out, ask);
     } else if (message instanceof AskProtocol.Done done) {
       out.writeBytesNoTag(done.response());
+    } else if (message instanceof AskProtocol.Chunk chunk) {
+      out.writeFixed64NoTag(chunk.transfer());
+      out.writeUInt32NoTag(chunk.size());
+      out.writeBytesNoTag(chunk.bytes());
     } else if (message instanceof AskProtocol.Refused refused) {
       out.writeStringNoTag(refused.error().text());
     } else if (message instanceof AskProtocol.Failed failed) {
@@ -82,6 +88,7 @@ record AskEncoding(ActorRefResolver refs) {
       case "Q3" -> write(in, false);
       case "Q4" -> write(in, true);
       case "D1" -> new AskProtocol.Done(in.readBytes());
+      case "C1" -> new AskProtocol.Chunk(in.readFixed64(), in.readUInt32(), in.readBytes());
       case "R1" -> refused(in.readStringRequireUtf8());
       case "X1" -> new AskProtocol.Failed(in.readStringRequireUtf8());
       default -> throw new NotSerializableException("unknown message manifest '" + manifest + "'");

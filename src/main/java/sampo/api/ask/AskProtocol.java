@@ -1,6 +1,8 @@
 package sampo.api.ask;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.nio.ByteBuffer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
@@ -56,12 +58,41 @@ public final class AskProtocol {
   }
 
   /// The result of a request. None arrives if the member or the network fails.
-  public sealed interface Answer extends Message permits Done, Refused, Failed {}
+  public sealed interface Answer extends Message permits Done, Chunk, Refused, Failed {}
 
   /// The request has succeeded.
   ///
   /// @param response the encoded `etcdserverpb` message that answers the request
   public record Done(ByteString response) implements Answer {}
+
+  /// The request has succeeded, and this is the next part of the bytes of its [Done]. Only a
+  /// [Receiver] gets chunks.
+  ///
+  /// @param transfer identifies the response in this member
+  /// @param size the bytes of all chunks
+  public record Chunk(long transfer, int size, ByteString bytes) implements Answer {}
+
+  /// The request of [Kind#CHUNK].
+  ///
+  /// @param offset the bytes that the client has
+  public record NextChunk(long transfer, int offset) {
+
+    private static final int BYTES = Long.BYTES + Integer.BYTES;
+
+    public ByteString toByteString() {
+      return ByteString.copyFrom(
+          ByteBuffer.allocate(BYTES).putLong(transfer).putInt(offset).flip());
+    }
+
+    /// @throws InvalidProtocolBufferException if the bytes are no such request
+    public static NextChunk parseFrom(ByteString bytes) throws InvalidProtocolBufferException {
+      if (bytes.size() != BYTES) {
+        throw new InvalidProtocolBufferException(bytes.size() + " bytes instead of " + BYTES);
+      }
+      var in = bytes.asReadOnlyByteBuffer();
+      return new NextChunk(in.getLong(), in.getInt());
+    }
+  }
 
   /// The request has failed with one of etcd's errors.
   public record Refused(EtcdError error) implements Answer {}
@@ -105,7 +136,10 @@ public final class AskProtocol {
     LEASE_TIME_TO_LIVE(14),
     /// Registers a client that may send its writes again. The request is empty, the response a
     /// [sampo.api.ask.wire.WriterResponse].
-    REGISTER_WRITER(15);
+    REGISTER_WRITER(15),
+    /// The next [Chunk] of a response. The request is a [NextChunk], for the member that has sent
+    /// the chunk before.
+    CHUNK(16);
 
     private static final Kind[] ALL = values();
 

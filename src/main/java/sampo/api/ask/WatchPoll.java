@@ -98,10 +98,19 @@ public record WatchPoll(WatchCreateRequest create, int received, Duration maxWai
   /// @param maxAnswerBytes the largest response that this member can send
   /// @throws LimitExceeded if not even one event fits
   public WatchResponse part(WatchResponse found, int maxAnswerBytes) {
+    return partWithin(found, Math.min(maxBytes, maxAnswerBytes));
+  }
+
+  /// As [#part], for a client that takes chunks, and therefore an event of any size.
+  public WatchResponse partInChunks(WatchResponse found) {
+    return partWithin(found, Integer.MAX_VALUE);
+  }
+
+  private WatchResponse partWithin(WatchResponse found, int frameBytes) {
     var events = found.getEventsList();
     int known = Math.min(received, countOf(create.getStartRevision(), events));
     var due = events.subList(known, events.size());
-    int fitting = fitting(due, Math.min(maxBytes, maxAnswerBytes) - OVERHEAD);
+    int fitting = fitting(due, frameBytes - OVERHEAD);
     if (fitting == due.size()) {
       return known == 0 ? found : found.toBuilder().clearEvents().addAllEvents(due).build();
     }

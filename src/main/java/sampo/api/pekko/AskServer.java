@@ -23,8 +23,10 @@ import sampo.api.Interceptor;
 import sampo.api.MemberServices;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.FrameLimit;
+import sampo.api.ask.Receiver;
 import sampo.api.ask.WatchPoll;
 import sampo.api.ask.wire.WriterResponse;
+import sampo.api.pekko.OpenAsks.OpenAsk;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
@@ -41,6 +43,7 @@ import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.memory.MemoryBudget;
 import sampo.protocol.LimitExceeded;
 import sampo.service.request.Caller;
 import sampo.threads.Failures;
@@ -48,8 +51,8 @@ import sampo.threads.Failures;
 /// The actor that serves requests from other actor systems: the same services as over gRPC, for
 /// [sampo.client.SampoClient].
 ///
-/// Requests run at the same time, and each is answered when its service has completed it. The actor
-/// keeps no state.
+/// Requests run at the same time, and each is answered when its service has completed it.
+/// [OpenAsks] keeps their deadlines and the responses that are sent in chunks.
 public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.door");
@@ -57,20 +60,29 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
   private final MemberServices services;
   private final int maxAnswerBytes;
   private final Executor executor;
+  private final OpenAsks openAsks;
 
   private AskServer(
-      ActorContext<AskProtocol.Ask> context, MemberServices services, int maxAnswerBytes) {
+      ActorContext<AskProtocol.Ask> context,
+      MemberServices services,
+      MemoryBudget memory,
+      int maxAnswerBytes) {
     super(context);
     this.services = services;
     this.maxAnswerBytes = maxAnswerBytes;
-    this.executor = context.getExecutionContext();
+    var threads = context.getExecutionContext();
+    var scheduler = context.getSystem().scheduler();
+    this.executor = threads;
+    this.openAsks =
+        new OpenAsks(
+            memory, maxAnswerBytes, (delay, task) -> scheduler.scheduleOnce(delay, task, threads));
   }
 
   /// Starts the actor of a member at [AskProtocol#PATH]. Call this once for each actor system.
-  public static void start(ActorSystem<?> system, MemberServices services) {
+  public static void start(ActorSystem<?> system, MemberServices services, MemoryBudget memory) {
     var _ =
         system.systemActorOf(
-            Behaviors.supervise(create(services, FrameLimit.of(system).maxPayload()))
+            Behaviors.supervise(create(services, memory, FrameLimit.of(system).maxPayload()))
                 .onFailure(SupervisorStrategy.resume()),
             AskProtocol.NAME,
             Props.empty());
@@ -78,35 +90,62 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
 
   /// The behavior of the actor.
   ///
+  /// @param memory counts the responses that wait for their clients
   /// @param maxAnswerBytes the largest response that fits a frame of remoting
-  public static Behavior<AskProtocol.Ask> create(MemberServices services, int maxAnswerBytes) {
-    return Behaviors.setup(context -> new AskServer(context, services, maxAnswerBytes));
+  public static Behavior<AskProtocol.Ask> create(
+      MemberServices services, MemoryBudget memory, int maxAnswerBytes) {
+    return Behaviors.setup(context -> new AskServer(context, services, memory, maxAnswerBytes));
   }
 
   /// Responses are sent from Pekko's own threads, on which the [Interceptor] completes them.
   @Override
   @SuppressWarnings("CatchingUnchecked") // the client must get any failure
   public Behavior<AskProtocol.Ask> onMessage(AskProtocol.Ask ask) {
-    var caller =
-        new Caller(executor, new Caller.Credentials(ask.token(), null))
-            .withWrite(ask.write())
-            .from(address(ask));
+    var receiver = Receiver.of(ask.replyTo());
+    var open = receiver == null ? null : openAsks.open(ask.kind(), receiver);
     try {
+      if (ask.kind() == AskProtocol.Kind.CHUNK) {
+        ask.replyTo().tell(openAsks.next(AskProtocol.NextChunk.parseFrom(ask.request())));
+        return this;
+      }
+      var caller =
+          new Caller(
+              executor,
+              new Caller.Credentials(ask.token(), null),
+              open == null ? Caller.Completion.IMMEDIATE : open,
+              ask.write(),
+              address(ask));
       var _ =
           serve(ask.kind(), ask.request(), caller)
-              .handle(
-                  (response, failure) ->
-                      failure == null ? done(response) : failed(ask, Failures.cause(failure)))
-              .thenAccept(ask.replyTo()::tell);
+              .thenAccept(response -> respond(ask, open, response))
+              .exceptionally(
+                  failure -> {
+                    fail(ask, open, Failures.cause(failure));
+                    return null;
+                  });
     } catch (InvalidProtocolBufferException malformed) {
       ask.replyTo()
           .tell(
               new AskProtocol.Failed(
                   "not a request " + ask.kind() + ": " + malformed.getMessage()));
     } catch (RuntimeException failure) {
-      ask.replyTo().tell(failed(ask, failure));
+      fail(ask, open, failure);
     }
     return this;
+  }
+
+  private void respond(AskProtocol.Ask ask, @Nullable OpenAsk open, MessageLite response) {
+    var answer = open == null ? done(response) : open.respond(response);
+    if (answer != null) {
+      ask.replyTo().tell(answer);
+    }
+  }
+
+  /// A request that was cancelled at its deadline has no receiver any more.
+  private static void fail(AskProtocol.Ask ask, @Nullable OpenAsk open, Throwable failure) {
+    if (open == null || open.end()) {
+      ask.replyTo().tell(failed(ask, failure));
+    }
   }
 
   /// The address of the system that waits for the response.
@@ -155,6 +194,7 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
       case LEASE_KEEP_ALIVE -> keepAlive(LeaseKeepAliveRequest.parseFrom(bytes), caller);
       case LEASE_TIME_TO_LIVE -> timeToLive(LeaseTimeToLiveRequest.parseFrom(bytes), caller);
       case REGISTER_WRITER -> registerWriter(caller);
+      case CHUNK -> throw new IllegalArgumentException("no service has chunks");
     };
   }
 
@@ -208,12 +248,16 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
             services
                 .watches()
                 .next(create, poll.maxWait(), inTurn)
-                .thenApply(found -> poll.part(found, maxAnswerBytes));
+                .thenApply(
+                    found ->
+                        caller.completion() instanceof OpenAsk
+                            ? poll.partInChunks(found)
+                            : poll.part(found, maxAnswerBytes));
     return services.interceptor().call("Watch", poll.create(), caller, false, next);
   }
 
-  /// Remoting would drop a response that is larger than a frame, and the client would wait for its
-  /// timeout.
+  /// The response to a client that takes no chunks. Remoting would drop one that is larger than a
+  /// frame, and the client would wait for its timeout.
   private AskProtocol.Answer done(MessageLite response) {
     int size = response.getSerializedSize();
     return size > maxAnswerBytes

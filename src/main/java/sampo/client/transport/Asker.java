@@ -12,6 +12,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.PromiseActorRef;
 import org.apache.pekko.util.Timeout;
+import sampo.api.ask.FrameLimit;
+import sampo.api.ask.Receiver;
 
 /// Sends questions to actors of other processes. Each answer reaches the question that it belongs
 /// to, or none. Thread-safe.
@@ -24,18 +26,21 @@ final class Asker {
   private final ExtendedActorSystem system;
   private final ClientThreads threads;
   private final String prefix = "asker-" + Long.toHexString(new SecureRandom().nextLong());
+  private final int chunkBytes;
 
   Asker(ActorSystem<?> system) {
+    this.chunkBytes = Math.min(FrameLimit.of(system).maxPayload(), Receiver.MAX_CHUNK_BYTES);
     this.system = (ExtendedActorSystem) Adapter.toClassic(system);
     this.threads = ClientThreads.of(system);
   }
 
-  /// Sends a question to an actor whose present incarnation is known.
+  /// Sends a question to an actor whose present incarnation is known. The receiver of the answer is
+  /// a [Receiver].
   ///
   /// @param question creates the question, given the receiver of the answer
   /// @return the answer; fails with an [java.util.concurrent.TimeoutException] after `timeout`
   CompletionStage<Object> ask(ActorRef to, Function<ActorRef, Object> question, Duration timeout) {
-    var answer = receiver(to, timeout);
+    var answer = receiver(to, prefix + new Receiver(timeout, chunkBytes).suffix(), timeout);
     to.tell(question.apply(answer), answer);
     return threads.stageOf(answer.result().future());
   }
@@ -48,18 +53,18 @@ final class Asker {
   /// @param path the path of the actor, with its address
   /// @return the answer; fails with an [java.util.concurrent.TimeoutException] after `timeout`
   CompletionStage<ActorIdentity> identify(String path, Duration timeout) {
-    var answer = receiver(path, timeout);
+    var answer = receiver(path, prefix, timeout);
     system.actorSelection(path).tell(new Identify(path), answer);
     return threads.stageOf(answer.result().future()).thenApply(ActorIdentity.class::cast);
   }
 
-  private PromiseActorRef receiver(Object to, Duration timeout) {
+  private PromiseActorRef receiver(Object to, String name, Duration timeout) {
     return PromiseActorRef.apply(
         system.provider(),
         Timeout.create(timeout),
         to,
         "question",
-        prefix,
+        name,
         ActorRef.noSender(),
         PromiseActorRef.apply$default$7());
   }

@@ -179,7 +179,7 @@ public final class GrpcMember
       case LEASE_KEEP_ALIVE -> call(LeaseGrpc.getLeaseKeepAliveMethod(), request, token, timeout);
       case LEASE_TIME_TO_LIVE ->
           call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, token, timeout);
-      case MEMBERSHIP, REGISTER_WRITER ->
+      case MEMBERSHIP, REGISTER_WRITER, CHUNK ->
           throw new IllegalArgumentException("etcd has no request " + kind);
     };
   }

@@ -4,10 +4,13 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.etcd.EtcdError;
@@ -105,6 +108,9 @@ public final class MemberConnection {
 
   /// The times of `knock-timeout` between two searches for the reason of a silence.
   private static final int PAUSES = 5;
+
+  private static final String TOO_LATE =
+      "has answered too late: it is starting, or it or this process is overloaded";
 
   private final Transport transport;
   private final Duration knockTimeout;
@@ -224,25 +230,43 @@ public final class MemberConnection {
   /// @param write the number of a write that may be sent again; otherwise null
   public CompletionStage<AskProtocol.Answer> ask(
       AskProtocol.Kind kind, ByteString request, @Nullable WriteId write, Duration timeout) {
+    return ask(kind, request, write, timeout, () -> true);
+  }
+
+  /// As [#ask(AskProtocol.Kind, ByteString, WriteId, Duration)]. Each chunk of a large response has
+  /// the whole `timeout`.
+  ///
+  /// @param isAwaited whether further chunks are still of use
+  public CompletionStage<AskProtocol.Answer> ask(
+      AskProtocol.Kind kind,
+      ByteString request,
+      @Nullable WriteId write,
+      Duration timeout,
+      BooleanSupplier isAwaited) {
     return login.ask(
         kind,
-        token -> send(kind, request, token, write, timeout),
-        who -> send(AskProtocol.Kind.AUTHENTICATE, who, null, null, timeout));
+        token ->
+            send(server -> server.ask(kind, request, token, write, timeout), timeout, isAwaited),
+        who ->
+            send(
+                server -> server.ask(AskProtocol.Kind.AUTHENTICATE, who, null, null, timeout),
+                timeout,
+                isAwaited));
   }
 
   private CompletionStage<AskProtocol.Answer> send(
-      AskProtocol.Kind kind,
-      ByteString request,
-      @Nullable String token,
-      @Nullable WriteId write,
-      Duration timeout) {
+      Function<Server, CompletionStage<AskProtocol.Answer>> ask,
+      Duration timeout,
+      BooleanSupplier isAwaited) {
     State before = state.get();
     if (!(before instanceof Reachable reachable)) {
       return CompletableFuture.failedFuture(new IllegalStateException(this + " is not reachable"));
     }
-    return reachable
-        .server
-        .ask(kind, request, token, write, timeout)
+    return ask.apply(reachable.server)
+        .thenCompose(
+            first ->
+                ChunkedResponse.of(
+                    first, next -> chunk(reachable.server, next, timeout, isAwaited)))
         .whenComplete(
             (answer, failure) -> {
               if (reachable.server.needsLeader() && isWithoutLeader(answer)) {
@@ -253,6 +277,14 @@ public final class MemberConnection {
                 state.compareAndSet(before, silent(timeout));
               }
             });
+  }
+
+  private CompletionStage<AskProtocol.Answer> chunk(
+      Server server, ByteString next, Duration timeout, BooleanSupplier isAwaited) {
+    answered(server);
+    return isAwaited.getAsBoolean()
+        ? server.ask(AskProtocol.Kind.CHUNK, next, null, null, timeout)
+        : CompletableFuture.failedFuture(new CancellationException());
   }
 
   private static boolean isWithoutLeader(AskProtocol.@Nullable Answer answer) {
@@ -274,7 +306,7 @@ public final class MemberConnection {
 
   /// Notes that the member has refused to return the member list to this client.
   public void refused(EtcdError why) {
-    refusal = ", but refuses this client: " + why.text();
+    refusal = "refuses this client: " + why.text();
   }
 
   /// The address and the state of the member, for an error message.
@@ -283,7 +315,10 @@ public final class MemberConnection {
     if (now instanceof Unreachable unreachable) {
       return transport + " " + unreachable.why;
     }
-    return transport + (now instanceof Reachable ? " is there" + refusal : " was not asked");
+    if (!(now instanceof Reachable)) {
+      return transport + " was not asked";
+    }
+    return transport + " is there, but " + (refusal.isEmpty() ? TOO_LATE : refusal);
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -88,6 +89,10 @@ final class PeerPortCheck {
   private Optional<Unreachable> run(boolean isThorough) {
     try {
       var host = InetAddress.getByName(host());
+      // A member with TLS would log the request below as that of a process without the secret.
+      if (PeerSecret.isUsedBy(config) && hasSameSecret(host)) {
+        return Optional.empty();
+      }
       try (var socket = connect(host)) {
         socket.getOutputStream().write(REQUEST);
         int first = read(socket.getInputStream());
@@ -181,6 +186,18 @@ final class PeerPortCheck {
       return lasting(
           "has another secret than this application (sampo.client.peer-secret-file): "
               + refused.getMessage());
+    }
+  }
+
+  private boolean hasSameSecret(InetAddress host) throws IOException {
+    try (var tls = PeerSecret.open(config);
+        var socket = connect(host)) {
+      try {
+        shakeHands(socket, tls.clientEngine(host(), port()));
+        return true;
+      } catch (SSLException | SocketException rejected) {
+        return false;
+      }
     }
   }
 

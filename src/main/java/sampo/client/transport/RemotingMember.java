@@ -12,6 +12,8 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sampo.api.ask.AskProtocol;
 import sampo.raft.WriteId;
 
@@ -23,6 +25,8 @@ import sampo.raft.WriteId;
 /// Otherwise remoting could keep a write while the member is down and deliver it after the restart,
 /// long after the client has reported an unknown outcome.
 public final class RemotingMember implements MemberConnection.Transport {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
 
   /// @param actor the current incarnation of the member's server
   private record Server(Asker asker, ActorRef actor) implements MemberConnection.Server {
@@ -47,6 +51,7 @@ public final class RemotingMember implements MemberConnection.Transport {
   private final Address address;
   private final ClientThreads threads;
   private final Config config;
+  private final String ownAddress;
 
   /// The address that the member answers to, which may have another name of the same host.
   private volatile Address advertised;
@@ -60,6 +65,7 @@ public final class RemotingMember implements MemberConnection.Transport {
     this.advertised = address;
     this.threads = ClientThreads.of(system);
     this.config = system.settings().config();
+    this.ownAddress = system.address().hostPort().replaceFirst(".*@", "");
     this.isChecked = !PeerPortCheck.isNeeded(config);
   }
 
@@ -89,12 +95,23 @@ public final class RemotingMember implements MemberConnection.Transport {
             new PeerPortCheck(address, timeout, config)::run, threads.callbacks())
         .thenApply(
             reason -> {
-              if (reason.isEmpty()) {
-                tryOtherNames(timeout);
+              if (reason.isPresent()) {
+                return reason;
               }
-              return reason;
+              tryOtherNames(timeout);
+              return Optional.of(new MemberConnection.Unreachable(noWayBack(timeout)));
             })
         .exceptionally(unclear -> Optional.empty());
+  }
+
+  private String noWayBack(Duration timeout) {
+    return ("did not answer within %d ms, although it accepts connections. Members respond over a"
+                + " connection of their own to this application at %s. If they cannot connect to"
+                + " that (NAT, a container, a firewall), use their client ports"
+                + " (sampo.client.endpoints), or set hostname and port of remote.artery.canonical"
+                + " and .bind below sampo.client.pekko. Otherwise one side is overloaded, or the"
+                + " member has another host in --initial-advertise-peer-urls")
+        .formatted(timeout.toMillis(), ownAddress);
   }
 
   /// A member that only needs its time answers to the second question.
@@ -111,6 +128,11 @@ public final class RemotingMember implements MemberConnection.Transport {
   }
 
   private void tryName(String host, Duration timeout) {
+    LOGGER.info(
+        "{} has not responded yet, and may advertise its host as {}. If it does not, remoting warns"
+            + " of a handshake with that address, which is harmless",
+        address,
+        host);
     var other =
         new Address(address.protocol(), address.system(), host, address.getPort().orElseThrow());
     asker

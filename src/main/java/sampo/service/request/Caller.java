@@ -3,6 +3,7 @@ package sampo.service.request;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import sampo.fairness.Flow;
 import sampo.raft.WriteId;
@@ -64,6 +65,9 @@ public record Caller(
     /// Runs `callback` once when the call has completed, on any thread; immediately if it has
     /// completed already. Thread-safe.
     void whenCompleted(Runnable callback);
+
+    /// Gets the future of the response, which the transport cancels if its client gives up.
+    default void awaits(Future<?> response) {}
 
     /// The transport, if it sends the response in chunks; null if the caller needs it whole.
     default @Nullable Chunks chunks() {

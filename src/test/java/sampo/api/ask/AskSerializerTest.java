@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.io.NotSerializableException;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -57,6 +58,7 @@ final class AskSerializerTest {
             "token",
             new WriteId(-2, 303, 299, List.of(300L, 302L))),
         new AskProtocol.Done(PAYLOAD),
+        new AskProtocol.Chunk(-2, 300, PAYLOAD),
         new AskProtocol.Refused(EtcdError.COMPACTED),
         new AskProtocol.Failed("näin"));
   }
@@ -96,6 +98,7 @@ final class AskSerializerTest {
     "Q4, feffffffffffffffaf02ab0202ac02ae0205746f6b656e02"
         + "2570656b6b6f3a2f2f6170704031302e302e302e393a373030312f74656d702f646f6f722461030a0161",
     "D1, 030a0161",
+    "C1, feffffffffffffffac02030a0161",
     "R1, 36657463647365727665723a206d7663633a207265717569726564207265766973696f6e2068"
         + "6173206265656e20636f6d706163746564",
     "X1, 056ec3a4696e"
@@ -126,9 +129,19 @@ final class AskSerializerTest {
           case LEASE_KEEP_ALIVE -> 13;
           case LEASE_TIME_TO_LIVE -> 14;
           case REGISTER_WRITER -> 15;
+          case CHUNK -> 16;
         };
     assertThat(kind.code()).isEqualTo(expected);
     assertThat(AskProtocol.Kind.of(expected)).isEqualTo(kind);
+  }
+
+  @Test
+  void theNameOfAReceiverDoesNotChange() {
+    var named = "pekko://app@10.0.0.9:7001/temp/asker-1f~3001ms~1024B$a";
+    assertThat(named).contains(new Receiver(Duration.ofSeconds(3), 1024).suffix());
+    assertThat(Receiver.of(ActorRefResolver.get(SYSTEM).resolveActorRef(named)))
+        .isEqualTo(new Receiver(Duration.ofMillis(3001), 1024));
+    assertThat(Receiver.of(ASKER)).isNull();
   }
 
   @Test

@@ -32,6 +32,7 @@ import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.memory.MemoryBudget;
 
 /// The actor with real services, on a store in memory.
 final class AskServerTest {
@@ -45,7 +46,7 @@ final class AskServerTest {
           ConfigFactory.parseString("pekko.actor.provider = local")
               .withFallback(ApplicationConf.load()));
   private final ActorRef<AskProtocol.Ask> keeper =
-      kit.spawn(AskServer.create(services, MAX_ANSWER));
+      kit.spawn(AskServer.create(services, new MemoryBudget(() -> Long.MAX_VALUE), MAX_ANSWER));
   private final TestProbe<AskProtocol.Answer> asker = kit.createTestProbe();
 
   @AfterEach
