@@ -113,7 +113,8 @@ final class ClientCalls implements AutoCloseable {
           new ClientException.RequestTooLarge(
               "a request of %d bytes is larger than the %d that remoting carries here"
                       .formatted(request.bytes().size(), maxBytes)
-                  + " (pekko.remote.artery.advanced.maximum-frame-size)"));
+                  + " (pekko.remote.artery.advanced.maximum-frame-size; for a separate actor system"
+                  + " of the client, below sampo.client)"));
     }
     var numbering = request.nature() == ClientRequest.Nature.WRITE ? writer : null;
     var call = new ClientCall<>(threads, settings, route, request, numbering, observed);

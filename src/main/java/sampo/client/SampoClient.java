@@ -130,7 +130,6 @@ public final class SampoClient implements AutoCloseable {
   /// @throws InvalidSettings if the actor system has no remoting, and the settings no endpoints; or
   ///   if a setting has no effect
   public static SampoClient create(ActorSystem<?> system, ClientSettings settings) {
-    SystemConfig.warnIfSectionIsIgnored(system.settings().config());
     return create(system, null, settings);
   }
 

@@ -47,6 +47,8 @@ public final class ClientThreads implements Extension {
     this.own = system.dispatchers().lookup(DISPATCHER);
     this.callbacks = new CallbackThreads(system.name(), this::after);
     atEnd(callbacks::close);
+    // Here, because it is needed once for each actor system.
+    SystemConfig.warnIfSectionIsIgnored(system.settings().config());
   }
 
   /// Runs a task when the actor system has ended, or now if it has.

@@ -38,10 +38,17 @@ public final class SystemConfig {
     return SystemConfig.class.getClassLoader();
   }
 
-  /// The defaults of the client and of Pekko, without the system properties of the JVM.
+  /// The defaults of the client and of Pekko.
   private static Config defaults(ClassLoader loader) {
     return ConfigFactory.parseResources(loader, "sampo-client.conf")
-        .withFallback(ConfigFactory.defaultReferenceUnresolved(loader));
+        .withFallback(reference(loader));
+  }
+
+  /// System properties override nothing here, but the `reference.conf` of a library may refer to
+  /// one.
+  private static Config reference(ClassLoader loader) {
+    return ConfigFactory.defaultReferenceUnresolved(loader)
+        .withFallback(ConfigFactory.systemProperties().withoutPath("pekko").withoutPath("sampo"));
   }
 
   private static ClassLoader applicationLoader() {
@@ -89,7 +96,7 @@ public final class SystemConfig {
   }
 
   /// Warns of settings for a separate actor system if the client runs in another one.
-  public static void warnIfSectionIsIgnored(Config system) {
+  static void warnIfSectionIsIgnored(Config system) {
     var ignored =
         unlike(system.withOnlyPath(SECTION), ConfigFactory.empty()).stream()
             .map(path -> path.substring(CLIENT.length() + 1))
@@ -111,7 +118,7 @@ public final class SystemConfig {
 
   /// The paths of the settings that have neither their default nor their value in `effective`.
   private static List<String> unlike(Config settings, Config effective) {
-    var reference = ConfigFactory.defaultReferenceUnresolved(applicationLoader()).resolve();
+    var reference = reference(loader()).resolve();
     return settings.entrySet().stream()
         .map(Map.Entry::getKey)
         // Pekko copies this section from the settings of streams.

@@ -7,10 +7,16 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import sampo.client.SampoClient;
 
@@ -85,6 +91,20 @@ final class SystemConfigTest {
     var config = SampoClient.configOf(application(REMOTING));
     assertThat(config.getBytes(ARTERY + "advanced.maximum-frame-size")).isEqualTo(8 << 20);
     assertThat(warnings()).singleElement().asString().contains("[" + ARTERY + "canonical.port]");
+  }
+
+  @Test
+  void theReferenceOfALibraryMayReferToASystemProperty(@TempDir Path library) throws IOException {
+    Files.writeString(library.resolve("reference.conf"), "library.files = ${java.io.tmpdir}");
+    var thread = Thread.currentThread();
+    var before = thread.getContextClassLoader();
+    try (var loader = new URLClassLoader(new URL[] {library.toUri().toURL()}, before)) {
+      thread.setContextClassLoader(loader);
+      assertThat(SampoClient.configOf(ConfigFactory.empty()).getString("library.files"))
+          .isNotEmpty();
+    } finally {
+      thread.setContextClassLoader(before);
+    }
   }
 
   @Test
