@@ -71,13 +71,18 @@ final class KeyUpdates {
       return timeout.minusNanos(System.nanoTime() - begunNanos);
     }
 
+    /// An update with an outcome can still be among the waiting ones, and must not run again.
+    private boolean isOpen() {
+      return !isExpired && !outcome.isDone() && !stage.isDone();
+    }
+
     synchronized boolean isWanted() {
-      return !isExpired && !stage.isDone() && remaining().compareTo(Duration.ZERO) > 0;
+      return isOpen() && remaining().compareTo(Duration.ZERO) > 0;
     }
 
     /// @return false if the change must not be sent any more
     synchronized boolean send() {
-      isSent = !isExpired && !stage.isDone();
+      isSent = isOpen();
       return isSent;
     }
 

@@ -66,7 +66,7 @@ final class LockCall<T> {
     var limit = client.countDown(Collections.max(List.of(atMost, client.settings().timeout())));
     var forget = client.calls().atClose(() -> fail(new ClientException.Closed()));
     wait.thenRun(this::timeOver);
-    limit.thenRun(() -> fail(notFree()));
+    limit.thenRun(() -> fail(notFree(obstacle)));
     outcome.whenComplete(
         (place, failure) -> {
           wait.cancel(false);
@@ -119,7 +119,7 @@ final class LockCall<T> {
   void waitsFor(ByteString key) {
     obstacle = key;
     if (isTimeOver) {
-      fail(notFree());
+      fail(notFree(key));
     }
   }
 
@@ -144,15 +144,15 @@ final class LockCall<T> {
 
   private void timeOver() {
     isTimeOver = true;
-    if (obstacle != null) {
-      fail(notFree());
+    var key = obstacle;
+    if (key != null) {
+      fail(notFree(key));
     }
   }
 
-  private ClientException notFree() {
+  private ClientException notFree(@Nullable ByteString key) {
     long millis = Collections.min(List.of(atMost, Duration.ofMillis(Long.MAX_VALUE))).toMillis();
     String what = "%s was not free within %d ms".formatted(queue.name(), millis);
-    var key = obstacle;
     if (key != null) {
       return new ClientException.NotFree(
           "%s: it waits for the key \"%s\"".formatted(what, key.toStringUtf8()), key, null);

@@ -21,15 +21,12 @@ import org.jspecify.annotations.Nullable;
 import sampo.client.SampoClient;
 import sampo.client.Session;
 import sampo.client.WatchUpdate;
-import sampo.etcd.EtcdError;
-import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
-import sampo.threads.Failures;
 import scala.util.Try;
 
 /// A lease of Pekko Coordination on Sampo: at most one owner holds it at a time. The split-brain
@@ -292,15 +289,10 @@ public final class SampoLease extends Lease {
   }
 
   private boolean released(@Nullable Throwable failure) {
-    if (failure != null && !isGone(failure)) {
+    if (failure != null) {
       throw new LeaseException(
           "lease %s is not released yet: %s".formatted(settings.leaseName(), failure));
     }
     return true;
-  }
-
-  private static boolean isGone(Throwable failure) {
-    return Failures.cause(failure) instanceof EtcdException refused
-        && refused.error() == EtcdError.LEASE_NOT_FOUND;
   }
 }

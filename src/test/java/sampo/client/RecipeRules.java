@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Gatherers;
@@ -299,8 +300,15 @@ abstract class RecipeRules {
   @Test
   void eachIncrementOfCompetingClientsGetsItsOwnNumber() {
     var counters = List.of(client.counter(name), other().counter(name));
-    var numbers = IntStream.range(0, CALLERS).mapToObj(i -> counters.get(i % 2).increment());
-    assertThat(numbers.toList().stream().map(RecipeRules::get))
+    List<CompletableFuture<Long>> numbers;
+    try (var threads = Executors.newFixedThreadPool(16)) {
+      numbers =
+          IntStream.range(0, CALLERS)
+              .mapToObj(i -> counters.get(i % 2))
+              .map(one -> CompletableFuture.supplyAsync(() -> get(one.increment()), threads))
+              .toList();
+    }
+    assertThat(numbers.stream().map(RecipeRules::get))
         .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1, CALLERS).boxed().toList());
     assertThat(get(client.counter(name).get())).isEqualTo(CALLERS);
   }
