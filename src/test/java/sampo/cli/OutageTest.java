@@ -1,5 +1,6 @@
 package sampo.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -106,18 +107,24 @@ final class OutageTest {
     http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     secrets(OLD, OLD, OLD);
     cluster = new UndoCluster(3, "--peer-secret-file=" + directory.resolve("MEMBER"));
-    var _ =
-        cluster.ok(
-            "user add root:pw",
-            "user grant-role root root",
-            "user add monitor:pw",
-            "role add monitoring",
-            "role grant-permission monitoring read sampo:monitor",
-            "user grant-role monitor monitoring",
-            "user add app:pw",
-            "role add all",
-            "role grant-permission all readwrite  --prefix",
-            "user grant-role app all");
+    prepare(
+        "user add root:pw",
+        "user grant-role root root",
+        "user add monitor:pw",
+        "role add monitoring",
+        "role grant-permission monitoring read sampo:monitor",
+        "user grant-role monitor monitoring",
+        "user add app:pw",
+        "role add all",
+        "role grant-permission all readwrite  --prefix",
+        "user grant-role app all");
+  }
+
+  /// Retries a command whose response is late.
+  private static void prepare(String... lines) {
+    for (var line : lines) {
+      await(() -> assertThat(as("root:pw", line).err()).matches("(?s)|.*already exists.*"));
+    }
   }
 
   @AfterAll
@@ -226,30 +233,29 @@ final class OutageTest {
     awaitBothFind(false);
     awaitBothFind(true, "no-authentication", "no-client-tls", "no-compaction", "no-backups");
     assertThat(as("root:pw", "doctor --production").exit()).isOne();
-    var _ = cluster.ok("auth enable");
+    prepare("auth enable");
     awaitBothFind(true, "no-client-tls", "no-compaction", "no-backups");
   }
 
   @Test
   @Order(2)
   void aMonitorSeesTheLoadAndNoKeys() throws Exception {
+    await(OutageTest::assertMonitorSeesNoKeys);
+  }
+
+  private static void assertMonitorSeesNoKeys() throws Exception {
     var slowKey = "\"keyBase64\":\"" + Base64.getEncoder().encodeToString(KEY.getBytes(UTF_8));
-    await(
-        () -> {
-          assertThat(as("app:pw", "put " + KEY + " 1").exit()).isZero();
-          assertThat(as("root:pw", "top -w json").out()).contains(slowKey);
-        });
+    // A large value makes the request one of the slowest.
+    assertThat(as("app:pw", "put " + KEY + " " + "v".repeat(1 << 20)).exit()).isZero();
+    assertThat(as("root:pw", "top -w json").out()).contains(slowKey);
     var top = as("monitor:pw", "top -w json");
     assertThat(top.exit()).as(top.err()).isZero();
     assertThat(top.out()).contains("c2hvcC8=").doesNotContain(slowKey); // shop/
     var first = json(get("session", token("monitor"))).get("member").getAsString();
-    await(
-        () -> {
-          var token = json(login(1, "monitor")).get("token").getAsString();
-          assertThat(json(send(1, "load?member=" + first, token, "")).toString())
-              .contains("c2hvcC8=")
-              .doesNotContain(slowKey);
-        });
+    var atSecond = json(login(1, "monitor")).get("token").getAsString();
+    assertThat(json(send(1, "load?member=" + first, atSecond, "")).toString())
+        .contains("c2hvcC8=")
+        .doesNotContain(slowKey);
     assertThat(get("watchers", token("monitor")).statusCode()).isEqualTo(403);
     for (var line : List.of("get " + KEY, "put k v", "snapshot save " + directory.resolve("no"))) {
       assertThat(as("monitor:pw", line).err()).as(line).contains("permission denied");
@@ -315,7 +321,8 @@ final class OutageTest {
       assertThat(ran.exit()).as("%s: %s", line, ran).isZero();
       assertThat(ran.out() + ran.err()).as(line).contains(STALE);
     }
-    assertThat(cluster.json("snapshot status " + backup).get("totalKey").getAsInt()).isPositive();
+    var _ = cluster.ok("snapshot status " + backup);
+    assertThat(Files.readString(backup, ISO_8859_1).contains(KEY)).isTrue();
     var all = as("root:pw", "status --cluster");
     assertThat(all.out()).contains("no leader");
     assertThat(all.err()).contains(STALE, "Failed to get the status");
