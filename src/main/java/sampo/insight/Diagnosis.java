@@ -258,8 +258,9 @@ public final class Diagnosis {
     add(
         "tls-files",
         warning,
-        "It cannot use its changed TLS files, and would not start again: %s. Repair them before a restart."
-            .formatted(reason),
+        "It cannot use its changed TLS files, and would not start again: "
+            + reason
+            + ". Repair them before a restart.",
         "");
   }
 

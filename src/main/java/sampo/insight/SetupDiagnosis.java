@@ -70,7 +70,7 @@ final class SetupDiagnosis {
         .collect(Collectors.joining("; ", "Fingerprints: ", "."));
   }
 
-  /// What a production cluster lacks, except for a spare member.
+  /// The safeguards that a production cluster lacks, except for a spare member.
   List<Finding> production() {
     var found = new ArrayList<Finding>();
     // A member that has lost its data knows no users, and one member's backups are enough.
@@ -82,20 +82,7 @@ final class SetupDiagnosis {
                   + " the user root and those of the applications, then enable it.",
               "sampo user add root && sampo user grant-role root root && sampo auth enable"));
     }
-    found.addAll(
-        lacking(
-            Setup::clientTls,
-            "no-client-tls",
-            "Clients connect to %s without TLS, so the network can read passwords and values. Set"
-                + " --cert-file and --key-file, and use https in --listen-client-urls and"
-                + " --advertise-client-urls."));
-    found.addAll(
-        lacking(
-            Setup::peerTls,
-            "no-peer-tls",
-            "Everybody who can reach the peer port of %s can pose as a member. Stop all members,"
-                + " and start them with the same --peer-secret-file (openssl rand -hex 32), or with"
-                + " peer certificates and --peer-trusted-ca-file."));
+    found.addAll(tls());
     found.addAll(
         lacking(
             Setup::compaction,
@@ -112,6 +99,25 @@ final class SetupDiagnosis {
               "sampo snapshot save backup.db"));
     }
     found.addAll(unknown());
+    return found;
+  }
+
+  private List<Finding> tls() {
+    var found = new ArrayList<Finding>();
+    found.addAll(
+        lacking(
+            Setup::clientTls,
+            "no-client-tls",
+            "Clients connect to %s without TLS, so the network can read passwords and values. Set"
+                + " --cert-file and --key-file, and use https in --listen-client-urls and"
+                + " --advertise-client-urls."));
+    found.addAll(
+        lacking(
+            Setup::peerTls,
+            "no-peer-tls",
+            "Everybody who can reach the peer port of %s can pose as a member. Stop all members,"
+                + " and start them with the same --peer-secret-file (openssl rand -hex 32), or with"
+                + " peer certificates and --peer-trusted-ca-file."));
     return found;
   }
 
