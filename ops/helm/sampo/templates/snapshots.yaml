@@ -59,6 +59,8 @@ spec:
                   file=$FOLDER/db-$(date -u +%Y-%m-%d_%H-%M)
                   [[ ! -e $file ]] || file+=-$(date -u +%S)
                   for member in $MEMBERS; do
+                    # Root could log in at a member without a leader too, and would get a stale backup.
+                    [[ -z ${ETCDCTL_USER:-} ]] || sampo get health --endpoints="$member" >/dev/null || continue
                     sampo snapshot save "$file" --endpoints="$member" || continue
                     new=$(revision "$file")
                     ls -1 "$FOLDER"/db-* | sort -r | tail -n "+$((KEEP + 1))" | while read -r old; do
