@@ -3,15 +3,21 @@ package sampo.storage;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Makes the native LevelDB compute the CRC-32C of its log records and table blocks with the JDK.
 ///
 /// The library computes it with lookup tables, for each byte that it writes or scans, which is a
 /// quarter of its CPU time with large values. The JDK uses the CPU's instruction. The results are
 /// the same, and so are the files.
+///
+/// The JVM attaches LevelDB's own thread as a daemon at its first call, so that thread neither
+/// delays the end of the process nor runs Java after it.
 final class BlockChecksum {
 
   /// `uint32_t leveldb::crc32c::Extend(uint32_t crc, const char* data, size_t length)`.
@@ -23,13 +29,36 @@ final class BlockChecksum {
   @SuppressWarnings("restricted")
   private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
   private BlockChecksum() {}
 
-  /// Replaces the function in a library that this process has loaded.
+  /// Replaces the function in a library that this process has loaded. Another build of the library
+  /// may not allow that, and keeps its own.
   ///
-  /// @throws IOException if the library has another format than expected
-  static void install(LibraryImports library) throws IOException {
-    library.replace(EXTEND, MethodHandles.lookup(), "extend");
+  /// @return whether it is replaced
+  static boolean install(LibraryImports library) {
+    try {
+      requireAgreement();
+      library.replace(EXTEND, MethodHandles.lookup(), "extend");
+      return true;
+    } catch (IOException other) {
+      LOGGER.info("LevelDB computes its checksums itself, which is slower: {}", other.getMessage());
+      return false;
+    }
+  }
+
+  /// Also makes the JVM load and link all that [#extend] needs. A failure of that in a call from
+  /// LevelDB, on a full heap for example, would end the process.
+  private static void requireAgreement() throws IOException {
+    try (Arena memory = Arena.ofConfined()) {
+      MemorySegment text = memory.allocateFrom("123456789");
+      int before = POLYNOMIAL;
+      if (withJdk(before, text.address(), text.byteSize())
+          != bitByBit(before, text.address(), text.byteSize())) {
+        throw new IOException("the CRC-32C of this JVM is wrong");
+      }
+    }
   }
 
   /// The checksum of some bytes followed by those at an address. LevelDB calls this; an exception

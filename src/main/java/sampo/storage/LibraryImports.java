@@ -13,15 +13,19 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.List;
 
 /// Replaces functions that a loaded native library calls by methods in Java.
 ///
 /// The library calls a function through an entry in its table of imported functions. This class
 /// finds the entry in the ELF file and replaces the address in it. It is for Linux on x86-64, the
 /// only platform of Linux with a native library of LevelDB.
+///
+/// An application may bring another build of the library. So an entry is written only if Linux says
+/// that it is in writable memory of this file; a hardened build protects its table.
 final class LibraryImports {
 
   /// Offsets and constants of the ELF-64 format (https://refspecs.linuxfoundation.org/elf).
@@ -44,13 +48,30 @@ final class LibraryImports {
 
   private final Path library;
   private final ByteBuffer elf;
-  private final long loadedAt;
+  private final List<Mapping> mappings;
+
+  /// Addresses of this process that show the file; `to` is the first one after them.
+  private record Mapping(long from, long to, boolean isWritable) {
+
+    /// @param line of `/proc/self/maps`
+    static Mapping of(String line) {
+      String[] fields = line.split("[- ]", 3);
+      return new Mapping(
+          Long.parseUnsignedLong(fields[0], 16),
+          Long.parseUnsignedLong(fields[1], 16),
+          fields[2].startsWith("rw"));
+    }
+
+    boolean canWrite(long address) {
+      return isWritable && from <= address && address <= to - ADDRESS.byteSize();
+    }
+  }
 
   /// @param library a library that this process has loaded
   LibraryImports(Path library) throws IOException {
     this.library = library;
     this.elf = ByteBuffer.wrap(Files.readAllBytes(library)).order(ByteOrder.LITTLE_ENDIAN);
-    this.loadedAt = loadedAt(library);
+    this.mappings = mappings(library);
   }
 
   /// Makes the library call a method instead of a function.
@@ -64,7 +85,7 @@ final class LibraryImports {
   void replace(String function, MethodHandles.Lookup owner, String method) throws IOException {
     try {
       MethodHandle target = owner.findStatic(owner.lookupClass(), method, TYPE.toMethodType());
-      MemorySegment.ofAddress(loadedAt + entryOf(function))
+      MemorySegment.ofAddress(addressOf(function))
           .reinterpret(ADDRESS.byteSize())
           .set(ADDRESS, 0, Linker.nativeLinker().upcallStub(target, TYPE, Arena.global()));
     } catch (ReflectiveOperationException missing) {
@@ -72,15 +93,29 @@ final class LibraryImports {
     }
   }
 
-  /// The address at which the library begins in the memory of this process.
-  private static long loadedAt(Path library) throws IOException {
+  /// The places of the library in the memory of this process, in ascending order.
+  private static List<Mapping> mappings(Path library) throws IOException {
     String file = library.toRealPath().toString();
-    try (Stream<String> maps = Files.lines(Path.of("/proc/self/maps"))) {
-      return maps.filter(map -> map.endsWith(" " + file))
-          .mapToLong(map -> Long.parseUnsignedLong(map.substring(0, map.indexOf('-')), 16))
-          .min()
-          .orElseThrow(() -> new IOException(file + " is not loaded"));
+    // The names of other files need not be UTF-8.
+    var maps = new String(Files.readAllBytes(Path.of("/proc/self/maps")), StandardCharsets.UTF_8);
+    var found = maps.lines().filter(map -> map.endsWith(" " + file)).map(Mapping::of).toList();
+    if (found.isEmpty()) {
+      throw new IOException(file + " is not loaded");
     }
+    return found;
+  }
+
+  private long addressOf(String function) throws IOException {
+    long address;
+    try {
+      address = mappings.getFirst().from() + entryOf(function);
+    } catch (IndexOutOfBoundsException | ArithmeticException malformed) {
+      throw new IOException(library + " has an unknown format", malformed);
+    }
+    if (mappings.stream().noneMatch(mapping -> mapping.canWrite(address))) {
+      throw new IOException("the entry for " + function + " in " + library + " is read-only");
+    }
+    return address;
   }
 
   /// The place of the entry for an imported function, from the beginning of the library. The tables

@@ -83,7 +83,7 @@ public final class NativeLibrary {
     if (Library.getOperatingSystem().equals("linux")) {
       var imports = new LibraryImports(file);
       AllocatedFiles.install(imports);
-      BlockChecksum.install(imports);
+      var _ = BlockChecksum.install(imports);
     }
   }
 }
