@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.reflect.Field;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.iq80.leveldb.impl.DbImpl;
 import org.iq80.leveldb.impl.FileMetaData;
 import org.iq80.leveldb.impl.Filename;
@@ -20,6 +22,7 @@ import org.iq80.leveldb.impl.VersionSet;
 import org.iq80.leveldb.table.UserComparator;
 import org.iq80.leveldb.util.InternalTableIterator;
 import org.iq80.leveldb.util.Slice;
+import org.jspecify.annotations.Nullable;
 
 /// The cache of open tables for LevelDB in Java, which keeps its limit.
 ///
@@ -76,8 +79,36 @@ final class OpenTables extends TableCache {
     versions.getTableCache().close();
     field(DbImpl.class, "tableCache").set(db, cache);
     field(VersionSet.class, "tableCache").set(versions, cache);
+    field(DbImpl.class, "databaseDir").set(db, new WithoutLiveTables(directory, versions));
     // The levels of the current version refer to the old cache. A new version has new levels.
     versions.logAndApply(new VersionEdit());
+  }
+
+  /// The directory as the library lists it after each compaction, to delete obsolete files. It
+  /// searches a list of all live tables for each file, which takes quadratic time while reads and
+  /// writes wait. It would keep the files that are left out here.
+  private static final class WithoutLiveTables extends File {
+    private static final long serialVersionUID = 1;
+
+    private final transient VersionSet versions;
+
+    WithoutLiveTables(File directory, VersionSet versions) {
+      super(directory.getPath());
+      this.versions = versions;
+    }
+
+    @Override
+    public File @Nullable [] listFiles() {
+      Set<Long> live =
+          versions.getLiveFiles().stream().map(FileMetaData::getNumber).collect(Collectors.toSet());
+      return listFiles(
+          (File file) -> {
+            var name = Filename.parseFileName(file);
+            return name == null
+                || name.getFileType() != Filename.FileType.TABLE
+                || !live.contains(name.getFileNumber());
+          });
+    }
   }
 
   private static Field field(Class<?> type, String name) throws NoSuchFieldException {
