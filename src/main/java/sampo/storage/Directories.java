@@ -26,7 +26,7 @@ public final class Directories {
     }
   }
 
-  /// Makes the entries of a directory durable.
+  /// Makes the entries of a directory durable, or the content of a file.
   public static void sync(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory)) {
       channel.force(true);

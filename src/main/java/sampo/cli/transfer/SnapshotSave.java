@@ -27,6 +27,7 @@ import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.SnapshotResponse;
 import sampo.node.datadir.PrivateFiles;
 import sampo.state.backup.BackupFile;
+import sampo.storage.Directories;
 
 /// `sampo snapshot save`. The file has its name only once it is whole and its digest is right.
 @Command(
@@ -99,7 +100,7 @@ final class SnapshotSave implements Callable<Integer> {
         receive(cluster, Channels.newOutputStream(channel));
         channel.force(true);
         Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-        PrivateFiles.sync(folder);
+        Directories.sync(folder);
       } finally {
         Files.deleteIfExists(part);
       }

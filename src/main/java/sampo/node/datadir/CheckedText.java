@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import sampo.storage.Directories;
 
 /// A small text file whose last line is a checksum of the others.
 ///
@@ -77,9 +78,9 @@ final class CheckedText {
   static void replace(Path file, String text) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".part");
     Files.writeString(next, text + checksum(text));
-    PrivateFiles.sync(next);
+    Directories.sync(next);
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-    PrivateFiles.sync(file.resolveSibling("."));
+    Directories.sync(file.resolveSibling("."));
   }
 
   private static String checksum(String text) {

@@ -22,6 +22,7 @@ import sampo.config.Settings;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.storage.BackendException;
+import sampo.storage.Directories;
 import sampo.storage.IoFailure;
 
 /// The folder `member` of a data folder, which only its own member may use, and only as a whole.
@@ -202,7 +203,7 @@ public final class DataDirectory implements AutoCloseable {
       }
       requireUnused(folder);
       DirectoryManifest.EMPTY.write(folder);
-      PrivateFiles.sync(folder);
+      Directories.sync(folder);
       return DirectoryManifest.EMPTY;
     } catch (DirectoryManifest.OtherLayout other) {
       throw new InvalidSettings(

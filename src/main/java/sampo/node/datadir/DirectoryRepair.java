@@ -10,6 +10,7 @@ import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.node.datadir.StampedDirectory.State;
+import sampo.storage.Directories;
 
 /// Compares the parts of a data folder with its manifest at a start, before any of them is opened.
 /// Parts that are damaged or missing are replaced if the other members have their data. Otherwise
@@ -142,7 +143,7 @@ final class DirectoryRepair {
       LOGGER.warn("the old files are kept as {}", aside);
     }
     new StampedDirectory(index).delete();
-    PrivateFiles.sync(folder);
+    Directories.sync(folder);
   }
 
   /// Deletes a part that only saves time if it is not this folder's.

@@ -1,19 +1,18 @@
 package sampo.node.datadir;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import sampo.storage.CFunction;
+import sampo.storage.Directories;
 
 /// Folders and files that only the user of the member can read. They hold all keys and values.
 public final class PrivateFiles {
@@ -48,14 +47,7 @@ public final class PrivateFiles {
     Files.createDirectory(folder);
     restrict(folder, FOLDER);
     if (parent != null) {
-      sync(parent);
-    }
-  }
-
-  /// Makes the entries of a folder durable.
-  public static void sync(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-      channel.force(true);
+      Directories.sync(parent);
     }
   }
 

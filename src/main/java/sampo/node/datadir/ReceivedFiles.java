@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.MemberId;
+import sampo.storage.Directories;
 import sampo.storage.IoFailure;
 import sampo.storage.LevelDbCheck;
 import sampo.threads.Threads;
@@ -149,7 +150,7 @@ final class ReceivedFiles implements FileTransfer.Target {
       if (!Files.exists(path) || Files.size(path) != file.size() || !isIntact(file, path)) {
         return false;
       }
-      inBackground(() -> PrivateFiles.sync(path));
+      inBackground(() -> Directories.sync(path));
       return true;
     }
 
@@ -176,7 +177,7 @@ final class ReceivedFiles implements FileTransfer.Target {
         current = null;
         inBackground(() -> finish(file));
       } else if (unsyncedBytes >= SYNC_BYTES) {
-        inBackground(() -> PrivateFiles.sync(pathOf(sender, file)));
+        inBackground(() -> Directories.sync(pathOf(sender, file)));
       }
     }
 
@@ -185,7 +186,7 @@ final class ReceivedFiles implements FileTransfer.Target {
       if (!isIntact(file, path)) {
         throw new FileTransfer.Corrupt("the file " + file.name());
       }
-      PrivateFiles.sync(path);
+      Directories.sync(path);
     }
 
     /// The checkpoint is verified when it is read, and a corrupt one is ignored.
@@ -228,7 +229,7 @@ final class ReceivedFiles implements FileTransfer.Target {
         } else if (file.name().startsWith("MANIFEST")) {
           Path root = received.resolve("CURRENT");
           Files.writeString(root, file.name() + "\n");
-          PrivateFiles.sync(root);
+          Directories.sync(root);
         }
       }
       installer.install(listing.appliedIndex());

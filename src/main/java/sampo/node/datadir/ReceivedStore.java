@@ -17,6 +17,7 @@ import sampo.state.mvcc.RestoredRows;
 import sampo.state.mvcc.Store;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
+import sampo.storage.Directories;
 import sampo.storage.IoFailure;
 import sampo.threads.Worker;
 
@@ -95,7 +96,7 @@ public final class ReceivedStore implements AutoCloseable {
           "the store, which does not end with entry " + appliedIndex + ",");
     }
     PrivateFiles.restrictAll(received);
-    PrivateFiles.sync(received);
+    Directories.sync(received);
     last = installed;
   }
 
@@ -118,7 +119,7 @@ public final class ReceivedStore implements AutoCloseable {
         installed = new BackupStream(snapshot).install(rows);
       }
       PrivateFiles.restrictAll(received);
-      PrivateFiles.sync(received);
+      Directories.sync(received);
       last = installed;
       complete = true;
     } finally {
@@ -141,7 +142,7 @@ public final class ReceivedStore implements AutoCloseable {
     }
     new StampedDirectory(received).stamp(stamp, stamp);
     Files.move(received, next);
-    PrivateFiles.sync(member);
+    Directories.sync(member);
   }
 
   /// Ends a transfer, and waits until its files are closed and deleted: the next start of the
@@ -165,7 +166,7 @@ public final class ReceivedStore implements AutoCloseable {
       new StampedDirectory(DataDirectory.storeIndex(member)).delete();
       moveCheckpoint();
       Files.move(next, DataDirectory.store(member));
-      PrivateFiles.sync(member);
+      Directories.sync(member);
       LOGGER.info("the store was replaced by the one that another member has sent");
     }
   }

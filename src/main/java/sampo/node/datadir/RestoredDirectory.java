@@ -17,6 +17,7 @@ import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
 import sampo.state.backup.BackupFile;
 import sampo.storage.Backend;
+import sampo.storage.Directories;
 import sampo.storage.IoFailure;
 
 /// The data directory of a member of a new cluster, made from a backup.
@@ -194,10 +195,10 @@ public final class RestoredDirectory implements Closeable {
     }
     manifest.write(unfinished);
     PrivateFiles.restrictAll(unfinished);
-    PrivateFiles.sync(unfinished);
+    Directories.sync(unfinished);
     Files.move(unfinished, member, StandardCopyOption.ATOMIC_MOVE);
     finished = true;
-    PrivateFiles.sync(member.toAbsolutePath().resolveSibling("."));
+    Directories.sync(member.toAbsolutePath().resolveSibling("."));
   }
 
   private void requireSpace(long bytes) throws IOException {

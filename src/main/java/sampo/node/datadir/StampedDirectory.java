@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import sampo.storage.Directories;
 import sampo.storage.RecordLog;
 
 /// A folder within a data folder that must not come from anywhere else. A file in it has the number
@@ -99,7 +100,7 @@ record StampedDirectory(Path folder) {
     CheckedText.write(
         folder.resolve(FILE),
         "%s %s\n".formatted(DirectoryManifest.hex(number), DirectoryManifest.hex(before)));
-    PrivateFiles.sync(folder);
+    Directories.sync(folder);
   }
 
   /// Gives a new part the numbers of another one.
