@@ -106,12 +106,14 @@ final class OversizedIndexTest {
         .matches("(?s)warning: " + NEED + "restored revision.*");
 
     var flags = flags("small").with("-Dsampo.store.quota-alarm-hold=0s");
-    var tooSmall = start(flags.with("-Xmx88m"));
+    var tooSmall = start(flags.with("-Xmx88m", "-Dsampo.memory=340"));
     assertThat(tooSmall.awaitExit()).isEqualTo(1);
     assertThat(String.join("\n", tooSmall.log())).matches(NEED).doesNotContain("OutOfMemory");
 
-    var small = start(flags.with("-Xmx100m"));
+    // As ops/sampo starts it, where the memory allows a heap of 100 MiB.
+    var small = start(flags.with("-Xmx88m", "-Dsampo.automatic-heap=true", "-Dsampo.memory=340"));
     small.awaitServing();
+    assertThat(String.join("\n", small.log())).contains("starts again with 100 MiB");
     var all = RangeRequest.newBuilder().setKey(key(0)).setRangeEnd(key(KEYS)).setLimit(500);
     assertThat(small.kv(Member.TIMEOUT).range(all.build()).getCount()).isEqualTo(KEYS);
     assertThatThrownBy(() -> FailingCalls.put(small.channel(), "more"))

@@ -1,7 +1,7 @@
 package sampo.config;
 
 /// A member cannot start with its settings. The message is one line for the operator.
-public final class InvalidSettings extends IllegalArgumentException {
+public class InvalidSettings extends IllegalArgumentException {
 
   private static final long serialVersionUID = 1;
 

@@ -84,6 +84,7 @@ final class MemoryPlanTest {
     var need = new HeapNeed((long) mebibytes << 20);
     double limit = plan((int) need.heapMib()).indexLimit();
     assertThat(need.indexBytes() / limit).isBetween(0.4, 0.81);
+    assertThat(plan((int) need.leastHeapMib()).indexCeiling()).isGreaterThan(need.indexBytes());
   }
 
   @Test

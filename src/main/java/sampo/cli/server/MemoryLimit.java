@@ -9,7 +9,7 @@ import sampo.memory.HeapNeed;
 public final class MemoryLimit {
 
   /// The system property with the memory that `ops/sampo` has found.
-  private static final String MEMORY = "sampo.memory";
+  static final String MEMORY = "sampo.memory";
 
   /// The heap of a member where there is enough memory.
   private static final long USUAL_HEAP = 512;

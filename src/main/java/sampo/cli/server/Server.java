@@ -1,5 +1,7 @@
 package sampo.cli.server;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -22,6 +24,7 @@ import sampo.config.flags.Configuration;
 import sampo.config.flags.Environment;
 import sampo.config.flags.FlagNames;
 import sampo.config.flags.Flags;
+import sampo.memory.IndexTooLarge;
 import sampo.node.StatefulSet;
 import sampo.node.datadir.PrivateFiles;
 
@@ -80,11 +83,7 @@ public final class Server implements Callable<Integer> {
     var etcd = new EtcdLines(configuration);
     configuration.notes().forEach(LOGGER::warn);
     MemoryLimit.log(LOGGER);
-    SampoNode member =
-        start.start(
-            InitialSnapshot.restoreIfFirst(
-                configuration.settings(),
-                words -> program.get().execute(words.toArray(String[]::new))));
+    SampoNode member = startMember(configuration.settings());
     Logging.writeInBackground();
     HeapReturn.start();
     SystemdNotice systemd = SystemdNotice.of(System.getenv());
@@ -104,6 +103,21 @@ public final class Server implements Callable<Integer> {
     etcd.closed();
     Logging.flush();
     return exitCode;
+  }
+
+  private SampoNode startMember(Settings settings) throws Exception {
+    try {
+      return start.start(
+          InitialSnapshot.restoreIfFirst(
+              settings, words -> program.get().execute(words.toArray(String[]::new))));
+    } catch (IndexTooLarge tooLarge) {
+      // A second JVM would find a pipe empty, and start with the default settings.
+      Path file = spec.findOption("--config-file").getValue();
+      if (file == null || file.toString().isEmpty() || Files.isRegularFile(file)) {
+        LargerHeap.restart(LOGGER);
+      }
+      throw tooLarge;
+    }
   }
 
   private Configuration configuration() {

@@ -15,6 +15,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.memory.HeapNeed;
 import sampo.state.mvcc.index.IndexFormat;
 import sampo.state.mvcc.index.IndexNode;
 
@@ -26,7 +29,7 @@ import sampo.state.mvcc.index.IndexNode;
 public final class IndexCheckpoint {
 
   /// Releases up to 0.2.0 have other formats. They ignore this one, as this release ignores theirs.
-  private static final int FORMAT = 0x53_49_43_34;
+  private static final int FORMAT = 0x53_49_43_35;
 
   private static final int BUFFER_BYTES = 256 << 10;
 
@@ -39,6 +42,8 @@ public final class IndexCheckpoint {
 
   /// The approximate memory of a key with one revision in the index.
   private static final int KEY_MEMORY = 48;
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
   private final Path file;
   private final long minRevisions;
@@ -125,6 +130,7 @@ public final class IndexCheckpoint {
       out.writeInt(FORMAT);
       out.writeLong(state.revision());
       out.writeLong(state.compactRevision());
+      out.writeLong(state.index().memory);
       out.writeLong(state.index().retainedMemory());
       IndexFormat.write(state.index(), out);
       out.flush();
@@ -145,7 +151,11 @@ public final class IndexCheckpoint {
       var in = from(channel, Integer.BYTES);
       long revision = in.readLong();
       long compactRevision = in.readLong();
+      var need = new HeapNeed(in.readLong());
       if (in.readLong() > maxBytes) {
+        // The rows decide, which takes long: a compaction may have removed many of them since.
+        LOGGER.warn(
+            "at its last checkpoint, {}. All rows are read to check this", need.rejection());
         return null;
       }
       var read = new Content(revision, compactRevision, IndexFormat.read(in));

@@ -5,9 +5,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import sampo.config.InvalidSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.memory.HeapNeed;
+import sampo.memory.IndexTooLarge;
 import sampo.state.mvcc.index.IndexEdit;
 import sampo.state.mvcc.index.IndexNode;
 import sampo.state.mvcc.index.KeyHistory;
@@ -18,7 +20,7 @@ import sampo.storage.Backend;
 ///
 /// It also verifies that no row is missing, for example after a crash of the machine: each revision
 /// that cannot have been removed by a compaction must have its first row, and no revision may be
-/// above that of the store. If the index outgrows the heap, it fails with [InvalidSettings], which
+/// above that of the store. If the index outgrows the heap, it fails with [IndexTooLarge], which
 /// names the memory that all rows need.
 final class IndexLoader implements Backend.Visitor {
 
@@ -26,6 +28,8 @@ final class IndexLoader implements Backend.Visitor {
   private static final int CREATE = tag(KeyValue.CREATE_REVISION_FIELD_NUMBER, false);
   private static final int VERSION = tag(KeyValue.VERSION_FIELD_NUMBER, false);
   private static final int LEASE = tag(KeyValue.LEASE_FIELD_NUMBER, false);
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
   private final StoreHead head;
 
@@ -81,10 +85,7 @@ final class IndexLoader implements Backend.Visitor {
       throw damaged("revision " + (newest + 1) + " is missing");
     }
     if (excess != null) {
-      var need = new HeapNeed(index.root().memory + excess.bytes());
-      throw new InvalidSettings(
-          "the index of keys and revisions takes about %d MiB, which this heap cannot hold; %s"
-              .formatted(need.indexBytes() >> 20, need.advice()));
+      throw new IndexTooLarge(new HeapNeed(index.root().memory + excess.bytes()));
     }
     return index.root();
   }
@@ -174,6 +175,11 @@ final class IndexLoader implements Backend.Visitor {
     index.put(key, known == null ? next : append(known, next));
     if (index.root().retainedMemory() > maxBytes) {
       excess = new IndexEstimate();
+      LOGGER.warn(
+          "the heap is full at revision {} of {}; the other rows are read to find out how much"
+              + " memory the index needs",
+          newest,
+          head.revision());
     }
   }
 

@@ -25,7 +25,7 @@ record Recovery(IndexNode index, StoreHead head, StoreHead durable) {
 
   /// @param checkpoint the checkpoint of the index; null if there is none
   /// @param maxBytes the most memory of the index
-  /// @throws sampo.config.InvalidSettings if the index needs more
+  /// @throws sampo.memory.IndexTooLarge if the index needs more
   /// @throws BackendException if rows of the last synced batch are missing
   static Recovery of(Backend backend, IndexCheckpoint.@Nullable Content checkpoint, long maxBytes) {
     StoreHead durable = readHead(backend, RowKey.DURABLE);

@@ -166,7 +166,7 @@ class IndexCheckpointTest {
     write(300);
     checkpoint();
     byte[] bytes = Files.readAllBytes(file);
-    int lengthOfFirstKey = Integer.BYTES + 3 * Long.BYTES + 1;
+    int lengthOfFirstKey = Integer.BYTES + 4 * Long.BYTES + 1;
     ByteBuffer.wrap(bytes).putInt(lengthOfFirstKey, Integer.MAX_VALUE);
     Files.write(file, bytes);
     assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE)).isNull();
