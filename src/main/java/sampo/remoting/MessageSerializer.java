@@ -2,6 +2,7 @@ package sampo.remoting;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -18,6 +19,8 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 /// the bytes that are left before it allocates memory.
 public abstract class MessageSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
+
+  private static final int SHARED_BYTES = 64 << 10;
 
   protected abstract void write(CodedOutputStream out, Object message) throws IOException;
 
@@ -64,7 +67,26 @@ public abstract class MessageSerializer extends SerializerWithStringManifest
   @Override
   public final Object fromBinary(ByteBuffer buffer, String manifest)
       throws NotSerializableException {
-    return read(CodedInputStream.newInstance(buffer), buffer.remaining(), manifest);
+    if (!isWorthSharing(buffer) || !mayShare(manifest)) {
+      return read(CodedInputStream.newInstance(buffer), buffer.remaining(), manifest);
+    }
+    CodedInputStream in = UnsafeByteOperations.unsafeWrap(buffer).newCodedInput();
+    in.enableAliasing(true);
+    return read(in, buffer.remaining(), manifest);
+  }
+
+  /// Whether a large message may refer to its frame instead of copying its bytes. Each value of it
+  /// then keeps the whole frame in memory.
+  protected boolean mayShare(String manifest) {
+    return false;
+  }
+
+  /// Remoting over TCP makes an array for each frame, of exactly its size, and never changes it.
+  /// The buffers that it uses again are direct, and have the size of the largest frame.
+  private static boolean isWorthSharing(ByteBuffer buffer) {
+    return buffer.remaining() >= SHARED_BYTES
+        && buffer.hasArray()
+        && buffer.array().length == buffer.arrayOffset() + buffer.limit();
   }
 
   private Object read(CodedInputStream in, int length, String manifest)

@@ -3,15 +3,18 @@ package sampo.wire;
 import static sampo.wire.Encoding.readMemberId;
 import static sampo.wire.Encoding.writeMemberId;
 
+import actors.Raft;
 import actors.peers.Handshake;
 import actors.peers.JoinRequests;
 import actors.peers.PeerMessage;
+import actors.snapshot.SnapshotTransfer;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +37,14 @@ public final class RaftSerializer extends MessageSerializer {
       table(Codec::type);
   private static final Map<String, Codec<? extends PeerMessage.Body>> BY_MANIFEST =
       table(Codec::manifest);
+
+  /// The messages whose values are all kept for about the same time.
+  private static final Set<Class<?>> BULK =
+      Set.of(
+          Raft.AppendEntries.class,
+          Raft.AppendPart.class,
+          Raft.ForwardPart.class,
+          SnapshotTransfer.Chunk.class);
 
   private static <K> Map<K, Codec<? extends PeerMessage.Body>> table(Function<Codec<?>, K> key) {
     return Stream.of(
@@ -89,6 +100,12 @@ public final class RaftSerializer extends MessageSerializer {
       throw new NotSerializableException("unknown message manifest '" + manifest + "'");
     }
     return new PeerMessage(in.readFixed64(), readMemberId(in), codec.reader().read(in));
+  }
+
+  @Override
+  protected boolean mayShare(String manifest) {
+    Codec<?> codec = BY_MANIFEST.get(manifest);
+    return codec != null && BULK.contains(codec.type());
   }
 
   private static Codec<?> codecOf(PeerMessage.Body body) {

@@ -204,6 +204,37 @@ final class RaftSerializerTest {
         .isInstanceOf(BufferOverflowException.class);
   }
 
+  private static PeerMessage large() {
+    byte[] data = new byte[100_000];
+    new Random(1).nextBytes(data);
+    var entry = Entry.proposal(301, 5, ByteString.copyFrom(data));
+    return Layouts.sent(new Raft.AppendEntries(FROM, 6, PREVIOUS, List.of(entry), 299));
+  }
+
+  @Test
+  void aLargeMessageIsNotCopiedOutOfAFrameOfItsOwn() throws IOException {
+    byte[] bytes = serializer.toBinary(large());
+    var frame = ByteBuffer.allocate(28 + bytes.length).put(28, bytes).position(28);
+
+    Object read = serializer.fromBinary(frame, "A2");
+
+    assertThat(read).isEqualTo(large());
+    frame.put(50_000, (byte) ~frame.get(50_000));
+    assertThat(read).isNotEqualTo(large());
+  }
+
+  @Test
+  void aLargeMessageSurvivesTheNextUseOfAPooledBuffer() throws IOException {
+    for (var pooled : List.of(ByteBuffer.allocate(1 << 20), ByteBuffer.allocateDirect(1 << 20))) {
+      serializer.toBinary(large(), pooled);
+
+      Object read = serializer.fromBinary(pooled.flip(), "A2");
+
+      pooled.clear().put(new byte[1 << 20]);
+      assertThat(read).isEqualTo(large());
+    }
+  }
+
   private void assertMalformed(byte[] bytes, PeerMessage message) {
     assertThatThrownBy(() -> serializer.fromBinary(bytes, serializer.manifest(message)))
         .as("%s as %s", HexFormat.of().formatHex(bytes), message)
