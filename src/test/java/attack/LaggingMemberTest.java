@@ -20,6 +20,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A member was away while the others wrote more than they keep in memory, in values of very
 /// different sizes. The leader reads its journal for it, and nobody takes the journal for damaged.
+///
+/// Remoting has a thread of its own here, as on a machine with many CPUs.
 @Tag("process")
 @Tag("slow")
 @Timeout(180)
@@ -29,7 +31,8 @@ final class LaggingMemberTest {
   private static final int CLIENTS = 16;
 
   @RegisterExtension
-  static final Cluster cluster = Cluster.of(3).with("-Dsampo.raft.log-memory=2MiB");
+  static final Cluster cluster =
+      Cluster.of(3).with("-Dsampo.raft.log-memory=2MiB", "-Dsampo.raft.remoting-thread-cpus=1");
 
   private static PutRequest put(int i) {
     var random = new Random(i);

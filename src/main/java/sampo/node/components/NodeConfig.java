@@ -29,6 +29,7 @@ import sampo.raft.Membership;
 import sampo.raft.journal.JournalSettings;
 import sampo.remoting.HostNameDns;
 import sampo.remoting.peerport.MemberRefProvider;
+import sampo.remoting.peerport.PeerDispatcher;
 import sampo.service.AutoCompaction;
 import sampo.service.request.Quota;
 import sampo.service.request.RequestLimits;
@@ -103,6 +104,8 @@ public final class NodeConfig {
     return Map.of(
         "pekko.remote.artery.transport",
         "tcp",
+        PeerDispatcher.SETTING,
+        PeerDispatcher.choose(defaults, Runtime.getRuntime().availableProcessors()),
         FRAME_SIZE,
         Math.max(frame, defaults.getBytes(FRAME_SIZE)));
   }

@@ -36,7 +36,7 @@ public final class JoiningRefProvider extends RemoteActorRefProvider {
       Option<Deploy> deploy,
       boolean lookupDeploy,
       boolean async) {
-    Props own = PeerPort.inPlaceOf(props, path, refusals);
+    Props own = PeerPort.inPlaceOf(props, path, system.settings().config(), refusals);
     return super.actorOf(system, own, supervisor, path, systemService, deploy, lookupDeploy, async);
   }
 }

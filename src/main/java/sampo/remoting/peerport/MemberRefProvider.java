@@ -49,7 +49,8 @@ public final class MemberRefProvider extends ClusterActorRefProvider {
       Option<Deploy> deploy,
       boolean lookupDeploy,
       boolean async) {
-    Props own = PeerPort.inPlaceOf(props, path, inboundFilter.refusals());
+    Props own =
+        PeerPort.inPlaceOf(props, path, system.settings().config(), inboundFilter.refusals());
     return super.actorOf(system, own, supervisor, path, systemService, deploy, lookupDeploy, async);
   }
 

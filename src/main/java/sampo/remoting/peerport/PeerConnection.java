@@ -35,8 +35,7 @@ final class PeerConnection extends UntypedAbstractActor {
 
   /// @param commander gets the connection, and registers the stream that uses it
   static Props props(Ready ready, ActorRef commander) {
-    return Props.create(PeerConnection.class, () -> new PeerConnection(ready, commander))
-        .withDispatcher(PeerPort.DISPATCHER);
+    return Props.create(PeerConnection.class, () -> new PeerConnection(ready, commander));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package sampo.remoting.peerport;
 
 import actors.runtime.EventLoopDispatcher;
+import com.typesafe.config.Config;
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -38,9 +39,6 @@ import sampo.threads.Threads;
 /// 3. Each connection gets a [PeerConnection], which introduces itself to remoting.
 final class PeerPort extends AbstractActor {
 
-  /// The thread of the sockets, the streams and Raft, so that no message wakes another one.
-  static final String DISPATCHER = "sampo.dispatchers.raft";
-
   /// The path of Pekko's manager of TCP connections.
   private static final String PATH = "/system/IO-TCP";
 
@@ -75,11 +73,11 @@ final class PeerPort extends AbstractActor {
   }
 
   /// The actor that is started at a path: this one for the manager of TCP, otherwise `pekko`.
-  static Props inPlaceOf(Props pekko, ActorPath path, Refusals refusals) {
+  static Props inPlaceOf(Props pekko, ActorPath path, Config config, Refusals refusals) {
     return path.toStringWithoutAddress().equals(PATH)
         ? Props.create(PeerPort.class, () -> new PeerPort(refusals))
             .withDeploy(pekko.deploy())
-            .withDispatcher(DISPATCHER)
+            .withDispatcher(PeerDispatcher.ofSockets(config))
         : pekko;
   }
 
@@ -181,7 +179,10 @@ final class PeerPort extends AbstractActor {
 
   /// `StalledConnections` finds the actors by their names.
   private void start(Ready connection, ActorRef commander) {
-    getContext().actorOf(PeerConnection.props(connection, commander), "connection-" + started++);
+    var props =
+        PeerConnection.props(connection, commander)
+            .withDispatcher(getContext().getProps().dispatcher());
+    getContext().actorOf(props, "connection-" + started++);
   }
 
   @Override

@@ -1,5 +1,5 @@
 /// The peer port: its sockets, TLS, the checks of what other processes send, and metrics. A message
-/// passes these components, all on the thread of the Raft actor:
+/// passes these components, all on one thread ([PeerDispatcher]):
 ///
 /// ```
 /// in:   socket, TLS, InboundCheck, PeerSocket, Pekko remoting, InboundFilter, actor
