@@ -54,6 +54,11 @@ final class InboundCheck extends ChannelInboundHandlerAdapter {
     return frames == null ? 0 : frames.unfinishedBytes();
   }
 
+  /// The memory that [InboundLimits] has allowed this connection; any for a proven member.
+  int allowedBytes() {
+    return isIdentified && frames == null ? Integer.MAX_VALUE : unfinishedBytes();
+  }
+
   /// Ends the connection. No further byte of it reaches remoting.
   void refuse(String why) {
     isRefused = true;

@@ -1,6 +1,7 @@
 package sampo.remoting.peerport;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -37,6 +38,11 @@ record PeerChannels(
   private static final ByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 1, 1, 8192, 7, 0, 0, false);
 
+  /// Keeps the first MiB of the arena. Netty would free it after each large frame, and clear a new
+  /// one for the next.
+  @SuppressWarnings("unused")
+  private static final ByteBuf KEPT = BUFFERS.directBuffer(1);
+
   /// Opens the port.
   ///
   /// @param accepted gets each connection, on the event loop
@@ -60,8 +66,8 @@ record PeerChannels(
   }
 
   private void accept(SocketChannel channel, Consumer<Ready> accepted) {
-    var ready = Ready.of(channel, new PeerSocket(channel));
     var check = new InboundCheck(channel, limits, refusals);
+    var ready = Ready.of(channel, new PeerSocket(channel, check::allowedBytes));
     if (tls == null) {
       channel.pipeline().addLast(check, ready.socket());
       accepted.accept(ready);
@@ -89,7 +95,7 @@ record PeerChannels(
   /// @param address that of the host in `connect`
   CompletableFuture<Ready> connect(Tcp.Connect connect, InetAddress address) {
     var channel = new NioSocketChannel();
-    var socket = new PeerSocket(channel);
+    var socket = new PeerSocket(channel, () -> 0);
     var remote = new InetSocketAddress(address, connect.remoteAddress().getPort());
     channel.config().setAllocator(BUFFERS);
     connect

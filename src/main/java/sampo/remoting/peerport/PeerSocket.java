@@ -7,6 +7,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.io.Tcp;
 import org.apache.pekko.util.ByteString;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariants:
 /// - The stream gets one `Received` for each `ResumeReading`. While it asks for none, the socket is
-///   read only up to [#READ_AHEAD].
+///   read only up to [#READ_AHEAD], or up to [#MAX_READ_AHEAD] if its limits allow that.
 /// - A write is acknowledged once the operating system has all of its bytes.
 /// - The stream learns of the peer's close after the last byte, and of a failure at once.
 ///
@@ -26,9 +29,13 @@ final class PeerSocket extends SimpleChannelInboundHandler<ByteBuf> {
 
   private static final int READ_AHEAD = 64 << 10;
 
+  /// Remoting parses a frame again for each `Received`, and copies it after every sixteenth.
+  private static final int MAX_READ_AHEAD = 512 << 10;
+
   private static final int LARGE_FRAME = 16 << 10;
 
   private final Channel channel;
+  private final IntSupplier allowedBytes;
   private @Nullable ActorRef stream;
   private ByteString unread = ByteString.emptyByteString();
   private boolean isAsked;
@@ -38,8 +45,10 @@ final class PeerSocket extends SimpleChannelInboundHandler<ByteBuf> {
 
   private boolean isEndTold;
 
-  PeerSocket(Channel channel) {
+  /// @param allowedBytes the memory that this connection may take at the moment
+  PeerSocket(Channel channel, IntSupplier allowedBytes) {
     this.channel = channel;
+    this.allowedBytes = allowedBytes;
   }
 
   /// Resets a connection, whatever waits to be sent. Thread-safe.
@@ -77,13 +86,15 @@ final class PeerSocket extends SimpleChannelInboundHandler<ByteBuf> {
                         ActorRef.noSender()));
   }
 
-  /// Remoting writes a frame as two arrays, its length and its content. Joining them would copy a
-  /// large content once more.
-  private static ByteBuf wrap(ByteString frame) {
-    return frame.length() < LARGE_FRAME
-        ? Unpooled.wrappedBuffer(frame.toArrayUnsafe())
-        : Unpooled.wrappedBuffer(
-            frame.take(Integer.BYTES).toArrayUnsafe(), frame.drop(Integer.BYTES).toArrayUnsafe());
+  /// Remoting writes one or more frames, each as two arrays: its length and its content. Joining
+  /// them would copy a large content once more.
+  private static ByteBuf wrap(ByteString frames) {
+    if (frames.length() < LARGE_FRAME) {
+      return Unpooled.wrappedBuffer(frames.toArrayUnsafe());
+    }
+    var arrays = new ArrayList<ByteBuffer>();
+    frames.getByteBuffers().forEach(arrays::add);
+    return Unpooled.wrappedBuffer(arrays.toArray(ByteBuffer[]::new));
   }
 
   /// Closes both directions, also for a `ConfirmedClose`: remoting uses only one of them, and must
@@ -139,7 +150,8 @@ final class PeerSocket extends SimpleChannelInboundHandler<ByteBuf> {
       isEndTold = true;
       tell(end);
     }
-    channel.config().setAutoRead(unread.length() < READ_AHEAD);
+    int ahead = Math.clamp(allowedBytes.getAsInt(), READ_AHEAD, MAX_READ_AHEAD);
+    channel.config().setAutoRead(unread.length() < ahead);
   }
 
   private void tell(Tcp.Event event) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.config.ApplicationConf;
 
@@ -105,12 +106,15 @@ final class PeerSocketTest {
     assertThatThrownBy(ended::get).hasMessageContaining("Connection reset");
   }
 
-  @Test
-  void aSocketIsNotReadWhileItsStreamTakesNothing() {
+  @ParameterizedTest
+  @CsvSource({"0, 65536", "100000, 100000", "2147483647, 524288"})
+  void aSocketIsNotReadWhileItsStreamTakesNothing(int allowed, int readAhead) {
     var channel = new EmbeddedChannel();
-    var socket = new PeerSocket(channel);
+    var socket = new PeerSocket(channel, () -> allowed);
     channel.pipeline().addLast(socket);
-    channel.writeInbound(Unpooled.wrappedBuffer(new byte[1 << 20]));
+    channel.writeInbound(Unpooled.wrappedBuffer(new byte[readAhead - 1]));
+    assertThat(channel.config().isAutoRead()).isTrue();
+    channel.writeInbound(Unpooled.wrappedBuffer(new byte[1]));
     assertThat(channel.config().isAutoRead()).isFalse();
     socket.resumeReading();
     assertThat(channel.config().isAutoRead()).isTrue();
