@@ -1,17 +1,29 @@
 // The frame of the page: navigation, login, and the state of the cluster in one word.
 
-import { api, login, tags, useEffect, useState, view } from "./lib.js";
+import { api, login, tags, useEffect, useRef, useState, view } from "./lib.js";
 import { summary, useMembers } from "./members.js";
 import { Cluster } from "./cluster.js";
 import { Load } from "./load.js";
 import { Keys } from "./keys.js";
 import { Watches } from "./watches.js";
 import { Health } from "./health.js";
+import { Users } from "./users.js";
 
 const { a, button, div, form, h1, header, input, label, main, nav, p, span } = tags;
 
 const VIEWS = { cluster: ["Cluster", Cluster], load: ["Load", Load], keys: ["Keys", Keys],
-  watches: ["Watches and leases", Watches, "Watches"], health: ["Health", Health] };
+  watches: ["Watches and leases", Watches, "Watches"], health: ["Health", Health], users: ["Users", Users] };
+
+// Whether a view has anything that the user may see.
+const offers = (session, name) => ({ load: session.monitor, health: session.monitor, keys: !session.stale,
+  watches: session.root || session.leases, users: session.root && !session.stale })[name] ?? true;
+
+// Whether a user may read the leases depends on their keys, so only a request tells.
+async function describe() {
+  const session = await api("session");
+  const leases = !session.root && !session.stale && await api("leases").then(() => true, () => false);
+  return { ...session, leases };
+}
 
 function useHash() {
   const read = () => location.hash.slice(1).split("/");
@@ -62,6 +74,9 @@ function State({ polled }) {
 
 function Page({ session, onLogout }) {
   const [name, place] = useHash();
+  // A link to another branch opens the tree anew. Choosing a key leaves it as it is.
+  const branch = useRef("");
+  branch.current = place.below ?? branch.current;
   const polled = useMembers();
   const self = polled.members.find((m) => m.self);
   useEffect(() => { document.title = `${VIEWS[name][0]} – ${self?.name ?? "Sampo"}`; }, [name, self?.name]);
@@ -70,12 +85,16 @@ function Page({ session, onLogout }) {
       h1(a({ href: "#cluster" }, "Sampo")), view(State, { polled }),
       span({ class: "who" }, self && `at ${self.name}`, session.user && [` as ${session.user} `,
         button({ type: "button", onClick: onLogout }, "Log out")]),
-      nav({ "aria-label": "Views" }, Object.entries(VIEWS).map(([key, [title, , short]]) =>
+      nav({ "aria-label": "Views" }, Object.entries(VIEWS).filter(([key]) => offers(session, key)).map(([key, [title, , short]]) =>
         a({ key, href: "#" + key, "aria-current": key === name ? "page" : undefined },
           short ? [short, span({ class: "rest" }, title.slice(short.length))] : title)))),
     main(
       polled.error && p({ class: "problem", role: "alert" }, polled.error.message),
-      view(VIEWS[name][1], { key: name + (place.below ?? ""), polled, session, ...place })),
+      session.stale && p({ class: "news", role: "status" }, "This member has no leader, so it has checked your password"
+        + " alone. What it shows may be stale, and keys cannot be read until it has a leader and you log in again."),
+      offers(session, name) ? view(VIEWS[name][1], { key: name + branch.current, polled, session, ...place })
+        : p({ class: "empty" }, session.stale && session.root ? "This view needs a leader."
+          : "Your user has no permission to see this view.")),
     tags.footer(session.authentication ? `Sampo ${session.sampoVersion}, etcd API ${session.version}`
       : `Sampo ${session.sampoVersion}, etcd API ${session.version}. Authentication is off: everybody who reaches this port sees this page`
         + (session.editable ? ", and may change keys." : ", which only reads.")),
@@ -89,7 +108,7 @@ function App() {
   const start = async () => {
     setProblem(undefined);
     try {
-      setSession(await api("session"));
+      setSession(await describe());
       setLocked(false);
     } catch (failure) {
       if (failure.status !== 401) { setProblem(failure.message); setTimeout(start, 2000); }

@@ -1,6 +1,7 @@
 // The backups and the continuous archive of each member, with their age.
 
 import { api, clock, count, duration, Pending, Section, size, Table, tags, usePolled, view } from "./lib.js";
+import { lineup } from "./members.js";
 
 const { p, span, strong } = /** @type {Record<string, (...content: unknown[]) => unknown>} */ (tags);
 
@@ -14,7 +15,7 @@ const { p, span, strong } = /** @type {Record<string, (...content: unknown[]) =>
 /** @typedef {{id: string, name: string, state?: State, absent?: string}} Row */
 
 /**
- * A member without a backup directory has no such report.
+ * A member without a backup directory has no such report, nor has one of release 0.2.0, which names no version.
  * @param {Member} member
  * @returns {Promise<Row>}
  */
@@ -24,17 +25,21 @@ async function rowOf({ id, name, report }) {
   } catch (failure) {
     const { status } = /** @type {{status?: number}} */ (failure);
     if (status === 401 || status === 403) throw failure;
-    return { id, name, absent: status === 404 ? "none" : "no response" };
+    return { id, name, absent: status !== 404 ? "no response"
+      : report && "sampoVersion" in report ? "none" : "release 0.2.0 does not report backups" };
   }
 }
 
-const age = (/** @type {number} */ millis) => `${duration((Date.now() - millis) / 1000)} ago`;
+export const age = (/** @type {number} */ millis) => `${duration((Date.now() - millis) / 1000)} ago`;
 const note = (/** @type {string} */ text) => span({ class: "note under" }, text);
 
+export const isLate = (/** @type {State} */ state) => Date.now() - state.backupMillis > 2 * state.intervalMillis;
+
 /** @param {State} state */
-function lastBackup({ backupMillis, backupBytes, intervalMillis }) {
+function lastBackup(state) {
+  const { backupMillis, backupBytes, intervalMillis } = state;
   if (!backupMillis) return span({ class: "tag fair" }, "none yet");
-  const late = Date.now() - backupMillis > 2 * intervalMillis;
+  const late = isLate(state);
   return [span({ class: "tag " + (late ? "bad" : "good") }, age(backupMillis), late && ", overdue"),
     note(`${clock(backupMillis)}, ${size(backupBytes)}, every ${duration(intervalMillis / 1000)}`)];
 }
@@ -47,10 +52,12 @@ function archive({ continuous, archivedMillis, archivedRevision, oldestMillis, g
     note(`${oldestMillis ? `from ${clock(oldestMillis)} ` : ""}to revision ${count(archivedRevision)}`)];
 }
 
+export const useBackups = (/** @type {Member[]} */ members) =>
+  usePolled(() => members.length ? Promise.all(members.map(rowOf)) : undefined, "backups", 5000, lineup(members));
+
 /** @param {{members: Member[]}} props */
 export function Backups({ members }) {
-  const key = "backups " + members.map((member) => member.id + !!member.report);
-  const polled = usePolled(() => members.length ? Promise.all(members.map(rowOf)) : undefined, key, 5000);
+  const polled = useBackups(members);
   /** @type {Row[] | undefined} */
   const rows = polled.data;
   return view(Section, { title: "Backups" }, !rows || polled.error ? view(Pending, { of: polled, what: "the backups" })

@@ -1,14 +1,18 @@
 // The view Cluster: the leader, the lag of each member, and the effect of one more failure.
 
-import { api, Bar, clock, count, duration, micros, Pending, plural, Section, size, Table, tags, usePolled,
-  view } from "./lib.js";
-import { elections, reason, summary } from "./members.js";
-import { Chart, latest, usual } from "./chart.js";
+import { Bar, clock, count, duration, micros, Pending, plural, Section, size, Table, tags, view, zone } from "./lib.js";
+import { elections, reason, summary, withNames } from "./members.js";
+import { Chart, RATE, TIME } from "./chart.js";
+import { Figures } from "./figures.js";
+import { line, requests, useHistories, usual } from "./history.js";
 
 const { div, p, span, strong } = tags;
 
 // Members report one after the other, so a busy follower always seems to lack some entries.
 const IN_STEP = 2000;
+
+// The time of a disk sync, in microseconds, that fills its bar.
+const SLOW_DISK = 100000;
 
 function lag(member, leader) {
   if (!member.report || !leader?.report || member === leader) return 0;
@@ -46,50 +50,50 @@ function Answer({ members }) {
             ` ${duration((Date.now() - since.time) / 1000)}, term ${since.term}`)] : null]
       : "No member leads."),
     p(next),
-    silent.length > 0 && now.spare >= 0 && p({ class: "problem" }, `${names} does not answer.`));
+    silent.length > 0 && now.spare >= 0 && p({ class: "problem" }, `${names} ${silent.length > 1 ? "do" : "does"} not answer.`));
 }
 
 export function Cluster({ polled, session }) {
   const { members } = polled;
-  const disks = usePolled(async () => Promise.all(members.map(async (m) => {
-    const history = m.report && await api("history", { member: m.id }).catch(() => undefined);
-    return { name: m.name || m.id, id: m.id, history };
-  })), "disks " + members.map((m) => m.id + !!m.report), session.root ? 10000 : 0);
+  const histories = useHistories(members, session.monitor).data;
   if (!polled.data) return view(Pending, { of: polled, what: "the members" });
   const { leader } = summary(members);
-  const disk = (m) => usual(disks.data?.find((d) => d.id === m.id)?.history, "diskSyncP99Micros");
+  const disk = (m) => usual(histories?.all.find((one) => one.member.id === m.id), "diskSyncP99Micros");
   const roundTrip = (m) => m === leader ? undefined : leader?.report?.roundTrips[m.id];
-  const slowest = Math.max(1, ...members.map((m) => disk(m) ?? 0));
   const columns = [
-    { name: "Member", of: (m) => [strong(m.name || m.id), span({ class: "note under" }, m.clientUrls.join(" "))] },
+    { name: "Member", of: (m) => [strong(m.name || m.id), m.name && span({ class: "note" }, ` ${m.id}`),
+      span({ class: "note under" }, m.clientUrls.join(" "))] },
     { name: "Role", of: (m) => m.error ? span({ class: "tag bad" }, "no answer")
       : m === leader ? span({ class: "tag good" }, "leader") : m.learner ? "learner" : m.report.role },
     { name: "Behind", number: true, of: (m) => !m.report ? "–" : lag(m, leader) > IN_STEP
       ? span({ class: "tag bad" }, `${count(lag(m, leader))} entries`) : "in step" },
-    { name: "Disk sync p99", number: true, of: (m) => disk(m) === undefined ? "–"
-      : [view(Bar, { share: disk(m) / slowest, tone: disk(m) > 1e5 ? "bad" : "" }), micros(disk(m))] },
+    session.monitor && { name: "Disk sync p99", number: true, of: (m) => disk(m) === undefined ? "–"
+      : [view(Bar, { share: disk(m) / SLOW_DISK, tone: disk(m) > SLOW_DISK ? "bad" : "" }), micros(disk(m))] },
     { name: "Round trip", number: true, of: (m) => micros(roundTrip(m)) },
     { name: "Data", number: true, of: (m) => size(m.report?.bytesInUse) },
-    { name: "Memory", number: true, of: (m) => m.report
+    { name: "Heap", number: true, of: (m) => m.report
       ? `${size(m.report.heapBytes)} of ${size(m.report.heapLimit)}` : "–" },
+    { name: "Resident", number: true, of: (m) => size(m.report?.residentBytes || undefined) },
     { name: "Version", of: (m) => m.report ? m.report.sampoVersion ?? "0.2.0" : "–" },
     { name: "Runs for", number: true, of: (m) => m.report ? duration(m.report.uptimeSeconds) : "–" },
   ];
-  const troubles = members.flatMap((m) => (m.report?.errors ?? []).map((text) => `${m.name}: ${text}`));
-  const known = disks.data?.filter((d) => latest(d.history, "diskSyncP99Micros") !== undefined) ?? [];
+  const troubles = members.flatMap((m) => (m.report?.errors ?? []).map((text) => `${m.name}: ${withNames(text, members)}`));
   return div(
     view(Answer, { members }),
+    view(Figures, { members, histories, session }),
     view(Transfers, { members }),
     troubles.map((text) => p({ class: "problem", key: text }, text)),
     view(Section, { title: "Members" },
       view(Table, { label: "Members", columns, rows: members, empty: "The cluster has no member yet." })),
-    known.length > 0 && view(Section, { title: "Time of disk syncs", note: "p99, last hour" },
-      view(Chart, { label: "Time of disk syncs by member", format: micros,
-        lines: known.map((d) => ({ name: d.name, history: d.history, series: "diskSyncP99Micros" })) })),
+    histories && view(Section, { title: "Last hour", note: `times in ${zone()}` }, div({ class: "charts" },
+      view(Chart, { label: "Requests per second", unit: RATE, lines: requests(histories.all) }),
+      view(Chart, { label: "Disk syncs, p99", unit: TIME,
+        lines: histories.all.map((one) => line(one, "diskSyncP99Micros")) }))),
     view(Section, { title: "Last elections" },
       view(Table, {
         label: "Last elections",
         rows: elections(members).slice(0, 10),
+        brief: true,
         empty: "No member has seen an election.",
         columns: [
           { name: "Time", of: (e) => clock(e.time) },

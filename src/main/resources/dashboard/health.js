@@ -1,31 +1,15 @@
 // The view Health: the findings of all members, each with the command that mends it.
 
-import { api, Bar, Command, count, duration, Pending, Section, size, Table, tags, usePolled, view } from "./lib.js";
+import { api, Bar, Command, duration, Pending, Section, size, Table, tags, usePolled, useState, view,
+  zone } from "./lib.js";
 import { Backups } from "./backups.js";
-import { Chart, latest } from "./chart.js";
+import { BYTES, Chart, NUMBER } from "./chart.js";
+import { line, useHistories } from "./history.js";
+import { lineup } from "./members.js";
 
 const { div, p, span, strong } = tags;
 
-const ORDER = ["critical", "warning", "info"];
 const TONES = { critical: "bad", warning: "fair", info: "" };
-
-async function findings(members) {
-  const reports = await Promise.all(members.map(async (m) => {
-    if (!m.report) {
-      return [{ id: "silent", severity: "critical", member: m.name || m.id, command: "",
-        text: "This member does not answer. Look at its log, and start it again." }];
-    }
-    return (await api("health", { member: m.id })).findings;
-  }));
-  // Members with the same data find the same about them.
-  const seen = new Map();
-  for (const found of reports.flat()) {
-    const key = found.id + found.text;
-    const names = new Set([...(seen.get(key)?.names ?? []), found.member || "cluster"]);
-    seen.set(key, { ...found, names });
-  }
-  return [...seen.values()].sort((x, y) => ORDER.indexOf(x.severity) - ORDER.indexOf(y.severity));
-}
 
 // A limit at which writes are rejected, with the growth of the last ten minutes and the seconds until it is reached.
 function limit(history, series, used, most, what) {
@@ -50,24 +34,27 @@ function forecast({ growth, seconds }) {
     : `At the growth of the last minutes (${size(growth * 3600)} an hour), it is full in ${duration(seconds)}.`;
 }
 
-export function Health({ polled }) {
+export function Health({ polled, session }) {
   const { members } = polled;
   const self = members.find((m) => m.self);
-  const key = "health " + members.map((m) => m.id + !!m.report);
-  const found = usePolled(() => findings(members), key, 10000);
-  const history = usePolled(() => api("history"), "history", 10000);
+  const [production, setProduction] = useState(false);
+  const found = usePolled(() => members.length ? api("findings", { production: production || undefined }) : undefined,
+    "findings " + production, 10000, lineup(members));
+  const histories = useHistories(members).data?.all;
+  const history = histories?.find((one) => one.member.self)?.live;
   const store = self?.report;
-  const near = store && nearerLimit(history.data, store);
-  const chart = (label, format, series) => history.data && div(p({ class: "note" }, label),
-    view(Chart, { label, format, lines: [{ name: "value", series, history: history.data }] }));
+  const near = store && nearerLimit(history, store);
+  const chart = (label, unit, series) => view(Chart, { label, unit, lines: histories.map((one) => line(one, series)) });
   return div(
-    view(Section, { title: "Findings" }, found.data ? view(Table, {
+    view(Section, { title: "Findings", note: tags.label({ class: "box" },
+      tags.input({ type: "checkbox", checked: production, onChange: () => setProduction(!production) }),
+      "also what a production cluster lacks") }, found.data ? view(Table, {
       label: "Findings",
-      rows: found.data,
+      rows: found.data.findings.map((finding, id) => ({ ...finding, id })),
       empty: "Nothing is wrong with the members.",
       columns: [
         { name: "Severity", of: (f) => span({ class: "tag " + TONES[f.severity] }, f.severity) },
-        { name: "Member", of: (f) => strong([...f.names].join(", ")) },
+        { name: "Member", of: (f) => strong(f.member || "cluster") },
         { name: "What to do", wide: true, of: (f) => [p(f.text), view(Command, { text: f.command })] },
       ],
     }) : view(Pending, { of: found, what: "the findings" })),
@@ -75,12 +62,12 @@ export function Health({ polled }) {
       p({ class: "big" }, strong(size(near.used)), ` of ${size(near.most)} are in use${near.what}`,
         span({ class: "note" }, ` ${(100 * near.share).toFixed(1)} %`)),
       view(Bar, { share: Math.min(1, near.share), tone: "long" }),
-      p(forecast(near)),
+      history && p(forecast(near)),
       p({ class: "note" }, `Data: ${size(store.bytesInUse)} of ${size(store.quota)}. Files: ${size(store.bytesOnDisk)}. `
         + `The index of the keys needs ${size(store.indexBytes)} of memory`
         + (store.indexLimit ? `, and may take ${size(store.indexLimit)}.` : "."))),
-    view(Backups, { members }),
-    history.data && view(Section, { title: "Last hour", note: `of ${self?.name ?? "this member"}` }, div({ class: "charts" },
-      chart("Data in use", size, "bytesInUse"), chart("Keys", count, "keys"),
-      chart("Memory of the process", size, "heapBytes"))));
+    session.root && view(Backups, { members }),
+    histories && view(Section, { title: "Last hour", note: `times in ${zone()}` }, div({ class: "charts" },
+      chart("Data in use", BYTES, "bytesInUse"), chart("Keys", NUMBER, "keys"),
+      chart("Heap in use", BYTES, "heapBytes"), chart("Resident memory of the process", BYTES, "residentBytes"))));
 }

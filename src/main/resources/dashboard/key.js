@@ -1,6 +1,6 @@
 // One key: its value in several formats, its history, and the editor.
 
-import { api, bytesOf, Choice, count, keyOf, Pending, plural, size, tags, usePolled, useState, utf8,
+import { api, bytesOf, Choice, count, covers, keyOf, Pending, plural, size, tags, usePolled, useState, utf8,
   view } from "./lib.js";
 import { Difference, ValueDifference } from "./difference.js";
 import { Editor } from "./editor.js";
@@ -78,7 +78,7 @@ function Revision({ base64, revision, before, compacted, onRestore, onUndo }) {
   div({ class: "buttons" },
     now && onRestore && !now.kubernetes && button({ type: "button", onClick: () => onRestore(now) },
       "Edit the key from this value"),
-    now && button({ type: "button", onClick: () => onUndo({ key: base64, prefix: false, revertChanged: true,
+    now && onUndo && button({ type: "button", onClick: () => onUndo({ key: base64, prefix: false, revertChanged: true,
       to: String(Math.max(revision.revision, compacted)) }) }, "Restore to this time …")));
 }
 
@@ -119,7 +119,8 @@ export function KeyPage({ base64, session, onChange, onUndo }) {
   };
   if (editing) return view(Editor, { base64, value: editing.key ? editing : undefined, from: editing.from, onDone: done });
   if (!value) return view(Pending, { of: polled, what: "this key" });
-  const editable = session.editable && !value.kubernetes;
+  const writable = session.editable && (session.writable?.some((range) => covers(range, base64)) ?? true);
+  const editable = writable && !value.kubernetes;
   // The editor compares and merges with all of the current value.
   const restore = async (old) =>
     setEditing({ ...(value.cut ? await api("value", { key: base64, whole: true }) : value), from: old.value });
@@ -130,7 +131,9 @@ export function KeyPage({ base64, session, onChange, onUndo }) {
     editable && p(button({ type: "button", disabled: value.cut, onClick: () => setEditing(value) },
       value.exists ? "Edit" : "Create")),
     !session.editable && p({ class: "note" }, "This page only reads, because authentication is off."),
-    session.editable && value.kubernetes && p({ class: "note" }, "Change this object with kubectl."),
+    session.editable && !writable && p({ class: "note" }, "Your user may only read this key."),
+    writable && value.kubernetes && p({ class: "note" }, "Change this object with kubectl."),
     tags.h3("History"),
-    view(History, { base64, at: value.revision, onRestore: editable && restore, onUndo }));
+    view(History, { base64, at: value.revision, onRestore: editable && restore,
+      onUndo: (writable || !session.editable) && onUndo }));
 }

@@ -1,7 +1,7 @@
 // The tree of keys, and the search.
 
-import { api, base64Of, base64OfText, bytesOf, Choice, count, keyOf, keyText, plural, size, tags, useEffect,
-  useState, view } from "./lib.js";
+import { api, base64Of, base64OfText, bytesOf, Choice, compare, count, covers, keyOf, keyText, plural, size, tags,
+  useEffect, useRef, useState, view } from "./lib.js";
 import { Deleted } from "./deleted.js";
 import { KeyPage } from "./key.js";
 import { Restore } from "./restore.js";
@@ -14,7 +14,7 @@ const rest = (key, prefix) => keyText(bytesOf(key).subarray(bytesOf(prefix).leng
 const href = (key) => "#keys/" + encodeURIComponent(key);
 
 function Leaf({ entry, prefix, selected }) {
-  return li(a({ class: "leaf", href: href(entry.key), title: keyOf(entry.key),
+  return li(a({ class: "leaf", tabIndex: -1, href: href(entry.key), title: keyOf(entry.key),
     "aria-current": entry.key === selected ? "true" : undefined },
   span({ class: "name" }, rest(entry.key, prefix)), span({ class: "number" }, size(entry.bytes))));
 }
@@ -23,7 +23,7 @@ function Branch({ entry, prefix, alone, ...shared }) {
   const inside = shared.towards && keyWithin(entry.key, shared.towards);
   const [open, setOpen] = useState(alone || inside);
   return li(
-    button({ type: "button", class: "branch", "aria-expanded": open, title: keyOf(entry.key),
+    button({ type: "button", class: "branch", tabIndex: -1, "aria-expanded": open, title: keyOf(entry.key),
       onClick: () => setOpen(!open) },
     span({ class: "name" }, rest(entry.key, prefix)),
     span({ class: "number" }, count(entry.keys)),
@@ -63,7 +63,7 @@ function Level({ prefix, after, end, separator, selected, towards, changes }) {
       key: entry.key, entry, prefix, after, end, separator, selected, towards, changes,
       alone: entries.length === 1 && !next,
     })),
-    next && li(button({ type: "button", class: "more", disabled: busy, onClick: () => load(next, pages) },
+    next && li(button({ type: "button", class: "more", tabIndex: -1, onClick: () => busy || load(next, pages) },
       busy ? "Loading …" : `Show more after ${rest(entries.at(-1).key, prefix)}`)));
 }
 
@@ -89,29 +89,90 @@ function isPrefix({ key, end }) {
 const bounds = ({ key, end }) =>
   ({ after: key, end: end || (key && base64Of(Uint8Array.of(...bytesOf(key), 0))) });
 
-function Found({ search, selected, after, end }) {
-  const [found, setFound] = useState({ entries: [], scanned: 0, next: after });
-  const [error, setError] = useState();
-  const [busy, setBusy] = useState(false);
-  const go = async (before) => {
-    setBusy(true);
-    try {
-      const page = await api("search", { text: search.text, values: search.values, end,
-        after: before.next });
-      setFound({ entries: [...before.entries, ...page.entries], scanned: before.scanned + page.scanned,
-        next: page.next });
-    } catch (failure) {
-      setError(failure);
-    }
-    setBusy(false);
+// The pages of a request, of which each names the key where the next one begins.
+function usePages(ask, first, search) {
+  const [state, setState] = useState({ pages: [], busy: true });
+  const current = useRef();
+  const go = async (pages, after) => {
+    const request = current.current = {};
+    setState({ pages, busy: true });
+    const result = await ask(after).then((page) => ({ pages: [...pages, page] }), (error) => ({ pages, error }));
+    if (current.current === request) setState(result);
   };
-  useEffect(() => { go({ entries: [], scanned: 0, next: after }); }, [search]);
+  useEffect(() => { go([], first); }, [search]);
+  const next = state.pages.at(-1)?.next;
+  return { ...state, entries: state.pages.flatMap((page) => page.entries), more: next && (() => go(state.pages, next)) };
+}
+
+function results({ entries, busy, more, error }, status, further, selected) {
   if (error) return p({ class: "problem", role: "alert" }, error.message);
-  return div(
-    p({ class: "note", role: "status" }, busy ? "Searching …"
-      : `${plural(found.entries.length, "key")} found among ${count(found.scanned)}.`),
-    ul(found.entries.map((entry) => view(Leaf, { key: entry.key, entry, prefix: "", selected }))),
-    !busy && found.next && button({ type: "button", class: "more", onClick: () => go(found) }, "Search further"));
+  return div({ class: "results" },
+    p({ class: "note", role: "status" }, busy ? "Searching …" : status),
+    ul(entries.map((entry) => view(Leaf, { key: entry.key, entry, prefix: "", selected }))),
+    more && button({ type: "button", class: "more", tabIndex: -1, onClick: () => busy || more() }, further));
+}
+
+// The keys that begin with the text. The index finds them without a scan, and an exact match is the first.
+function Beginning({ search, selected, after, end }) {
+  const found = usePages((from) => api("tree", { prefix: search.prefix, after: from, end }), after, search);
+  const keys = found.pages[0]?.keys;
+  return results(found, `${plural(keys, "key begins", "keys begin")} with this text.`, "Show more", selected);
+}
+
+// The other keys that contain the text, from a scan.
+function Containing({ search: { text, values, prefix }, search, selected, after, end }) {
+  const found = usePages((from) => api("search", { text, values, skip: prefix, after: from, end }), after, search);
+  const scanned = found.pages.reduce((total, page) => total + page.scanned, 0);
+  return results(found, `${plural(found.entries.length, "other key contains", "other keys contain")} it, among `
+    + `${found.more ? "the first" : "all"} ${count(scanned)}.`, "Search further", selected);
+}
+
+// The search within a range that the user may read; without `key`, in all keys.
+function Found({ search, selected, range }) {
+  const [key, prefix] = [bytesOf(range.key ?? ""), bytesOf(search.prefix)];
+  const overlaps = range.key === undefined || covers(range, search.prefix)
+    || compare(key.subarray(0, prefix.length), prefix) === 0;
+  const shared = { search, selected, ...bounds(range) };
+  return [overlaps && view(Beginning, shared), view(Containing, shared)];
+}
+
+// The bytes of a key as the page writes it: with \xff, if it is not UTF-8.
+function typedKey(text) {
+  const bytes = /^[ -~]*$/.test(text)
+    && Uint8Array.from(text.match(/\\x[0-9a-f]{2}|./g), (c) => c.length > 1 ? parseInt(c.slice(2), 16) : c.charCodeAt(0));
+  return bytes && keyText(bytes) === text ? base64Of(bytes) : base64OfText(text);
+}
+
+const ROW = ".leaf, .branch, .more";
+
+// The list of keys is one stop of Tab. The arrows move through its rows, and open and close branches.
+function Rows({ children }) {
+  const list = useRef();
+  const last = useRef();
+  const rows = () => [...list.current.querySelectorAll(ROW)];
+  const onFocusIn = ({ target }) => {
+    list.current.tabIndex = -1;
+    if (target !== list.current) last.current = target;
+    else if (target.matches(":focus-visible")) (last.current?.isConnected ? last.current : rows()[0])?.focus();
+  };
+  const onKeyDown = (event) => {
+    const [all, row] = [rows(), event.target];
+    const at = all.indexOf(row);
+    const open = row.getAttribute("aria-expanded");
+    const action = {
+      ArrowDown: () => all[at + 1]?.focus(),
+      ArrowUp: () => all[at - 1]?.focus(),
+      Home: () => all[0]?.focus(),
+      End: () => all.at(-1)?.focus(),
+      ArrowRight: () => open === "false" ? row.click() : open && all[at + 1]?.focus(),
+      ArrowLeft: () => open === "true" ? row.click() : row.closest("ul")?.closest("li")?.querySelector(ROW).focus(),
+    }[event.key];
+    if (!action || event.altKey || event.ctrlKey || event.metaKey) return;
+    event.preventDefault();
+    action();
+  };
+  return div({ ref: list, class: "list", tabIndex: 0, role: "group", "aria-label": "List of keys", onFocusIn, onKeyDown,
+    onFocusOut: () => { if (list.current) list.current.tabIndex = 0; } }, children);
 }
 
 function Search({ onSearch, separator, onSeparator }) {
@@ -119,10 +180,10 @@ function Search({ onSearch, separator, onSeparator }) {
   const [values, setValues] = useState(false);
   const submit = (event) => {
     event.preventDefault();
-    onSearch(text ? { text, values } : undefined);
+    onSearch(text ? { text, values, prefix: typedKey(text) } : undefined);
   };
   return form({ class: "search", role: "search", onSubmit: submit },
-    input({ type: "search", value: text, placeholder: "Search keys", "aria-label": "Search keys",
+    input({ type: "search", value: text, placeholder: "Key, prefix or text", "aria-label": "Search keys",
       onInput: (event) => { setText(event.target.value); if (!event.target.value) onSearch(undefined); } }),
     button({ type: "submit" }, "Search"),
     label(input({ type: "checkbox", checked: values, onChange: () => setValues(!values) }), "also in values"),
@@ -139,27 +200,33 @@ export function Keys({ session, selected, below }) {
   const [listed, setListed] = useState("existing");
   const [wish, setWish] = useState();
   useEffect(() => setWish(undefined), [selected]);
+  const detail = useRef();
+  useEffect(() => {
+    detail.current.scrollTop = 0;
+    if (detail.current.getBoundingClientRect().top < 0) detail.current.scrollIntoView();
+  }, [selected, wish]);
+  const writable = session.editable && session.writable?.length !== 0;
   const changed = () => setChanges((n) => n + 1);
   const existing = [
     view(Search, { onSearch: setSearch, separator, onSeparator: setSeparator }),
     div({ class: "columns", "aria-hidden": "true" }, span({ class: "name" }, "Key"),
       span({ class: "number" }, "Keys"), span({ class: "number" }, "With history")),
-    search ? (session.ranges ?? [{}]).map((range) =>
-      view(Found, { key: (range.key ?? "") + range.end, search, selected, ...bounds(range) }))
+    view(Rows, {}, search ? (session.ranges ?? [{}]).map((range) =>
+      view(Found, { key: (range.key ?? "") + range.end, search, selected, range }))
       : session.ranges ? view(Allowed, { ranges: session.ranges, ...shared })
-      : view(Level, { prefix: "", ...shared }),
-    session.editable && p(a({ href: "#keys/new" }, "New key"))];
+      : view(Level, { prefix: "", ...shared })),
+    writable && p(a({ href: "#keys/new" }, "New key"))];
   return div({ class: "keys " + (selected || wish ? "with-key" : "") },
     tags.section({ class: "tree", "aria-label": "Keys" },
       div({ class: "tools" },
         view(Choice, { label: "Which keys", value: listed, onChoose: (one) => { setListed(one); setSearch(undefined); },
           options: [["existing", "Existing"], ["deleted", "Deleted"]] }),
-        button({ type: "button", onClick: () => setWish({ key: below ?? "", prefix: true, to: "" }) },
-          "Restore to a time …")),
+        (writable || !session.editable) && button(
+          { type: "button", onClick: () => setWish({ key: below ?? "", prefix: true, to: "" }) }, "Restore to a time …")),
       listed === "existing" ? existing
         : view(Deleted, { ranges: (session.ranges ?? [{}]).map(bounds), changes, onRestore: setWish })),
-    tags.section({ class: "detail", "aria-label": "Selected key" }, wish
-      ? view(Restore, { key: JSON.stringify(wish), first: wish, editable: session.editable, onWritten: changed,
+    tags.section({ class: "detail", ref: detail, "aria-label": "Selected key" }, wish
+      ? view(Restore, { key: JSON.stringify(wish), first: wish, editable: writable, onWritten: changed,
         onClose: () => setWish(undefined) })
       : selected ? [a({ class: "back", href: "#keys" }, "← All keys"),
         view(KeyPage, { key: selected, base64: creating ? undefined : selected, session, onChange: changed,

@@ -57,8 +57,9 @@ export async function api(name, query = {}, body, timeout = PATIENCE) {
   throw failure;
 }
 
-// The result of `ask`, again and again. It starts anew when `key` changes.
-export function usePolled(ask, key, every) {
+// The result of `ask`, again and again. It starts anew when `key` changes. When `variant` changes, it asks at once,
+// and keeps the result until there is a new one.
+export function usePolled(ask, key, every, variant) {
   const [state, setState] = useState({});
   const [round, setRound] = useState(0);
   useEffect(() => {
@@ -79,7 +80,7 @@ export function usePolled(ask, key, every) {
     };
     run();
     return () => { live = false; clearTimeout(timer); };
-  }, [key, round]);
+  }, [key, round, variant]);
   const current = state.key === key ? state : {};
   return { ...current, again: () => setRound((n) => n + 1) };
 }
@@ -121,6 +122,16 @@ export function keyText(bytes) {
     : visible(text);
 }
 
+// Compares bytes as the store orders keys.
+export function compare(one, other) {
+  const at = one.findIndex((byte, i) => byte !== other[i]);
+  return at < 0 ? one.length - other.length : one[at] - (other[at] ?? -1);
+}
+
+// Whether the range of a permission has a key. All three are in base64.
+export const covers = ({ key, end }, base64) => !end ? key === base64
+  : compare(bytesOf(key), bytesOf(base64)) <= 0 && (end === "AA==" || compare(bytesOf(base64), bytesOf(end)) < 0);
+
 export const keyOf = (base64) => keyText(bytesOf(base64));
 
 // -- numbers
@@ -128,6 +139,9 @@ export const keyOf = (base64) => keyText(bytesOf(base64));
 const whole = new Intl.NumberFormat("en");
 export const count = (n) => n === undefined || n === null ? "–" : whole.format(Math.round(n));
 export const plural = (n, one, many = one + "s") => `${count(n)} ${n === 1 ? one : many}`;
+
+export const perSecond = (n) => `${n < 10 ? Math.round(n * 10) / 10 : count(n)}/s`;
+export const sum = (list, value) => list.reduce((total, one) => total + (value(one) ?? 0), 0);
 
 export function size(bytes) {
   if (bytes === undefined || bytes === null) return "–";
@@ -160,16 +174,25 @@ export function clock(time) {
   return today ? date.toLocaleTimeString([], DAY) : date.toLocaleString([], DAY);
 }
 
+export const zone = () => new Intl.DateTimeFormat("en", { timeZoneName: "short" }).formatToParts()
+  .find((part) => part.type === "timeZoneName").value;
+
 // -- parts of views
 
-// columns: [{name, of: row => content, number: true, wide: true}]
-export const Table = ({ label, columns, rows, empty }) => rows.length === 0
-  ? p({ class: "empty" }, empty)
-  : div({ class: "scroll" }, table({ class: "rows", "aria-label": label },
+// columns: [{name, of: row => content, number: true, wide: true}], or false. A `brief` table begins with its first rows.
+export function Table({ label, columns: given, rows, empty, brief }) {
+  const [whole, setWhole] = useState(false);
+  if (rows.length === 0) return p({ class: "empty" }, empty);
+  const columns = given.filter(Boolean);
+  const shown = brief && !whole ? rows.slice(0, matchMedia("(max-width: 760px)").matches ? 3 : 10) : rows;
+  return div({ class: "scroll" }, table({ class: "rows", "aria-label": label },
     thead(tr(columns.map((c) => th({ class: c.number ? "number" : "", scope: "col" }, c.name)))),
-    tbody(rows.map((row, i) => tr({ key: row.id ?? i, class: row.tone },
+    tbody(shown.map((row, i) => tr({ key: row.id ?? i, class: row.tone },
       columns.map((c) => td({ class: c.number ? "number" : c.wide ? "wide" : "", "data-name": c.name },
-        span({ class: "cell" }, c.of(row)))))))));
+        span({ class: "cell" }, c.of(row)))))))),
+  shown.length < rows.length && button({ type: "button", class: "all", onClick: () => setWhole(true) },
+    `Show all ${count(rows.length)}`));
+}
 
 export const Section = ({ title, note, id, children }) => tags.section({ id, "aria-label": title },
   div({ class: "head" }, tags.h2(title), note && span({ class: "note" }, note)), children);
@@ -177,7 +200,7 @@ export const Section = ({ title, note, id, children }) => tags.section({ id, "ar
 // While nothing has arrived, the reason or that it is being loaded; later only a lasting problem.
 export const Pending = ({ of, what }) => of.error
   ? p({ class: "problem", role: "alert" },
-    of.error.status === 403 ? `Only a user with the role root sees ${what}.`
+    of.error.status === 403 ? `Your user has no permission to see ${what}.`
       : of.error.status === 404 ? `This member has no report about ${what}.`
       : of.error.message)
   : of.data ? null : p({ class: "loading" }, "Loading …");
@@ -191,6 +214,18 @@ export const Bar = ({ share, tone }) => span({ class: "bar " + (tone ?? ""), "ar
 export const KeyLink = ({ base64, below, empty }) => base64
   ? a({ class: "key", href: (below ? "#keys/below/" : "#keys/") + encodeURIComponent(base64) }, keyOf(base64))
   : span({ class: "note" }, empty ?? "all keys");
+
+// A range of keys in words.
+export function Range({ of }) {
+  if (!of.end) return view(KeyLink, { base64: of.key });
+  if (of.all) return "all keys";
+  return of.prefix
+    ? [view(KeyLink, { base64: of.key, below: true }), span({ class: "note" }, " and all below")]
+    : [span({ class: "key" }, keyOf(of.key)),
+      of.end === "AA==" ? " and all after" : [" to ", span({ class: "key" }, keyOf(of.end))]];
+}
+
+export const Client = ({ address, user }) => [address, user && span({ class: "note user" }, ` ${visible(user)}`)];
 
 export const Choice = ({ label, options, value, onChoose }) =>
   div({ class: "choice", role: "group", "aria-label": label }, options.map(([key, name]) =>

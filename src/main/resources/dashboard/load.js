@@ -1,9 +1,10 @@
-// Why is it slow? Requests and their stages, the busiest prefixes and clients of one member.
+// Why is it slow? Requests and their stages, the busiest prefixes and clients, of the cluster or of one member.
 
-import { api, Bar, Choice, clock, count, KeyLink, micros, Pending, plural, Section, size, Table, tags,
-  useEffect, usePolled, useState, view } from "./lib.js";
-import { summary } from "./members.js";
-import { Chart } from "./chart.js";
+import { Bar, Client, clock, count, KeyLink, micros, Pending, perSecond, Section, size, sum, Table, tags, useState,
+  view, visible, zone } from "./lib.js";
+import { Missing, nameOf, only, Scope, summary, useReports } from "./members.js";
+import { Chart, RATE, TIME } from "./chart.js";
+import { line, requests, useHistories } from "./history.js";
 
 const { div, p, span, strong } = tags;
 
@@ -14,8 +15,6 @@ const STAGES = [
   ["apply", "reading and writing the store", "Large ranges and transactions do that: see the busiest prefixes."],
   ["send", "sending the answer", "The client reads slowly, or the answer is large."],
 ];
-
-const sum = (list, value) => list.reduce((total, one) => total + (value(one) ?? 0), 0);
 
 function Stages({ of }) {
   const total = sum(STAGES, ([name]) => of[name]) || 1;
@@ -39,91 +38,101 @@ function Answer({ load }) {
     p({ class: "big" }, "The slowest requests spend ", strong(`${Math.round(100 * part)} %`), ` of their time ${what}.`),
     p(advice),
     heavy && work > 0 && heavy.micros / work > 0.5 && load.clients.length > 1 && p(
-      `${heavy.address}${heavy.user ? ` (${heavy.user})` : ""} causes ${Math.round(100 * heavy.micros / work)} % of the work.`));
+      `${heavy.address}${heavy.user ? ` (${visible(heavy.user)})` : ""} causes ${Math.round(100 * heavy.micros / work)} % of the work.`));
 }
 
-const rate = (load) => sum(load?.requests ?? [], (r) => r.perSecond);
-
-// The loads of all members by their ids. A member that does not answer has none.
-async function loads(members) {
-  const all = await Promise.allSettled(members.map((m) => api("load", { member: m.id })));
-  const failed = all.find((one) => one.reason);
-  if (failed && all.every((one) => one.reason)) throw failed.reason;
-  return Object.fromEntries(all.map((one, i) => [members[i].id, one.value]));
+// Joins the rows with the same key: counts add up, and a percentile is that of the slowest member.
+function joined(rows, keyOf) {
+  const all = new Map();
+  for (const row of rows) {
+    const known = all.get(keyOf(row));
+    all.set(keyOf(row), !known ? row : Object.fromEntries(Object.entries(row).map(([name, value]) => [name,
+      typeof value !== "number" ? value : /^p\d/.test(name) ? Math.max(value, known[name]) : value + known[name]])));
+  }
+  return [...all.values()];
 }
 
-export function Load({ polled }) {
-  const leader = summary(polled.members).leader;
-  const [chosen, choose] = useState();
-  const now = usePolled(() => loads(polled.members), "load " + polled.members.map((m) => m.id), 3000);
-  const all = now.data ?? {};
-  const busiest = [...polled.members].sort((x, y) => rate(all[y.id]) - rate(all[x.id]))[0]?.id;
-  useEffect(() => { if (!chosen && all[busiest]) choose(busiest); }, [busiest, now.at]);
-  const member = chosen ?? busiest;
-  const history = usePolled(() => api("history", { member }), "history " + member, 10000);
-  const load = all[member];
-  const chart = (label, format, ...lines) => history.data && div(p({ class: "note" }, label),
-    view(Chart, { key: member + label, label, format,
-      lines: lines.map(([name, series]) => ({ name, series, history: history.data })) }));
-  const perSecond = (n) => `${n < 10 ? Math.round(n * 10) / 10 : count(n)}/s`;
-  const most = (list, value) => Math.max(1, ...list.map(value));
+// The reports of members as one. A client that uses several members is one row, under the name of its host.
+function together(found) {
+  const rows = (name) => found.flatMap(({ member, data }) => (data[name] ?? []).map((row) => ({ ...row, member })));
+  const by = (name, list) => list.sort((x, y) => y[name] - x[name]);
+  const host = (client) => client.address.replace(/^\[(.*)]:\d+$|^([^:]*):\d+$/, "$1$2");
+  const origin = (client) => JSON.stringify([host(client), client.user]);
+  const isShared = (client) => clients.filter((other) => origin(other) === origin(client)).length > 1;
+  const clients = rows("clients");
+  return {
+    requests: by("count", joined(rows("requests"), (r) => r.kind)),
+    slowest: by("totalMicros", rows("slowest")).slice(0, 20),
+    delays: by("micros", rows("delays")).slice(0, 100),
+    clients: by("micros", joined(clients.map((c) => isShared(c) ? { ...c, address: host(c) } : c), origin)).slice(0, 100),
+    prefixes: by("micros", joined(rows("prefixes"), (x) => x.prefixBase64)).slice(0, 100),
+  };
+}
+
+function Tables({ load, several }) {
+  const member = several && { name: "Member", of: (row) => nameOf(row.member) };
+  const work = (list) => ({ name: "Work", number: true, of: (row) =>
+    [view(Bar, { share: row.micros / Math.max(1, sum(list, (one) => one.micros)) }), micros(row.micros)] });
+  const table = (label, note, rows, empty, columns) =>
+    view(Section, { title: label, note }, view(Table, { label, rows, empty, columns, brief: true }));
   return div(
-    polled.members.length > 1 && view(Choice, { label: "Member", value: member, onChoose: choose,
-      options: polled.members.map((m) => [m.id, `${m.name || m.id}${m === leader ? ", leader" : ""}`
-        + (all[m.id] ? `: ${perSecond(rate(all[m.id]))}` : "")]) }),
-    !load ? now.data && member ? p({ class: "problem" }, "This member does not answer.")
-      : view(Pending, { of: now, what: "the load" }) : div(
-      view(Answer, { load }),
-      view(Section, { title: "Requests", note: "last hour" }, div({ class: "charts" },
-        chart("Requests per second", perSecond, ["writes", "putsPerSecond"], ["reads", "readsPerSecond"]),
-        chart("Time of requests, p99", micros, ["requests", "p99Micros"], ["disk syncs", "diskSyncP99Micros"]))),
-      view(Section, { title: "By kind", note: "last minute" }, view(Table, {
-        label: "Requests by kind", rows: load.requests, empty: "No request in the last minute.",
-        columns: [
-          { name: "Kind", of: (r) => strong(r.kind) },
-          { name: "Rate", number: true, of: (r) => `${r.perSecond}/s` },
-          { name: "Requests", number: true, of: (r) => count(r.count) },
-          { name: "Errors", number: true, of: (r) => r.errors ? span({ class: "tag bad" }, count(r.errors)) : "0" },
-          { name: "p50", number: true, of: (r) => micros(r.p50Micros) },
-          { name: "p99", number: true, of: (r) => micros(r.p99Micros) },
-        ] })),
-      view(Section, { title: "Slowest requests", note: div({ class: "legend" },
-        STAGES.map(([name]) => span({ key: name }, span({ class: "dot " + name }), name))) }, view(Table, {
-        label: "Slowest requests", rows: load.slowest.slice(0, 20), empty: "None.",
-        columns: [
-          { name: "Time", of: (r) => clock(r.time) },
-          { name: "Kind", of: (r) => r.kind },
-          { name: "Took", number: true, of: (r) => micros(r.totalMicros) },
-          { name: "Stages", of: (r) => view(Stages, { of: r.stages }) },
-          { name: "Key", wide: true, of: (r) => view(KeyLink, { base64: r.keyBase64, empty: "–" }) },
-          { name: "Client", of: (r) => [r.client, r.user && span({ class: "note" }, ` ${r.user}`)] },
-        ] })),
-      load.delays?.length > 0 && view(Section, { title: "Delayed clients", note: "last minute" }, view(Table, {
-        label: "Delayed clients", rows: load.delays.slice(0, 20), empty: "None.",
-        columns: [
-          { name: "Client", of: (d) => [strong(d.address), d.user && span({ class: "note" }, ` ${d.user}`)] },
-          { name: "Waits for", of: (d) => d.waitsFor },
-          { name: "Waiting requests", number: true, of: (d) => count(d.requests) },
-          { name: "Longest wait", number: true, of: (d) => micros(d.micros) },
-        ] })),
-      view(Section, { title: "Busiest clients", note: "last minute" }, view(Table, {
-        label: "Busiest clients", rows: load.clients.slice(0, 20), empty: "No client in the last minute.",
-        columns: [
-          { name: "Client", of: (c) => [strong(c.address), c.user && span({ class: "note" }, ` ${c.user}`)] },
-          { name: "Requests", number: true, of: (c) => count(c.requests) },
-          { name: "Errors", number: true, of: (c) => count(c.errors) },
-          { name: "Data", number: true, of: (c) => size(c.bytes) },
-          { name: "Work", number: true, of: (c) =>
-            [view(Bar, { share: c.micros / most(load.clients, (x) => x.micros) }), micros(c.micros)] },
-        ] })),
-      view(Section, { title: "Busiest prefixes", note: "last minute" }, view(Table, {
-        label: "Busiest prefixes", rows: load.prefixes.slice(0, 20), empty: "No key was used in the last minute.",
-        columns: [
-          { name: "Prefix", wide: true, of: (x) => view(KeyLink, { base64: x.prefixBase64, below: true, empty: "(empty)" }) },
-          { name: "Reads", number: true, of: (x) => `${count(x.reads)}, ${size(x.readBytes)}` },
-          { name: "Writes", number: true, of: (x) => `${count(x.writes)}, ${size(x.writtenBytes)}` },
-          { name: "Watchers", number: true, of: (x) => count(x.watchers) },
-          { name: "Work", number: true, of: (x) =>
-            [view(Bar, { share: x.micros / most(load.prefixes, (y) => y.micros) }), micros(x.micros)] },
-        ] }))));
+    table("Requests by kind", "last minute" + (several ? "; percentiles of the slowest member" : ""), load.requests,
+      "No request in the last minute.", [
+        { name: "Kind", of: (r) => strong(r.kind) },
+        { name: "Rate", number: true, of: (r) => perSecond(r.perSecond) },
+        { name: "Requests", number: true, of: (r) => count(r.count) },
+        { name: "Errors", number: true, of: (r) => r.errors ? span({ class: "tag bad" }, count(r.errors)) : "0" },
+        { name: "p50", number: true, of: (r) => micros(r.p50Micros) },
+        { name: "p99", number: true, of: (r) => micros(r.p99Micros) }]),
+    table("Slowest requests", div({ class: "legend" },
+      STAGES.map(([name]) => span({ key: name }, span({ class: "dot " + name }), name))), load.slowest, "None.", [
+      { name: "Time", of: (r) => clock(r.time) },
+      member,
+      { name: "Kind", of: (r) => r.kind },
+      { name: "Took", number: true, of: (r) => micros(r.totalMicros) },
+      { name: "Stages", of: (r) => view(Stages, { of: r.stages }) },
+      { name: "Key", wide: true, of: (r) => view(KeyLink, { base64: r.keyBase64, empty: "–" }) },
+      { name: "Client", of: (r) => view(Client, { address: r.client, user: r.user }) }]),
+    load.delays.length > 0 && table("Delayed clients", "last minute", load.delays, "None.", [
+      { name: "Client", of: (d) => view(Client, d) },
+      member,
+      { name: "Waits for", of: (d) => d.waitsFor },
+      { name: "Waiting requests", number: true, of: (d) => count(d.requests) },
+      { name: "Longest wait", number: true, of: (d) => micros(d.micros) }]),
+    table("Busiest clients", "last minute", load.clients, "No client in the last minute.", [
+      { name: "Client", of: (c) => view(Client, c) },
+      { name: "Requests", number: true, of: (c) => count(c.requests) },
+      { name: "Errors", number: true, of: (c) => count(c.errors) },
+      { name: "Data", number: true, of: (c) => size(c.bytes) },
+      work(load.clients)]),
+    table("Busiest prefixes", "last minute", load.prefixes, "No key was used in the last minute.", [
+      { name: "Prefix", wide: true, of: (x) => view(KeyLink, { base64: x.prefixBase64, below: true, empty: "(empty)" }) },
+      { name: "Reads", number: true, of: (x) => count(x.reads) },
+      { name: "Writes", number: true, of: (x) => count(x.writes) },
+      { name: "Sent", number: true, of: (x) => size(x.readBytes) },
+      { name: "Received", number: true, of: (x) => size(x.writtenBytes) },
+      { name: "Watchers", number: true, of: (x) => count(x.watchers) },
+      work(load.prefixes)]));
+}
+
+export function Load({ polled: { members } }) {
+  const [chosen, choose] = useState("");
+  const now = useReports(members, "load", 3000);
+  const histories = useHistories(members).data?.all.filter((one) => !chosen || one.member.id === chosen);
+  if (!now.data) return view(Pending, { of: now, what: "the load" });
+  const detail = (id) => {
+    const { found } = only(now.data, id);
+    const rate = sum(found.flatMap((one) => one.data.requests), (r) => r.perSecond);
+    return (id === summary(members).leader?.id ? ", leader" : "") + (found.length ? `: ${perSecond(rate)}` : "");
+  };
+  const { found, missing } = only(now.data, chosen);
+  const load = found.length > 0 && together(found);
+  return div(
+    view(Scope, { members, value: chosen, onChoose: choose, detail }),
+    view(Missing, { missing }),
+    load && view(Answer, { load }),
+    histories && view(Section, { title: "Last hour", note: `times in ${zone()}` }, div({ class: "charts" },
+      view(Chart, { label: "Requests per second", unit: RATE, lines: requests(histories) }),
+      view(Chart, { label: "Time of requests, p99", unit: TIME, lines: histories.map((one) => line(one, "p99Micros")) }))),
+    load && view(Tables, { load, several: !chosen && members.length > 1 }));
 }

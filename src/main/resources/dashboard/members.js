@@ -1,6 +1,8 @@
 // The members of the cluster with what each of them says about itself.
 
-import { api, usePolled } from "./lib.js";
+import { api, Choice, tags, usePolled, view } from "./lib.js";
+
+export const nameOf = (member) => member.name || member.id;
 
 async function askAll() {
   const members = await api("members");
@@ -19,6 +21,45 @@ export function useMembers() {
   const polled = usePolled(askAll, "members", 2500);
   return { ...polled, members: polled.data ?? [] };
 }
+
+// A report of each member: `found` has those that arrived, `missing` the members without one and why.
+export async function reportsOf(members, name) {
+  const all = await Promise.all(members.map(async (member) => {
+    try {
+      return member.report ? { member, data: await api(name, { member: member.id }) } : { member, why: "no response" };
+    } catch (failure) {
+      if (failure.status === 401 || failure.status === 403) throw failure;
+      return { member, why: failure.status === 404 ? "no such report" : "no response" };
+    }
+  }));
+  return { found: all.filter((one) => one.data), missing: all.filter((one) => !one.data) };
+}
+
+// Changes when a member joins, leaves, fails or returns.
+export const lineup = (members) => members.map((m) => m.id + !!m.report).join();
+
+export const useReports = (members, name, every) =>
+  usePolled(() => members.length ? reportsOf(members, name) : undefined, name, every, lineup(members));
+
+// The part of such reports that is of one member; all of them without one.
+export const only = ({ found, missing }, id) => ({
+  found: found.filter((one) => !id || one.member.id === id),
+  missing: missing.filter((one) => !id || one.member.id === id),
+});
+
+// Names the members that a sum lacks.
+export const Missing = ({ missing }) => missing.length > 0 && tags.p({ class: "news", role: "status" },
+  `Not included: ${missing.map((one) => `${nameOf(one.member)} (${one.why})`).join(", ")}.`);
+
+// Chooses a member by its id, or the whole cluster by "".
+export const Scope = ({ members, value, onChoose, detail }) => members.length > 1 && view(Choice, {
+  label: "Member", value, onChoose,
+  options: [["", "Cluster"], ...members.map((m) => [m.id, nameOf(m)])]
+    .map(([id, name]) => [id, name + (detail?.(id) ?? "")]) });
+
+// A text of a member with names in the place of ids.
+export const withNames = (text, members) =>
+  text.replace(/\b[0-9a-f]{8,16}\b/g, (id) => members.find((m) => m.id === id)?.name || id);
 
 // The leader, and the number of members that the cluster can lose.
 export function summary(members) {

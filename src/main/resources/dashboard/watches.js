@@ -1,44 +1,48 @@
 // The view Watches and leases: the watchers with their lag, and the leases in the order of their ends.
 
-import { api, Choice, count, duration, KeyLink, keyOf, Pending, plural, Section, Table, tags, usePolled,
+import { api, Client, count, duration, KeyLink, Pending, plural, Range, Section, sum, Table, tags, usePolled,
   useState, view } from "./lib.js";
+import { Missing, nameOf, only, Scope, useReports } from "./members.js";
 
 const { div, p, span } = tags;
 
-// The keys of a watcher in words.
-function Range({ of }) {
-  if (!of.end) return view(KeyLink, { base64: of.key });
-  if (of.all) return "all keys";
-  return of.prefix
-    ? [view(KeyLink, { base64: of.key, below: true }), span({ class: "note" }, " and all below")]
-    : [span({ class: "key" }, keyOf(of.key)), " to ", span({ class: "key" }, keyOf(of.end))];
+function Watchers({ members }) {
+  const [chosen, choose] = useState("");
+  const polled = useReports(members, "watchers", 3000);
+  if (!polled.data) return view(Section, { title: "Watchers" }, view(Pending, { of: polled, what: "the watchers" }));
+  const { found, missing } = only(polled.data, chosen);
+  const all = sum(found, (one) => one.data.watchers);
+  const rows = found.flatMap(({ member, data }) => data.list.map((watcher) => ({ ...watcher, member })))
+    .sort((x, y) => y.behind - x.behind).slice(0, 100);
+  const detail = (id) => {
+    const some = only(polled.data, id).found;
+    return some.length ? `: ${count(sum(some, (one) => one.data.watchers))}` : "";
+  };
+  return view(Section, { title: "Watchers", note: found.length > 0 &&
+      `${plural(all, "watcher")} in ${plural(sum(found, (one) => one.data.streams), "stream")}` },
+  view(Scope, { members, value: chosen, onChoose: choose, detail }),
+  view(Missing, { missing }),
+  found.length > 0 && view(Table, {
+    label: "Watchers", rows, brief: true,
+    empty: `Nobody watches keys at ${found.map((one) => nameOf(one.member)).join(", ")}.`,
+    columns: [
+      { name: "Client", of: (w) => view(Client, { address: w.client || "the member's process", user: w.user }) },
+      members.length > 1 && { name: "Member", of: (w) => nameOf(w.member) },
+      { name: "Keys", wide: true, of: (w) => view(Range, { of: w }) },
+      { name: "Behind", number: true, of: (w) => w.behind > 0
+        ? span({ class: w.behind > 1000 ? "tag bad" : "tag" }, plural(w.behind, "revision")) : "up to date" },
+    ],
+  }),
+  all > rows.length && p({ class: "note" }, `The ${rows.length} farthest behind are listed.`));
 }
 
-export function Watches({ polled }) {
-  const self = polled.members.find((m) => m.self)?.id;
-  const [chosen, choose] = useState();
-  const member = chosen ?? self;
-  const watchers = usePolled(() => api("watchers", { member }), "watchers " + member, 3000);
-  const leases = usePolled(() => api("leases"), "leases", 3000);
+export function Watches({ polled, session }) {
+  const leases = usePolled(() => session.stale ? undefined : api("leases"), "leases", 3000);
   return div(
-    view(Section, { title: "Watchers", note: watchers.data &&
-      `${plural(watchers.data.watchers, "watcher")} in ${plural(watchers.data.streams, "stream")} at this member` },
-    polled.members.length > 1 && view(Choice, { label: "Member", value: member, onChoose: choose,
-      options: polled.members.map((m) => [m.id, m.name || m.id]) }),
-    watchers.data ? view(Table, {
-      label: "Watchers", rows: watchers.data.list, empty: "Nobody watches keys at this member.",
-      columns: [
-        { name: "Client", of: (w) => w.client || "this process" },
-        { name: "Keys", wide: true, of: (w) => view(Range, { of: w }) },
-        { name: "Behind", number: true, of: (w) => w.behind > 0
-          ? span({ class: w.behind > 1000 ? "tag bad" : "tag" }, plural(w.behind, "revision")) : "up to date" },
-      ],
-    }) : view(Pending, { of: watchers, what: "the watchers" }),
-    watchers.data?.watchers > watchers.data?.list.length &&
-      p({ class: "note" }, `The ${watchers.data.list.length} farthest behind are shown.`)),
-    view(Section, { title: "Leases that end next", note: leases.data && `${plural(leases.data.count, "lease")} in all` },
+    session.root && view(Watchers, { members: polled.members }),
+    !session.stale && view(Section, { title: "Leases that end next", note: leases.data && `${plural(leases.data.count, "lease")} in all` },
       leases.data ? view(Table, {
-        label: "Leases", rows: leases.data.leases, empty: "There is no lease.",
+        label: "Leases", rows: leases.data.leases, empty: "There is no lease.", brief: true,
         columns: [
           { name: "Ends in", number: true, of: (l) => duration(l.seconds) },
           { name: "Time to live", number: true, of: (l) => duration(l.granted) },

@@ -1,10 +1,16 @@
 package process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static process.PageData.awaitReport;
+import static process.PageData.bytes;
+import static process.PageData.fill;
+import static process.PageData.put;
+import static process.PageData.value;
+import static process.PageData.watch;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
+import io.grpc.Channel;
+import io.grpc.Context;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +22,7 @@ import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +31,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 import process.fixture.Browser;
 import process.fixture.Bytes;
@@ -33,22 +39,13 @@ import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import process.fixture.Program;
-import sampo.etcd.authpb.Permission;
-import sampo.etcd.etcdserverpb.AuthDisableRequest;
-import sampo.etcd.etcdserverpb.AuthEnableRequest;
-import sampo.etcd.etcdserverpb.AuthGrpc;
-import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
-import sampo.etcd.etcdserverpb.AuthRoleGrantPermissionRequest;
-import sampo.etcd.etcdserverpb.AuthUserAddRequest;
-import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
-import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
+import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// The web page in a real browser, while members fail and others write. Only this class finds
 /// faults that need a browser: markup in keys, edits, logins and small screens.
@@ -60,7 +57,12 @@ final class DashboardPageTest {
 
   @RegisterExtension
   static final Cluster cluster =
-      Cluster.of(3).inMemory().with("-Dsampo.dashboard.edit-without-auth=true");
+      Cluster.of(3)
+          .inMemory()
+          .with(
+              "-Dsampo.dashboard.edit-without-auth=true",
+              "-Dsampo.auth.password-threads=1",
+              "--bcrypt-cost=8");
 
   @RegisterExtension static final Browser browser = new Browser();
 
@@ -71,18 +73,209 @@ final class DashboardPageTest {
   }
 
   @Test
-  void theClusterViewSaysWhatAFailureMeans() {
-    Member shown = cluster.awaitFollower();
-    open(shown, "cluster");
+  void theFirstViewHasTheFiguresOfTheCluster() {
+    Member member = cluster.awaitFollower();
+    long revision = put(member, Bytes.of("figures"), "");
+    var all = RangeRequest.newBuilder().setKey(bytes(0)).setRangeEnd(bytes(0)).setCountOnly(true);
+    long keys = member.kv(Member.TIMEOUT).range(all.build()).getCount();
+    open(member, "");
+    browser.awaitMatch("[aria-label=Revision]", String.format(Locale.US, "\n%,d$", revision));
+    browser.awaitMatch("[aria-label=Keys]", String.format(Locale.US, "\n%,d$", keys));
+    browser.awaitMatch("[aria-label=Requests]", "/s\nreads .*/s, writes .*/s$");
+    browser.awaitText("Last backup\nnone");
+    browser.awaitMatch("[data-name=Heap]", "\\d MiB of \\d+ MiB");
+    browser.awaitMatch("[data-name=Resident]", "\\d MiB$");
+  }
+
+  @Test
+  void theTicksOfChartsAreRound() {
+    open(cluster.awaitLeader(), "");
+    var script =
+        """
+        const url = document.querySelector("[type=module]").src.replace("app.js", "chart.js");
+        const { ticks, BYTES, TIME, NUMBER, RATE } = await import(url);
+        return [[5e6, BYTES], [1e6, BYTES], [0, BYTES], [1300, TIME],
+          [3, NUMBER], [204000, NUMBER], [0.7, RATE]]
+          .map(([high, unit]) => ticks(high, unit).map(([, text]) => text).join("|")).join("\\n")
+        """;
+    assertThat(browser.run(script).toString().lines())
+        .containsExactly(
+            "0|2 MiB|4 MiB|6 MiB",
+            "0|500 KiB|1,000 KiB",
+            "0|1 B",
+            "0|0.5 ms|1 ms|1.5 ms",
+            "0|1|2|3",
+            "0|100,000|200,000|300,000",
+            "0|0.2|0.4|0.6|0.8");
+  }
+
+  /// Each view is loaded after the failure, so that only the members can remember the history.
+  @Test
+  void aMemberThatIsDownIsNamedAndKeepsItsHistory() {
+    open(cluster.member(0), "cluster");
     browser.awaitText("If one more member fails, the cluster goes on.");
+    cluster.members().forEach(PageData::awaitCopies);
     Member leader = cluster.awaitLeader();
+    Member shown = cluster.member(leader == cluster.member(0) ? 1 : 0);
     leader.kill();
-    browser.awaitText(leader.name() + " does not answer: it has stopped, or the network is cut.");
-    browser.awaitText(leader.name() + " was silent for an election timeout");
-    browser.awaitText("If one more member fails, clients can neither write nor read");
-    assertThat(browser.text()).contains("2 of 3 answer");
-    cluster.heal();
+    try {
+      open(shown, "cluster");
+      browser.awaitText(leader.name() + " does not answer: it has stopped, or the network is cut.");
+      browser.awaitText(leader.name() + " was silent for an election timeout");
+      browser.awaitText("If one more member fails, clients can neither write nor read");
+      browser.awaitText("2 of 3 answer");
+      browser.awaitMatch("[aria-label=Requests]", "without " + leader.name());
+      for (var view : List.of("Load", "Watches")) {
+        browser.click(view);
+        browser.find(view.equals("Load") ? ".answer" : "[aria-label=Watchers]");
+        browser.awaitText("Not included: " + leader.name() + " (no response).");
+      }
+      browser.click("Health");
+      for (var chart : List.of("Heap in use", "Resident memory of the process")) {
+        browser.awaitMatch(
+            "figure[aria-label='" + chart + "']", leader.name() + " \\d+ MiB at .*\\d:\\d\\d");
+      }
+      browser.awaitMatch(
+          "[aria-label=Findings]", "warning\tcluster\\sOne more loss stops the cluster");
+    } finally {
+      cluster.heal();
+    }
     browser.awaitText("all answer");
+  }
+
+  @Test
+  void rootLogsInWithoutAQuorumAndIsToldThatThePageMayBeStale() {
+    Member alone = cluster.awaitFollower();
+    var others = cluster.members().stream().filter(member -> member != alone).toList();
+    try (var users = new PageData.Users(cluster)) {
+      var token = users.token(alone, "root");
+      others.forEach(Member::pause);
+      try {
+        awaitReport(
+            alone,
+            "member",
+            token,
+            report -> report.has("role") && report.get("leader").isJsonNull());
+        logIn(alone, "cluster", "root");
+        browser.awaitText("What it shows may be stale");
+        browser.awaitText("Clients cannot write: 1 of 3 voting members answer");
+        assertThat(browser.text("nav")).contains("Load", "Health").doesNotContain("Keys", "Users");
+        assertThat(browser.text()).doesNotContainPattern("[0-9a-f]{8} has not voted");
+      } finally {
+        others.forEach(Member::resume);
+      }
+      browser.find("input[name=user]");
+    }
+  }
+
+  @Test
+  void loadAndWatchersAreThoseOfAllMembersWithTheirUsers() throws Exception {
+    try (var users = new PageData.Users(cluster);
+        var watches = Context.current().withCancellation()) {
+      for (var member : cluster.members().subList(1, 3)) {
+        Channel bob = users.as(member, "bob");
+        watches.call(() -> watch(bob, "bob/watched"));
+        for (int i = 0; i < 7; i++) {
+          var _ =
+              KVGrpc.newBlockingStub(bob)
+                  .put(PutRequest.newBuilder().setKey(Bytes.of("bob/load")).build());
+        }
+      }
+      logIn(cluster.member(0), "load", "root");
+      browser.awaitMatch("table[aria-label='Busiest clients']", "\n127.0.0.1 bob\t");
+      browser.click("Watches");
+      browser.awaitText("2 watchers in 2 streams");
+      browser.awaitText(" bob\tm2\tbob/watched");
+      browser.awaitText(" bob\tm3\tbob/watched");
+      browser.click("m1: 0");
+      browser.awaitText("Nobody watches keys at m1.");
+      browser.click("Users");
+      browser.awaitText("read and write bob/ and all below");
+      assertThat(browser.text()).contains("<i>mon\t<i>mon");
+    }
+  }
+
+  @Test
+  void aClientThatWaitsForASaturatedResourceIsListed() {
+    Member member = cluster.member(1);
+    try (var users = new PageData.Users(cluster)) {
+      users.delayRoot(member);
+      logIn(cluster.member(0), "load", "<i>mon");
+      browser.find("table[aria-label='Delayed clients']");
+      browser.run("document.querySelectorAll('button.all').forEach((one) => one.click())");
+      browser.awaitMatch(
+          "table[aria-label='Delayed clients']",
+          "127.0.0.1:\\d+ root\t"
+              + member.name()
+              + "\ta thread for password checks\t\\d+\t[\\d.]+ m?s");
+      assertThat(browser.text("header")).contains("as <i>mon", "Health").doesNotContain("Users");
+    }
+  }
+
+  @Test
+  void aUserLogsInAndIsOfferedOnlyWhatItsRolesAllow() {
+    Member member = cluster.awaitLeader();
+    put(member, Bytes.of("ann/letter"), "for ann");
+    put(member, Bytes.of("bob/letter"), "for bob");
+    List.of("apples", "nails", "oats", "zinc")
+        .forEach(name -> put(member, Bytes.of("shelf/row/" + name), ""));
+    try (var _ = new PageData.Users(cluster)) {
+      open(member, "keys");
+      logIn("ann", "wrong");
+      browser.awaitText("invalid user ID or password");
+      logIn("ann", "ann");
+      browser.click("letter");
+      browser.awaitText("for ann");
+      browser.awaitText("oats");
+      assertThat(browser.text())
+          .contains("as ann", "shelf/\n2\n", "nails", "may only read this key")
+          .doesNotContain(
+              "bob", "apples", "zinc", "Edit", "New key", "Restore", "Load\n", "Health");
+      search("shelf/row/");
+      browser.awaitText("2 keys begin with this text.\nshelf/row/nails");
+      browser.awaitNone(".problem");
+      browser.click("Log out");
+      logIn("bob", "bob");
+      browser.awaitText("may only read this key");
+      browser.run("location.hash = '#keys/' + btoa('bob/letter')");
+      browser.click("Edit");
+      browser.run("location.hash = '#keys/' + btoa('shelf/row/oats')");
+      browser.awaitText("Your user has no permission to see this key.");
+    }
+  }
+
+  private static void logIn(Member member, String view, String user) {
+    open(member, view);
+    logIn(user, user);
+  }
+
+  private static void logIn(String user, String password) {
+    var all = Keys.chord(Keys.CONTROL, "a");
+    browser.find("input[name=user]").sendKeys(all, user);
+    browser.find("input[name=password]").sendKeys(all, password, Keys.ENTER);
+  }
+
+  private static void search(String text) {
+    browser.find("[type=search]").sendKeys(Keys.chord(Keys.CONTROL, "a"), text, Keys.ENTER);
+  }
+
+  /// A search of values scans 1,000 keys, and these are more. They have no values, and so take a
+  /// larger share of the index than of the quota.
+  @Test
+  void aKeyIsFoundBeyondTheScanAndTheIndexIsTheNearerLimit() {
+    Member member = cluster.awaitLeader();
+    fill(member, "~index/", 5000);
+    open(member, "health");
+    browser.awaitText("are in use by the index of the keys");
+    browser.click("Keys");
+    browser.find(".search [type=checkbox]").click();
+    search("~index/4999");
+    browser.awaitText("1 key begins with this text.\n~index/4999");
+    browser.awaitText("0 other keys contain it, among the first 1,000.");
+    search("~index/");
+    browser.awaitText("5,000 keys begin with this text.");
+    var all = DeleteRangeRequest.newBuilder().setKey(Bytes.of("~index/"));
+    var _ = member.kv(Member.TIMEOUT).deleteRange(all.setRangeEnd(Bytes.of("~index0")).build());
   }
 
   @Test
@@ -90,21 +283,31 @@ final class DashboardPageTest {
     Member member = cluster.awaitLeader();
     put(member, Bytes.of("tree/<img src=x onerror=alert(1)>"), "<script>alert(2)</script>");
     put(member, ByteString.copyFromUtf8("tree/").concat(bytes(0xff, 0x00)), "bytes");
-    for (int i = 0; i < 120; i++) {
-      put(member, Bytes.of("tree/many/%03d".formatted(i)), VALUE);
-    }
-    open(member, "keys");
-    if (!browser.text().contains("many/")) {
-      browser.click("tree/");
-    }
+    fill(member, "tree/many/", 120);
+    put(member, Bytes.of("tree/many/0110"), VALUE);
+    open(
+        member,
+        "keys/below/"
+            + Base64.getEncoder().encodeToString("tree/".getBytes(StandardCharsets.UTF_8)));
     browser.awaitText("\\xff\\x00");
     browser.click("many/");
-    browser.awaitText("099");
-    assertThat(browser.text().lines()).contains("099").doesNotContain("100");
+    browser.awaitText("0099");
+    assertThat(browser.text().lines()).contains("0099").doesNotContain("0100");
     browser.click("Show more after");
-    browser.awaitText("119");
+    browser.click("0109");
+    browser.press(Keys.ARROW_DOWN, Keys.ENTER);
+    browser.awaitText("\"retries\": 3");
+    var place = "const top = document.querySelector('.value').getBoundingClientRect().top;";
+    assertThat(browser.run(place + "return scrollY > 1000 && top > 0 && top < innerHeight"))
+        .isEqualTo(true);
+    browser.press(Keys.TAB);
+    assertThat(browser.run("return document.activeElement.innerText")).isEqualTo("New key");
+    browser.find(".leaf[aria-current]").sendKeys(Keys.ARROW_LEFT, Keys.ARROW_LEFT);
+    browser.awaitNone(".leaf[aria-current]");
     browser.click("<img src=x");
     browser.awaitText("<script>alert(2)</script>");
+    search("tree/\\xff");
+    browser.awaitText("1 key begins with this text.\ntree/\\xff\\x00");
   }
 
   @Test
@@ -226,13 +429,25 @@ final class DashboardPageTest {
             cluster.folder().resolve("saver.log"))) {
       member.start();
       member.awaitServing();
-      open(member, "health");
+      long revision = put(member, Bytes.of("archived"), "");
+      awaitReport(
+          member,
+          "backups",
+          "",
+          state ->
+              state.get("backupMillis").getAsLong() > 0
+                  && state.get("archivedRevision").getAsLong() == revision);
+      open(member, "");
+      browser.awaitMatch("[aria-label='Last backup']", "\\d (s|min) ago");
+      browser.click("Health");
       browser.awaitText("every 6 h");
-      browser.awaitText("to revision " + put(member, Bytes.of("archived"), ""));
+      browser.awaitText("to revision " + revision);
       assertThat(browser.text()).contains(saved.toString()).containsPattern("\\d (s|min) ago");
       Files.move(saved, saved.resolveSibling("moved"));
       Files.createFile(saved);
       put(member, Bytes.of("not archived"), "");
+      awaitReport(member, "backups", "", state -> !state.get("failure").getAsString().isEmpty());
+      open(member, "health");
       assertThat(browser.find("[aria-label=Backups] .problem").getText()).contains("--backup-dir");
       browser.open("about:blank");
     }
@@ -303,7 +518,7 @@ final class DashboardPageTest {
     Member member = cluster.awaitFollower();
     var lease =
         LeaseGrpc.newBlockingStub(member.channel())
-            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build());
+            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3600).build());
     var put = PutRequest.newBuilder().setKey(Bytes.of("leased")).setLease(lease.getID()).build();
     var _ = member.kv(Member.TIMEOUT).put(put);
     open(member, "watches");
@@ -312,99 +527,25 @@ final class DashboardPageTest {
   }
 
   @Test
-  void aUserLogsInAndSeesOnlyTheKeysOfItsRoles() {
-    Member member = cluster.awaitLeader();
-    put(member, Bytes.of("ann/letter"), "for ann");
-    put(member, Bytes.of("bob/letter"), "for bob");
-    List.of("apples", "nails", "oats", "zinc")
-        .forEach(name -> put(member, Bytes.of("shelf/row/" + name), ""));
-    var auth = AuthGrpc.newBlockingStub(member.channel());
-    addUser(auth, "root", "root");
-    var _ = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("letters").build());
-    grant(auth, "ann/", "ann0");
-    grant(auth, "shelf/row/m", "shelf/row/p");
-    addUser(auth, "ann", "letters");
-    var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
-    try {
-      open(member, "keys");
-      browser.find("input[name=user]").sendKeys("ann");
-      browser.find("input[name=password]").sendKeys("wrong");
-      browser.click("Log in");
-      browser.awaitText("invalid user ID or password");
-      browser.find("input[name=password]").sendKeys(Keys.chord(Keys.CONTROL, "a"), "ann");
-      browser.click("Log in");
-      browser.click("letter");
-      browser.awaitText("for ann");
-      browser.awaitText("oats");
-      assertThat(browser.text())
-          .contains("as ann", "shelf/\n2\n", "nails")
-          .doesNotContain("bob", "apples", "zinc");
-      browser.click("Log out");
-      browser.find("input[name=user]");
-    } finally {
-      var _ = as(auth, "root").authDisable(AuthDisableRequest.getDefaultInstance());
-    }
-  }
-
-  private static void grant(AuthGrpc.AuthBlockingStub auth, String key, String end) {
-    var read =
-        Permission.newBuilder()
-            .setPermType(Permission.Type.READ)
-            .setKey(Bytes.of(key))
-            .setRangeEnd(Bytes.of(end));
-    var _ =
-        auth.roleGrantPermission(
-            AuthRoleGrantPermissionRequest.newBuilder().setName("letters").setPerm(read).build());
-  }
-
-  /// Adds a user whose password is its name.
-  private static void addUser(AuthGrpc.AuthBlockingStub auth, String name, String role) {
-    var _ = auth.userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(name).build());
-    var _ =
-        auth.userGrantRole(
-            AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(role).build());
-  }
-
-  private static AuthGrpc.AuthBlockingStub as(AuthGrpc.AuthBlockingStub auth, String name) {
-    var login = AuthenticateRequest.newBuilder().setName(name).setPassword(name).build();
-    var headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
-        auth.authenticate(login).getToken());
-    return auth.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
-  }
-
-  /// A key without a value takes a larger share of the index than of the quota.
-  @Test
-  void theHealthViewShowsTheNearerLimit() {
-    Member member = cluster.awaitLeader();
-    for (int from = 0; from < 5000; from += 100) {
-      var txn = TxnRequest.newBuilder();
-      for (int i = from; i < from + 100; i++) {
-        txn.addSuccessBuilder().getRequestPutBuilder().setKey(Bytes.of("~index/" + i));
-      }
-      var _ = member.kv(Member.TIMEOUT).txn(txn.build());
-    }
-    open(member, "health");
-    browser.awaitText("are in use by the index of the keys");
-    var all = DeleteRangeRequest.newBuilder().setKey(Bytes.of("~index/"));
-    var _ = member.kv(Member.TIMEOUT).deleteRange(all.setRangeEnd(Bytes.of("~index0")).build());
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"cluster", "load", "keys", "watches", "health"})
-  void aViewFitsASmallScreen(String view) {
+  void eachViewFitsASmallScreen() {
     browser.resize(390, 800, "dark");
     try {
-      open(cluster.awaitLeader(), view);
-      browser.find("main > div");
-      browser.awaitNone(".loading");
-      assertThat(browser.overflow()).isLessThanOrEqualTo(0);
+      open(cluster.awaitLeader(), "");
+      for (var view : List.of("Cluster", "Load", "Keys", "Watches", "Health", "Users")) {
+        browser.click(view);
+        browser.awaitMatch("nav [aria-current]", view);
+        browser.awaitNone(".loading");
+        assertThat(browser.overflow()).as(view).isLessThanOrEqualTo(0);
+        if (view.equals("Load")) {
+          assertThat((Long) browser.run("return document.body.scrollHeight")).isLessThan(3500);
+        }
+      }
     } finally {
       browser.resize(1280, 800, "light");
     }
   }
 
+  /// The member redirects `/`, so the page is always loaded again.
   private static void open(Member member, String view) {
     browser.open("http://" + member.endpoint() + "/#" + view);
   }
@@ -412,28 +553,5 @@ final class DashboardPageTest {
   private static void open(Member member, ByteString key) {
     var base64 = Base64.getEncoder().encodeToString(key.toByteArray());
     open(member, "keys/" + URLEncoder.encode(base64, StandardCharsets.UTF_8));
-  }
-
-  private static ByteString bytes(int... all) {
-    var text = new StringBuilder();
-    for (int one : all) {
-      text.append((char) one);
-    }
-    return ByteString.copyFrom(text.toString(), StandardCharsets.ISO_8859_1);
-  }
-
-  private static long put(Member member, ByteString key, String value) {
-    return put(member, key, Bytes.of(value));
-  }
-
-  /// Returns the revision of the write.
-  private static long put(Member member, ByteString key, ByteString value) {
-    var put = PutRequest.newBuilder().setKey(key).setValue(value).build();
-    return member.kv(Member.TIMEOUT).put(put).getHeader().getRevision();
-  }
-
-  private static ByteString value(Member member, ByteString key) {
-    var range = RangeRequest.newBuilder().setKey(key).build();
-    return member.kv(Member.TIMEOUT).range(range).getKvs(0).getValue();
   }
 }

@@ -1,28 +1,22 @@
 package process;
 
-import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.ByteString.Output;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.awaitility.Awaitility;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Browser;
 import process.fixture.Bytes;
 import process.fixture.Cluster;
+import process.fixture.Folders;
 import process.fixture.Member;
-import sampo.etcd.etcdserverpb.PutRequest;
-import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// Makes the pictures of the web page in the documents: `ops/pictures`.
 @Tag("process")
@@ -40,63 +34,61 @@ final class DashboardPictures {
   /// The time of load that the charts show. The history has a point every ten seconds.
   private static final int POINTS = 12;
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3);
+  private static final Path BACKUPS =
+      Path.of("target", "pictures-" + System.nanoTime()).toAbsolutePath();
+
+  @RegisterExtension static final Cluster cluster = Cluster.of(3).with("--backup-dir=" + BACKUPS);
   @RegisterExtension static final Browser browser = new Browser();
 
   @Test
-  void makePictures() throws IOException, InterruptedException {
+  void makePictures() throws IOException {
     Files.createDirectories(FOLDER);
-    Member member = cluster.awaitLeader();
-    var end = new AtomicBoolean();
-    var load = Thread.ofPlatform().start(() -> write(member, end));
-    browser.resize(1180, 760, "light");
-    awaitPoints(member);
-    browser.open("http://" + member.endpoint() + "/#cluster");
-    browser.find(".chart canvas");
-    save("dashboard-cluster.png");
-    browser.open("http://" + member.endpoint() + "/#load");
-    browser.find(".stages");
-    browser.find(".chart canvas");
-    save("dashboard-load.png");
-    end.set(true);
-    load.join();
+    Member leader = cluster.awaitLeader();
+    try (var clients = Executors.newScheduledThreadPool(3)) {
+      for (var member : cluster.members()) {
+        var random = new Random(member.name().hashCode());
+        var _ =
+            clients.scheduleWithFixedDelay(() -> use(member, random), 0, 20, TimeUnit.MILLISECONDS);
+      }
+      PageData.awaitReport(
+          leader,
+          "history",
+          "",
+          history -> history.getAsJsonObject("series").getAsJsonArray("keys").size() >= POINTS);
+      browser.resize(1280, 850, "light");
+      browser.open("http://" + leader.endpoint() + "/#cluster");
+      browser.awaitMatch("[aria-label='Last backup']", "ago");
+      browser.awaitMatch("[aria-label=Keys]", "\\d");
+      browser.find(".chart canvas");
+      save("dashboard-cluster.png");
+      browser.click("Load");
+      browser.find(".stages");
+      browser.find(".chart canvas");
+      save("dashboard-load.png");
+    } finally {
+      cluster.members().forEach(Member::close);
+      Folders.delete(BACKUPS);
+    }
   }
 
   private static void save(String name) throws IOException {
     Files.write(FOLDER.resolve(name), browser.picture());
   }
 
-  private static void awaitPoints(Member member) {
-    var history =
-        HttpRequest.newBuilder(URI.create("http://" + member.endpoint() + "/dashboard/api/history"))
-            .build();
-    try (var http = HttpClient.newHttpClient()) {
-      Awaitility.await()
-          .atMost(Member.TIMEOUT.multipliedBy(4))
-          .until(
-              () ->
-                  JsonParser.parseString(http.send(history, BodyHandlers.ofString()).body())
-                          .getAsJsonObject()
-                          .getAsJsonObject("series")
-                          .getAsJsonArray("keys")
-                          .size()
-                      >= POINTS);
-    }
-  }
-
-  /// Objects of an online shop, written and read again and again.
-  private static void write(Member member, AtomicBoolean end) {
-    var random = new Random(7);
-    for (int i = 0; !end.get(); i = (i + 1) % KEYS) {
-      var app = APPS.get(i % APPS.size());
-      var key =
-          Bytes.of(
-              "/registry/%s/%s/%s-%04x"
-                  .formatted(
-                      KINDS.get(i % KINDS.size()), NAMESPACES.get(i % NAMESPACES.size()), app, i));
-      var put = PutRequest.newBuilder().setKey(key).setValue(value(random));
-      var _ = member.kv(Member.TIMEOUT).put(put.build());
-      var _ = member.kv(Member.TIMEOUT).range(RangeRequest.newBuilder().setKey(key).build());
+  /// Writes an object of an online shop, and reads it a few times.
+  private static void use(Member member, Random random) {
+    int i = random.nextInt(KEYS);
+    var key =
+        Bytes.of(
+            "/registry/%s/%s/%s-%04x"
+                .formatted(
+                    KINDS.get(i % KINDS.size()),
+                    NAMESPACES.get(i % NAMESPACES.size()),
+                    APPS.get(i % APPS.size()),
+                    i));
+    PageData.put(member, key, value(random));
+    for (int reads = 1 + random.nextInt(3); reads > 0; reads--) {
+      PageData.value(member, key);
     }
   }
 

@@ -67,7 +67,9 @@ final class PageFiles {
           "deleted.js",
           "difference.js",
           "editor.js",
+          "figures.js",
           "health.js",
+          "history.js",
           "icon.svg",
           "key.js",
           "keys.js",
@@ -76,6 +78,7 @@ final class PageFiles {
           "members.js",
           "page.css",
           "restore.js",
+          "users.js",
           "watches.js");
 
   private final Map<String, byte[]> files;
