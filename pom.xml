@@ -69,6 +69,8 @@
     -->
     <application.release>17</application.release>
     <client.classes>sampo/api/ask/**,sampo/client/**,sampo/etcd/**,sampo/net/**,sampo/protocol/**,sampo/remoting/*,sampo/text/**,sampo/threads/**,sampo/tls/**,sampo/config/InvalidSettings.*,sampo/raft/WriteId.*</client.classes>
+    <!-- The classes of @Sampo that run in the JVM of an application's tests. -->
+    <junit.classes>sampo/junit/Sampo*,sampo/junit/Shared*,sampo/junit/TestMember.*,sampo/junit/Child*,sampo/junit/Jdks.*,sampo/junit/package-info.*</junit.classes>
     <pekko.classes>sampo/pekko/**</pekko.classes>
 
     <scala.binary>2.13</scala.binary>
@@ -877,7 +879,7 @@
               </compilerArgs>
             </configuration>
           </execution>
-          <!-- The classes of sampo-client and sampo-pekko. -->
+          <!-- The classes of sampo-client, sampo-pekko and @Sampo. -->
           <execution>
             <id>applications</id>
             <phase>process-sources</phase>
@@ -889,7 +891,7 @@
               <compileSourceRoots>
                 <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
               </compileSourceRoots>
-              <includes>${client.classes},${pekko.classes}</includes>
+              <includes>${client.classes},${pekko.classes},${junit.classes}</includes>
               <implicit>none</implicit>
             </configuration>
           </execution>
@@ -899,7 +901,7 @@
               <compileSourceRoots>
                 <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
               </compileSourceRoots>
-              <excludes>${client.classes},${pekko.classes}</excludes>
+              <excludes>${client.classes},${pekko.classes},${junit.classes}</excludes>
             </configuration>
           </execution>
         </executions>

@@ -35,6 +35,11 @@
       </dependency>
       <dependency>
         <groupId>sampo</groupId>
+        <artifactId>sampo-java</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>sampo</groupId>
         <artifactId>sampo-pekko</artifactId>
         <version>${project.version}</version>
       </dependency>

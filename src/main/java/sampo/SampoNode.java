@@ -21,6 +21,7 @@ import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
+import sampo.config.Libraries;
 import sampo.config.SampoVersion;
 import sampo.config.Settings;
 import sampo.etcd.EtcdVersion;
@@ -96,14 +97,18 @@ public final class SampoNode implements AutoCloseable {
   /// Starts a member, and returns once its ports are open. It may not have found a leader yet; see
   /// [#whenReady].
   ///
-  /// 1. Checks that all ports are free, before it touches any data.
+  /// 1. Checks that its libraries are new enough and all ports are free, before it touches any
+  ///    data.
   /// 2. Opens the data folder and starts the actors, which recover the journal.
   /// 3. Compares its data with those of its peers, if that is configured.
   /// 4. Starts the services and opens the ports for clients. The member then publishes its name and
   ///    its client URLs in the member list.
   ///
-  /// @throws InvalidSettings if a port is taken, or the data folder cannot be used
+  /// @throws InvalidSettings if a library is too old, a port is taken, or the data directory cannot
+  ///   be used
   public static SampoNode start(Settings settings) throws InterruptedException {
+    Libraries.requireUsable();
+    Libraries.warnings().forEach(LOGGER::warn);
     // Pekko keeps the actor system reachable from each thread that has resolved an actor reference.
     // The thread of an application would keep the whole member after its end.
     var start = new FutureTask<>(() -> startOnThisThread(settings));
@@ -114,9 +119,7 @@ public final class SampoNode implements AutoCloseable {
       start.cancel(true);
       throw givenUp;
     } catch (ExecutionException failed) {
-      throw failed.getCause() instanceof RuntimeException refused
-          ? refused
-          : new IllegalStateException(failed.getCause());
+      throw Libraries.explain(Objects.requireNonNullElse(failed.getCause(), failed));
     }
   }
 

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// Gives the tests of a class a member of Sampo, which runs in their JVM. It is a real member, with
-/// Raft and all services, so that an application needs no mock.
+/// Gives the tests of a class a member of Sampo. It is a real member, with Raft and all services,
+/// so that an application needs no mock.
 ///
 /// ```java
 /// @Sampo
@@ -30,13 +30,18 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// |---|---|
 /// | [sampo.client.SampoClient] | a client of the member, which ends with the class |
 /// | [java.net.URI] | the client URL of the member, for jetcd and other clients of etcd |
-/// | [sampo.SampoNode] | the member itself |
+/// | [sampo.SampoNode] | the member itself, if it runs in the JVM of the tests |
 ///
 /// - The member starts before the first test of the class, at free ports of the loopback address,
 ///   and ends after the last one. `@Nested` classes share it. Its data are in memory.
 /// - Each test begins without keys. Revisions go on, and so do users, roles and alarms: the tests
 ///   of these should have a class of their own.
 /// - The tests of the class run one after the other.
+/// - On Java 25 the member runs in the JVM of the tests. On Java 17 to 24 it runs in a child
+///   process with a JDK 25: that of the environment variable `JAVA25_HOME`, or one in the usual
+///   directories.
+///
+/// [SharedSampo] gives all classes one member.
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited

@@ -1,6 +1,9 @@
-/// A member of Sampo for the tests of an application, with JUnit 5. Begin with [Sampo].
+/// A member of Sampo for the tests of an application, with JUnit 5 or 6. Begin with [Sampo].
 ///
 /// The application brings `junit-jupiter-api` itself.
+///
+/// Tests may run on Java 17. Only `EmbeddedMember` and `MemberHost` need Java 25, so the other
+/// classes know these two only by name (`junit.classes` in `pom.xml`).
 @NullMarked
 package sampo.junit;
 

@@ -22,8 +22,8 @@ public final class LeaseMetrics implements LeaseListener {
         metrics.counter(
             "etcd_debugging_server_lease_expired_total", "Leases ended by this leader.");
     ttl =
-        metrics.suffixedHistogram(
-            "etcd_debugging_lease_ttl", "Time to live of leases granted.", 1, 24);
+        metrics.histogram(
+            "etcd_debugging_lease_ttl_total", "Time to live of leases granted.", 1, 24);
   }
 
   @Override

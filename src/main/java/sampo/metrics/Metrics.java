@@ -18,6 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.Consumer;
@@ -36,11 +37,17 @@ public final class Metrics {
   /// The content type of [#scrape].
   public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
-  private static final PrometheusTextFormatWriter WRITER = PrometheusTextFormatWriter.create();
+  /// An application may embed a member with version 1.3 of the library, which has only this
+  /// constructor.
+  @SuppressWarnings("deprecation")
+  private static final PrometheusTextFormatWriter WRITER = new PrometheusTextFormatWriter(false);
 
-  /// Stands for `_total` in the names of histograms, where the Prometheus library does not allow
-  /// it.
-  private static final String TOTAL_PLACEHOLDER = "_suffixed";
+  /// The suffixes that the library reserves for other types of metrics, depending on its version.
+  /// Some of etcd's gauges and histograms have them.
+  private static final List<String> RESERVED = List.of("_total", "_info", "_created", "_bucket");
+
+  /// Follows a reserved suffix in the registry. [#scrape] removes it.
+  private static final String ESCAPE = "_escaped";
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
 
@@ -48,8 +55,17 @@ public final class Metrics {
   /// counter, and [#scrape] removes it.
   private final PrometheusRegistry unsuffixed = new PrometheusRegistry();
 
-  /// Histograms whose etcd names end in `_total`. The library reserves this suffix for counters.
-  private final PrometheusRegistry suffixed = new PrometheusRegistry();
+  private static String escape(String name) {
+    return RESERVED.stream().anyMatch(name::endsWith) ? name + ESCAPE : name;
+  }
+
+  /// Removes [#ESCAPE] from the name in a line of the text format, but not from a label.
+  private static String unescape(String line) {
+    int at = line.indexOf(ESCAPE);
+    return at < 0 || line.lastIndexOf('{', at) >= 0
+        ? line
+        : line.substring(0, at) + line.substring(at + ESCAPE.length());
+  }
 
   /// Registers a counter.
   public Counter counter(String name, String help, String... labels) {
@@ -77,7 +93,7 @@ public final class Metrics {
   /// Registers a gauge.
   public Gauge gauge(String name, String help, String... labels) {
     return Gauge.builder()
-        .name(name)
+        .name(escape(name))
         .help(help)
         .withoutExemplars()
         .labelNames(labels)
@@ -87,7 +103,7 @@ public final class Metrics {
   /// Registers a gauge whose value is read at each scrape.
   public void gauge(String name, String help, DoubleSupplier value) {
     GaugeWithCallback.builder()
-        .name(name)
+        .name(escape(name))
         .help(help)
         .callback(callback -> callback.call(value.getAsDouble()))
         .register(registry);
@@ -115,7 +131,7 @@ public final class Metrics {
   /// is omitted.
   public void gauges(String name, String help, Consumer<Family> values, String... labels) {
     GaugeWithCallback.builder()
-        .name(name)
+        .name(escape(name))
         .help(help)
         .labelNames(labels)
         .callback(callback -> values.accept(callback::call))
@@ -139,7 +155,7 @@ public final class Metrics {
 
   private static GaugeSnapshot snapshot(Map.Entry<String, Double> gauge, String help) {
     var value = GaugeDataPointSnapshot.builder().value(gauge.getValue()).build();
-    return GaugeSnapshot.builder().name(gauge.getKey()).help(help).dataPoint(value).build();
+    return GaugeSnapshot.builder().name(escape(gauge.getKey())).help(help).dataPoint(value).build();
   }
 
   /// Registers an info metric: a gauge that is always 1 and has the information in its label.
@@ -162,13 +178,6 @@ public final class Metrics {
     return histogramOf(name, help).labelNames(labels).register(registry);
   }
 
-  /// Registers a histogram of seconds whose name ends in `_total`.
-  ///
-  /// @param name the name without `_total`
-  Histogram suffixedHistogram(String name, String help, double start, int buckets) {
-    return histogram(name + TOTAL_PLACEHOLDER, help, start, buckets).register(suffixed);
-  }
-
   private static Histogram.Builder histogram(String name, String help, double start, int buckets) {
     return histogramOf(name, help)
         .classicUpperBounds(
@@ -176,14 +185,14 @@ public final class Metrics {
   }
 
   private static Histogram.Builder histogramOf(String name, String help) {
-    return Histogram.builder().name(name).help(help).classicOnly().withoutExemplars();
+    return Histogram.builder().name(escape(name)).help(help).classicOnly().withoutExemplars();
   }
 
   /// The value of a gauge or counter without labels; empty if it is not registered.
   ///
   /// @param name without `_total`
   public OptionalDouble value(String name) {
-    return registry.scrape(name::equals).stream()
+    return registry.scrape(escape(name)::equals).stream()
         .flatMap(metric -> metric.getDataPoints().stream())
         .mapToDouble(Metrics::value)
         .findFirst();
@@ -201,8 +210,6 @@ public final class Metrics {
   public byte[] scrape() {
     var text = new ByteArrayOutputStream(1 << 16);
     text.writeBytes(text(unsuffixed).replace("_total", "").getBytes(StandardCharsets.UTF_8));
-    text.writeBytes(
-        text(suffixed).replace(TOTAL_PLACEHOLDER, "_total").getBytes(StandardCharsets.UTF_8));
     text.writeBytes(text(registry).getBytes(StandardCharsets.UTF_8));
     return text.toByteArray();
   }
@@ -213,7 +220,7 @@ public final class Metrics {
       WRITER.write(out, registry.scrape());
       return out.toString(StandardCharsets.UTF_8)
           .lines()
-          .map(line -> GoNumbers.rewrite(line) + "\n")
+          .map(line -> GoNumbers.rewrite(unescape(line)) + "\n")
           .collect(Collectors.joining());
     } catch (IOException inMemory) {
       throw new UncheckedIOException(inMemory);

@@ -93,7 +93,7 @@ final class SampoTest {
   @Test
   void nothingIsLeftOfAMember() {
     Path folder;
-    try (var member = TestMember.start()) {
+    try (var member = EmbeddedMember.start()) {
       member.deleteKeys();
       folder = member.folder();
       assertThat(folder.resolve("member")).isDirectoryNotContaining("glob:**/reserve");
@@ -105,8 +105,8 @@ final class SampoTest {
   void nothingIsLeftOfAMemberThatCannotStart(URI taken, @TempDir Path data) throws IOException {
     var folder = Files.createDirectory(data.resolve("m1"));
     var clients = HttpUrl.parse(taken.toString());
-    var settings = TestMember.settings(folder, clients, HttpUrl.parse("http://127.0.0.1:1"));
-    assertThatThrownBy(() -> TestMember.start(settings)).isInstanceOf(InvalidSettings.class);
+    var settings = EmbeddedMember.settings(folder, clients, HttpUrl.parse("http://127.0.0.1:1"));
+    assertThatThrownBy(() -> EmbeddedMember.start(settings)).isInstanceOf(InvalidSettings.class);
     assertThat(folder).doesNotExist();
   }
 }

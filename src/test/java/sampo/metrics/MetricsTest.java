@@ -46,6 +46,17 @@ final class MetricsTest {
         .contains("etcd_disk_wal_write_bytes_total 15\n");
   }
 
+  @Test
+  void aGaugeMayHaveAReservedSuffixAndAnyLabel() {
+    metrics.gauge("a_total", "", "key").labelValues("b_total_escaped").set(1);
+    metrics.gauge("b", "", "key").labelValues("b_total_escaped").set(2);
+    metrics.gauge("c_info", "", () -> 3);
+    assertThat(scrape())
+        .contains("\na_total{key=\"b_total_escaped\"} 1\n", "\nb{key=\"b_total_escaped\"} 2\n")
+        .contains("# TYPE c_info gauge\nc_info 3\n");
+    assertThat(metrics.value("c_info")).hasValue(3);
+  }
+
   /// The library has a thread for exemplars, which the text format cannot carry.
   @Test
   void anObservationWakesNoThread() {

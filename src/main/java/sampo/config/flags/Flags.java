@@ -13,6 +13,7 @@ import picocli.CommandLine.Option;
 import sampo.config.HttpUrl;
 import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
+import sampo.config.Libraries;
 import sampo.config.SecuritySettings;
 import sampo.config.Settings;
 import sampo.config.Urls;
@@ -136,8 +137,9 @@ public final class Flags {
   /// Parses command-line flags, written as `--name=a` or `--name a`. Environment variables are
   /// ignored.
   ///
-  /// @throws InvalidSettings if a flag is unknown or a value is wrong
+  /// @throws InvalidSettings if a flag is unknown or a value is wrong, or a library is too old
   public static Settings parse(String... flags) {
+    Libraries.requireUsable();
     return Configuration.parse(flags).settings();
   }
 
