@@ -18,6 +18,8 @@
     <module>client-last</module>
     <module>oldest-pekko</module>
     <module>older-grpc</module>
+    <module>old-netty</module>
+    <module>oldest-libraries</module>
     <module>order-service</module>
   </modules>
 

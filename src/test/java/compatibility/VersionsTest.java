@@ -70,6 +70,8 @@ final class VersionsTest {
         "samples/ask/pom.xml",
         "samples/cache/pom.xml",
         "samples/embed/pom.xml",
+        "samples/spring/pom.xml",
+        "src/test/applications/spring-without-parent.xml",
         "samples/singleton/pom.xml"
       })
   void allBuildsHaveOneVersion(String file) throws Exception {

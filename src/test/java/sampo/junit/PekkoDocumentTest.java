@@ -215,7 +215,11 @@ final class PekkoDocumentTest {
     for (String name : List.of("PekkoDocumentTest.java", "CartsTest.java")) {
       sources.append(tokens(Files.readString(SOURCES.resolve(name))));
     }
-    assertThat(examples("java")).hasSize(8);
+    for (String name :
+        List.of("main/java/sample/Shop.java", "test/java/sample/ShopTestBase.java")) {
+      sources.append(tokens(Files.readString(Path.of("samples/spring/src", name))));
+    }
+    assertThat(examples("java")).hasSize(10);
     for (String example : examples("java")) {
       for (String part : example.split("\n\n(?=\\S)", -1)) {
         assertThat(sources).contains(tokens(part.replace("\"10.0.0.1:2379\"", "endpoint")));

@@ -1,0 +1,17 @@
+package sample;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import sampo.client.SampoClient;
+
+class CatalogTest extends ShopTestBase {
+
+  @Test
+  void anImportIsStored(@Autowired SampoClient client) {
+    shop().put().uri("/catalog").body("bread").retrieve().toBodilessEntity();
+    assertThat(shop().get().uri("/catalog").retrieve().body(String.class)).isEqualTo("bread");
+    assertThat(client.get("documents/catalog").toCompletableFuture().join().getCount()).isOne();
+  }
+}
