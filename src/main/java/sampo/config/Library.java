@@ -59,7 +59,7 @@ record Library(
               "1.3.6",
               "",
               "import io.prometheus:prometheus-metrics-bom 1.3.10 or later in"
- + " dependencyManagement, before any other BOM",
+                  + " dependencyManagement, before any other BOM",
               "prometheus-metrics-core prometheus-metrics-exposition-textformats"
                   + " prometheus-metrics-model"),
           other("org.slf4j", "slf4j-api", "2.0.0"),

@@ -114,23 +114,69 @@ final class PekkoDocumentTest {
     stock.create("bread", 10L); // only if the key does not exist
     stock.update("bread", left -> left.orElse(0L) - 1);
 
-    var orders = client.counter("orders");
-    CompletionStage<Long> number = orders.increment(); // nobody else gets this number
+    CompletionStage<Long> number =
+        client.counter("orders").increment(); // nobody else gets this number
+    return number;
+  }
 
-    client
+  private static CompletionStage<String> sell(SampoClient client, KeySpace<String, Long> stock) {
+    return client
         .transaction()
+        .ifValue(stock, "bread", 1L)
         .ifAbsent("orders/7")
+        .delete(stock, "bread")
         .put("orders/7", "bread")
         .otherwise()
-        .get("orders/7")
-        .run();
-    return number;
+        .get(stock, "bread")
+        .commit()
+        .thenApply(result -> result.succeeded() ? "sold" : "left: " + result.get(stock, "bread"));
   }
 
   @Test
   void theExamplesOfWritesWork(SampoClient client) {
+    var stock = client.keySpace("shelf/", Codec.UTF8, Codec.LONG);
+    stock.put("bread", 1L).toCompletableFuture().join();
+    assertEquals("sold", sell(client, stock).toCompletableFuture().join());
+    assertEquals("left: Optional.empty", sell(client, stock).toCompletableFuture().join());
     assertEquals(1, write(client).toCompletableFuture().join());
-    await().until(() -> client.get("orders/7").toCompletableFuture().join().getCount() == 1);
+  }
+
+  private final List<String> printed = new CopyOnWriteArrayList<>();
+
+  private void print(String key, String value) {
+    printed.add(key + "=" + value);
+  }
+
+  @Test
+  void theExampleOfAListWorks(SampoClient client) {
+    var carts = client.keySpace("listed/", Codec.UTF8, Codec.UTF8);
+    carts.put("42", "bread").toCompletableFuture().join();
+    var page = carts.list(500).toCompletableFuture().join();
+    page.items().forEach(item -> print(item.key(), item.value()));
+    if (page.hasNext()) page = page.next().toCompletableFuture().join();
+    assertThat(printed).containsExactly("42=bread");
+    assertThat(page.hasNext()).isFalse();
+  }
+
+  private static final class Job {
+    long token;
+
+    void run(long fencingToken) {
+      token = fencingToken;
+    }
+
+    void stop() {}
+  }
+
+  @Test
+  void theExampleOfALockWorks(SampoClient client) {
+    var job = new Job();
+    try (var session = client.session(Duration.ofSeconds(15));
+        var lock = session.lock("job").toCompletableFuture().join()) {
+      lock.lost().thenRun(job::stop);
+      job.run(lock.fencingToken());
+    }
+    assertThat(job.token).isPositive();
   }
 
   private static void observe(SampoClient client, MeterRegistry registry, Tracer tracer) {
@@ -219,7 +265,7 @@ final class PekkoDocumentTest {
         List.of("main/java/sample/Shop.java", "test/java/sample/ShopTestBase.java")) {
       sources.append(tokens(Files.readString(Path.of("samples/spring/src", name))));
     }
-    assertThat(examples("java")).hasSize(10);
+    assertThat(examples("java")).hasSize(13);
     for (String example : examples("java")) {
       for (String part : example.split("\n\n(?=\\S)", -1)) {
         assertThat(sources).contains(tokens(part.replace("\"10.0.0.1:2379\"", "endpoint")));
