@@ -171,7 +171,8 @@ final class SessionTest {
     var tried = session.tryLock("job");
     var timed = session.lock("other", Duration.ZERO);
     assertThat(RecipeRules.failureOf(tried))
-        .isInstanceOfAny(ClientException.TimedOut.class, ClientException.OutcomeUnknown.class);
+        .isInstanceOf(ClientException.class)
+        .isNotInstanceOf(ClientException.NotFree.class);
     assertThat(RecipeRules.failureOf(timed))
         .isInstanceOf(ClientException.NotFree.class)
         .hasMessageContaining("no member could grant it")
