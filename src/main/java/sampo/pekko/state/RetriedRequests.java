@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.client.ClientException;
+import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.net.RetryPolicy;
 import sampo.threads.Failures;
@@ -54,7 +55,8 @@ record RetriedRequests(ActorSystem system, Duration retryFor) {
 
   private static boolean isTransient(Throwable failure) {
     if (failure instanceof EtcdException rejected) {
-      return RetryPolicy.CLIENT_RECIPE.isRetryable(rejected.code(), rejected.error());
+      return rejected.error() == EtcdError.RESPONSE_LOST
+          || RetryPolicy.CLIENT_RECIPE.isRetryable(rejected.code(), rejected.error());
     }
     return failure instanceof ClientException.OutcomeUnknown
         || failure instanceof ClientException.TimedOut

@@ -22,6 +22,8 @@ final class BasketNode {
       pekko.actor.provider = cluster
       pekko.remote.artery.canonical.port = %d
       pekko.remote.artery.bind.bind-timeout = 60 s
+      # The replies of a downed node would be dropped for their compression table.
+      pekko.remote.artery.advanced.compression.actor-refs.max = off
       pekko.cluster {
         jmx.enabled = off
         gossip-interval = 300 ms

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.api.ask.AskProtocol.Kind;
 import sampo.client.ClientException;
@@ -100,9 +101,9 @@ final class StateStoreFaultsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aWriteOfUnknownOutcomeTakesEffectOnce(boolean isApplied) {
-    var id = "unknown " + isApplied;
+  @CsvSource({"true,TIMEOUT", "false,TIMEOUT", "true,RESPONSE_LOST", "false,TOO_MANY_REQUESTS"})
+  void aWriteWithoutAResponseTakesEffectOnce(boolean isApplied, EtcdError error) {
+    var id = isApplied + " " + error.name();
     for (int revision = 1; revision <= 3; revision++) {
       var held = new HeldRequest(member, Kind.TXN);
       var write =
@@ -114,7 +115,7 @@ final class StateStoreFaultsTest {
         held.apply();
         awaitStored(id, state);
       }
-      held.respond(EtcdError.TIMEOUT);
+      held.respond(error);
       get(write);
       assertThat(west.read(id)).isEqualTo(state);
     }
