@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   Applications with the dependencies that docs/pekko.md describes, in several orders and versions, each as a team may
-  have them. All but order-service run the same program. src/test/sh/samples runs them on JDK 17.
+  have them. Those without sources run the same program. src/test/sh/samples runs them on JDK 17.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -17,6 +17,7 @@
     <module>client-first</module>
     <module>client-last</module>
     <module>oldest-pekko</module>
+    <module>oldest-persistence</module>
     <module>older-grpc</module>
     <module>old-netty</module>
     <module>oldest-libraries</module>
