@@ -99,6 +99,12 @@ final class HookedService {
             name ->
                 IntStream.range(1, CLIENTS.size())
                     .noneMatch(i -> name.startsWith("sampo-client-" + i + "-")))
+        // The size of these two pools depends on how their tasks happen to overlap.
+        .map(
+            name ->
+                name.replaceFirst(
+                    "^(grpc-default-executor|separate-.*default-dispatcher)-.*", "$1"))
+        .distinct()
         .sorted()
         .toList();
   }
