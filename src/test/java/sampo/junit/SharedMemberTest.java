@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -106,7 +107,9 @@ final class SharedMemberTest {
             .redirectErrorStream(true)
             .start();
     try {
-      assertThat(tests.inputReader().lines().anyMatch("started"::equals)).isTrue();
+      var output = new ArrayList<String>();
+      var _ = tests.inputReader().lines().peek(output::add).anyMatch("started"::equals);
+      assertThat(output).contains("started");
       var child = tests.children().findAny().orElseThrow();
       var data = dataOf(child);
       tests.toHandle().destroyForcibly();
