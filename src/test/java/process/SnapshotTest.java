@@ -1,15 +1,13 @@
 package process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static process.fixture.ShortLogs.INSTALLED;
+import static process.fixture.ShortLogs.PUTS;
+import static process.fixture.ShortLogs.put;
 
-import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Random;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,12 +16,12 @@ import process.fixture.Bytes;
 import process.fixture.Cluster;
 import process.fixture.Folders;
 import process.fixture.Member;
+import process.fixture.ShortLogs;
 import sampo.etcd.etcdserverpb.HashKVRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
-import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// The logs of the members are short. A member that lacks more than they have takes the store of
@@ -34,19 +32,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 final class SnapshotTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final int VALUE_BYTES = 100_000;
-  private static final int PUTS = 160;
-  private static final String INSTALLED = "the store was replaced";
 
-  @RegisterExtension
-  static final Cluster cluster =
-      Cluster.of(3)
-          .with(
-              "-Dsampo.journal.keep-bytes=1MiB",
-              "-Dsampo.raft.store-sync-bytes=1MiB",
-              "-Dsampo.raft.log-memory=1MiB");
-
-  private final Random random = new Random(1);
+  @RegisterExtension static final Cluster cluster = ShortLogs.of(Cluster.of(3));
 
   @Test
   void aMemberThatLacksMoreThanTheLogHasTakesTheStoreOfTheLeader() throws IOException {
@@ -58,9 +45,7 @@ final class SnapshotTest {
             .getID();
     behind.kill();
     put(leader, "behind", PUTS, lease);
-    Awaitility.await("a short journal")
-        .atMost(Member.TIMEOUT)
-        .until(() -> journalBytes(leader) < 120L * VALUE_BYTES);
+    ShortLogs.awaitTruncation(leader);
     behind.start();
     awaitInstalled(behind);
     awaitEqual(leader, behind);
@@ -91,19 +76,6 @@ final class SnapshotTest {
     awaitEqual(cluster.awaitLeader(), victim);
   }
 
-  private void put(Member member, String prefix, int count, long lease) {
-    var value = new byte[VALUE_BYTES];
-    for (int i = 0; i < count; i++) {
-      random.nextBytes(value);
-      var put =
-          PutRequest.newBuilder()
-              .setKey(Bytes.of(prefix + i))
-              .setValue(ByteString.copyFrom(value))
-              .setLease(lease);
-      var _ = member.kv(TIMEOUT).put(put.build());
-    }
-  }
-
   private static long count(Member member, String prefix) {
     var range =
         RangeRequest.newBuilder()
@@ -112,16 +84,6 @@ final class SnapshotTest {
             .setSerializable(true)
             .setCountOnly(true);
     return member.kv(TIMEOUT).range(range.build()).getCount();
-  }
-
-  /// The size of the journal's files. Counts again if some are deleted meanwhile.
-  private static long journalBytes(Member member) throws IOException {
-    Path journal = member.flags().dataDir().resolve("member").resolve("journal");
-    try (Stream<Path> files = Files.walk(journal)) {
-      return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum();
-    } catch (UncheckedIOException deleted) {
-      return journalBytes(member);
-    }
   }
 
   private static void awaitInstalled(Member member) {

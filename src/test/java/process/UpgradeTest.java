@@ -18,6 +18,7 @@ import process.fixture.Load;
 import process.fixture.Member;
 import process.fixture.Processes;
 import process.fixture.Program;
+import process.fixture.ShortLogs;
 import sampo.cli.Main;
 import sampo.config.SampoVersion;
 
@@ -37,7 +38,8 @@ final class UpgradeTest {
 
   @Nested
   final class FromTheLastRelease {
-    @RegisterExtension static final Cluster cluster = Cluster.ofRelease(Program.SAMPO_0_2_0, 3);
+    @RegisterExtension
+    static final Cluster cluster = ShortLogs.of(Cluster.ofRelease(Program.SAMPO_0_2_0, 3));
 
     @Test
     void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
@@ -54,7 +56,8 @@ final class UpgradeTest {
 
   @Nested
   final class FromTheFirstRelease {
-    @RegisterExtension static final Cluster cluster = Cluster.ofRelease(Program.SAMPO_0_1_0, 3);
+    @RegisterExtension
+    static final Cluster cluster = ShortLogs.of(Cluster.ofRelease(Program.SAMPO_0_1_0, 3));
 
     @Test
     void aClusterIsUpgradedAndLosesNothing() {
@@ -65,7 +68,7 @@ final class UpgradeTest {
   @Nested
   @Tag("long")
   final class BackToTheFirstRelease {
-    @RegisterExtension static final Cluster cluster = Cluster.of(3);
+    @RegisterExtension static final Cluster cluster = ShortLogs.of(Cluster.of(3));
 
     @Test
     void aClusterGoesBackAndLosesNothing() {
@@ -74,6 +77,8 @@ final class UpgradeTest {
   }
 
   private static void underLoad(Cluster cluster, Consumer<Load> steps) {
+    ShortLogs.put(cluster.member(0), "large", ShortLogs.PUTS, 0);
+    ShortLogs.awaitTruncation(cluster.member(0));
     try (Load load = Load.start(cluster.members(), "upgrade")) {
       load.awaitMore(SOME_PUTS);
       steps.accept(load);
@@ -107,12 +112,18 @@ final class UpgradeTest {
     member.terminate();
     member.awaitExit();
     member.runNext(program);
-    if (member == cluster.member(1)) {
-      // It takes the store of a member that runs the other program.
+    int logged = member.log().size();
+    boolean isFirst = member == cluster.member(0);
+    if (isFirst) {
+      // It needs the store of another member, and all those run the other program.
       Folders.delete(member.flags().dataDir().resolve("member/store"));
     }
     member.start();
     member.awaitServing();
+    if (isFirst) {
+      assertThat(member.log().stream().skip(logged))
+          .anyMatch(line -> line.contains(ShortLogs.INSTALLED));
+    }
     cluster.moveLeadership(member);
     load.awaitMore(SOME_PUTS);
     cluster.moveLeadership(cluster.member(2));
