@@ -39,18 +39,16 @@ final class ReadmeExampleTest {
   }
 
   private static void example(
-      SampoClient client, ActorSystem<?> system, Cache cache, Storage storage, String report) {
+      SampoClient client, Cache cache, Storage storage, String report) {
     client.transaction().ifAbsent("orders/7").put("orders/7", "bread").run();
     long number = client.counter("orders").increment().toCompletableFuture().join();
 
-    client.listAndWatch("config/").runForeach(cache::apply, system);
+    client.listAndWatch("config/", cache::apply);
 
-    var session = client.openSession(Duration.ofSeconds(15)).toCompletableFuture().join();
-    var lock = session.lock("nightly-report", Duration.ofMinutes(1)).toCompletableFuture().join();
-    if (lock.isHeld()) {
-      storage.write(report, lock.fencingToken()); // refuses a lower token than it has seen
+    try (var session = client.session(Duration.ofSeconds(15));
+        var lock = session.lock("nightly-report").toCompletableFuture().join()) {
+      storage.write(report, lock.fencingToken()); // rejects a lower token than it has seen
     }
-    session.close();
   }
 
   @Test
@@ -61,7 +59,7 @@ final class ReadmeExampleTest {
     try (var cluster = new TinyCluster();
         var client = SampoClient.create(application, cluster.start().address())) {
       client.put("config/a", "1").toCompletableFuture().join();
-      example(client, application, cache, storage, "all is well");
+      example(client, cache, storage, "all is well");
       assertThat(storage.highest).isPositive();
       Awaitility.await().until(() -> cache.pairs.containsKey("config/a"));
     } finally {
