@@ -329,17 +329,22 @@ final class DashboardPageTest {
         .isEqualTo("my first\nsecond\nthird\nfourth\ntheir fifth\n");
   }
 
-  /// Each value is followed by one of another kind, or deleted, before the editor restores it. The
-  /// compaction leaves it older than the oldest revision that can be read.
   @ParameterizedTest
-  @CsvSource({
-    "fffe, deleted",
-    "74657874, fffe",
-    "610d0a620d0a, 610a620a",
-    "610d620a630d0a, deleted",
-    "0aefbbbf1bc285e280a8f09f9880, deleted"
-  })
+  @CsvSource({"fffe, deleted", "610d0a620d0a, 610a620a"})
   void aValueIsRestoredFromTheHistoryWithAllItsBytes(String old, String next) {
+    restore(old, next);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @CsvSource({"74657874, fffe", "610d620a630d0a, deleted", "0aefbbbf1bc285e280a8f09f9880, deleted"})
+  void valuesOfOtherKindsAreRestoredToo(String old, String next) {
+    restore(old, next);
+  }
+
+  /// The value is followed by one of another kind, or deleted, before the editor restores it. The
+  /// compaction leaves it older than the oldest revision that can be read.
+  private static void restore(String old, String next) {
     Member member = cluster.awaitLeader();
     var key = ByteString.fromHex("fbff0d0a" + old + "00").concat(Bytes.of(next));
     var kv = member.kv(Member.TIMEOUT);

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Browser;
 import process.fixture.Bytes;
 import process.fixture.Cluster;
-import process.fixture.Folders;
 import process.fixture.Member;
 
 /// Makes the pictures of the web page in the documents: `ops/pictures`.
@@ -65,9 +64,6 @@ final class DashboardPictures {
       browser.find(".stages");
       browser.find(".chart canvas");
       save("dashboard-load.png");
-    } finally {
-      cluster.members().forEach(Member::close);
-      Folders.delete(BACKUPS);
     }
   }
 
