@@ -31,13 +31,22 @@ record Library(
               "netty-buffer netty-codec-base netty-codec-http netty-codec-http2 netty-common"
                   + " netty-handler netty-transport netty-transport-classes-epoll"
                   + " netty-transport-native-epoll netty-transport-native-unix-common"),
-          essential(
+          // A member still serves with 1.60, but the client does not connect.
+          new Library(
               "gRPC",
               "1.68.1",
+              false,
               "io/grpc/StatusOr.class",
               SAMPO_BOM,
-              "grpc-api grpc-core grpc-inprocess grpc-netty grpc-protobuf grpc-services grpc-stub"
-                  + " grpc-util"),
+              List.of(
+                  "grpc-api",
+                  "grpc-core",
+                  "grpc-inprocess",
+                  "grpc-netty",
+                  "grpc-protobuf",
+                  "grpc-services",
+                  "grpc-stub",
+                  "grpc-util")),
           // Generated classes reject a runtime that is older than their generator.
           essential(
               "protobuf",

@@ -58,7 +58,6 @@ final class LibrariesTest {
   @CsvSource({
     "netty-common-4.1.135.Final.jar, Netty 4.2.5, netty-common 4.1.135, sampo-bom",
     "netty-transport-native-epoll-4.2.4.Final-linux-x86_64.jar, Netty, epoll 4.2.4, sampo-bom",
-    "grpc-core-1.9.0.jar, gRPC 1., grpc-core 1.9.0, sampo-bom",
     "protobuf-java-3.25.8.jar, protobuf 4., protobuf-java 3.25.8, sampo-bom",
     "pekko-actor_2.13-1.1.0-M1.jar, Pekko 1., pekko-actor_2.13 1.1.0, pekko-bom",
     "prometheus-metrics-core-1.2.1.jar, Prometheus, core 1.2.1, prometheus-metrics-bom"
@@ -92,7 +91,11 @@ final class LibrariesTest {
 
   /// An application that does not use the affected features keeps running.
   @ParameterizedTest
-  @CsvSource({"gson-2.10.1.jar, gson 2.11.0", "grpc-core-1.83.1.jar, grpc-core=1.83.1"})
+  @CsvSource({
+    "gson-2.10.1.jar, gson 2.11.0",
+    "grpc-core-1.9.0.jar, needs gRPC 1.68.1",
+    "grpc-core-1.83.1.jar, grpc-core=1.83.1"
+  })
   void aDoubtfulLibraryIsOnlyBlamedForAFailure(String jar, String named) throws IOException {
     var libraries = with(jar);
     assertThat(libraries.errors()).isEmpty();
