@@ -16,6 +16,9 @@
 {{- if and $restore.enabled (not $restore.url) (not (and $restore.existingClaim $restore.snapshotFilename)) }}
 {{- fail "startFromSnapshot needs a url, or existingClaim and snapshotFilename" }}
 {{- end }}
+{{- if and $restore.url (not $restore.enabled) }}
+{{- fail "startFromSnapshot.url has no effect without startFromSnapshot.enabled=true: set that, or remove the url" }}
+{{- end }}
 {{- $restoresFile := and $restore.enabled (not $restore.url) }}
 apiVersion: apps/v1
 kind: StatefulSet

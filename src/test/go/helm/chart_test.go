@@ -271,6 +271,7 @@ func TestWrongValuesAreRefusedWithAReason(t *testing.T) {
 		"{auth: {client: {secureTransport: true}}}":     "auth.client.existingSecret",
 		"{auth: {token: {type: jwt}}}":                  "auth.token.privateKey.existingSecret",
 		"{startFromSnapshot: {enabled: true}}":          "existingClaim",
+		"{startFromSnapshot: {url: 's3://old/sampo'}}":  "startFromSnapshot.enabled",
 	} {
 		if _, err := render(t, values); err == nil || !strings.Contains(err.Error(), reason) {
 			t.Errorf("%s: the reason is not %q: %v", values, reason, err)

@@ -179,7 +179,9 @@ public final class ClusterDiagnosis {
           up < quorum ? critical : warning,
           "",
           up < quorum
-              ? "%d of %d voters answer, and writes need %d.".formatted(up, voters, quorum)
+              ? ("%d of %d voters answer, and writes need %d. If the others cannot be started,"
+                      + " follow \"Most members are lost\" in backups.md.")
+                  .formatted(up, voters, quorum)
               : "One more loss stops the cluster: %d of %d voters answer, and writes need %d."
                   .formatted(up, voters, quorum),
           voters == 2 ? "sampo member add NAME URL" : memberList());

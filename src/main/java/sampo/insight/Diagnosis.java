@@ -172,7 +172,8 @@ public final class Diagnosis {
     }
 
     boolean isHigh() {
-      return used > limit * ALMOST || left().compareTo(DAY) < 0;
+      // The first load of a new cluster would otherwise count as growth that goes on.
+      return used > limit * ALMOST || (used > limit / 20 && left().compareTo(DAY) < 0);
     }
 
     Finding.Severity severity() {

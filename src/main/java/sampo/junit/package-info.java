@@ -1,4 +1,5 @@
 /// A member of Sampo for the tests of an application, with JUnit 5 or 6. Begin with [Sampo].
+/// [SharedSampo] and [SharedMember] give all test classes of a JVM one member.
 ///
 /// The application brings `junit-jupiter-api` itself.
 ///

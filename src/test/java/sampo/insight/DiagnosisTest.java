@@ -71,6 +71,12 @@ final class DiagnosisTest {
   }
 
   @Test
+  void theFirstLoadOfANewClusterIsNoWarning() {
+    found.space(11 << 20, 2L << 30, 200_000);
+    assertThat(ids()).isEmpty();
+  }
+
+  @Test
   void theIndexIsNamedIfItIsFullBeforeTheStore() {
     found.space(12 << 20, 2L << 30, 10_000);
     found.index(20 << 20, 160 << 20, 10_000, bytes -> "it needs " + (bytes >> 20));

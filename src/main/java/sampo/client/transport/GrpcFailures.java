@@ -28,10 +28,10 @@ final class GrpcFailures {
           "refuses connections: no member listens at this port", Outlook.PASSING);
     }
     if (text.contains("NotSslRecordException")) {
-      return new Unreachable("has no TLS: its URL begins with http://", Outlook.LASTING);
+      return new Unreachable("has no TLS: begin its URL with http://", Outlook.LASTING);
     }
     if (text.contains(ALERT)) {
-      return new Unreachable("has TLS: its URL begins with https://", Outlook.LASTING);
+      return new Unreachable("has TLS: begin its URL with https://", Outlook.LASTING);
     }
     return causes.stream()
         .filter(cause -> cause instanceof SSLException)

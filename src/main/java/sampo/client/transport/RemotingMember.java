@@ -106,11 +106,11 @@ public final class RemotingMember implements MemberConnection.Transport {
 
   private String noWayBack(Duration timeout) {
     return ("did not answer within %d ms, although it accepts connections. Members respond over a"
-                + " connection of their own to this application at %s. If they cannot connect to"
-                + " that (NAT, a container, a firewall), use their client ports"
-                + " (sampo.client.endpoints), or set hostname and port of remote.artery.canonical"
-                + " and .bind below sampo.client.pekko. Otherwise one side is overloaded, or the"
-                + " member has another host in --initial-advertise-peer-urls")
+            + " connection of their own to this application at %s. If they cannot connect to"
+            + " that (NAT, a container, a firewall), use their client ports"
+            + " (sampo.client.endpoints), or set hostname and port of remote.artery.canonical"
+            + " and .bind below sampo.client.pekko. Otherwise one side is overloaded, or the"
+            + " member has another host in --initial-advertise-peer-urls")
         .formatted(timeout.toMillis(), ownAddress);
   }
 
@@ -154,7 +154,8 @@ public final class RemotingMember implements MemberConnection.Transport {
             () ->
                 new MemberConnection.Unreachable(
                     "is not that of a Sampo member, or of one whose secret or TLS this application"
-                        + " lacks (sampo.client.peer-secret-file)"));
+                        + " lacks (sampo.client.peer-secret-file). A contact point needs the peer"
+                        + " port, which is 2380 by default"));
   }
 
   @Override
