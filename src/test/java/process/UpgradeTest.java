@@ -43,21 +43,31 @@ final class UpgradeTest {
 
     @Test
     void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
+      ShortLogs.put(cluster.member(0), "large", ShortLogs.PUTS, 0);
+      ShortLogs.awaitTruncation(cluster.member(0));
       underLoad(
           cluster,
           load -> {
             upgrade(cluster, Program.SAMPO_0_2_0, "m2 and m3: 0.2.0", load);
+            long fromRelease = transfers();
+            assertThat(fromRelease).isPositive();
             assertThat(doctor(Program.SAMPO_0_2_0, cluster.members().getFirst()))
                 .contains("Members asked: 3.");
             goBack(cluster, Program.SAMPO_0_2_0, load);
+            assertThat(transfers()).isGreaterThan(fromRelease);
           });
+    }
+
+    private static long transfers() {
+      return cluster.member(0).log().stream()
+          .filter(line -> line.contains(ShortLogs.INSTALLED))
+          .count();
     }
   }
 
   @Nested
   final class FromTheFirstRelease {
-    @RegisterExtension
-    static final Cluster cluster = ShortLogs.of(Cluster.ofRelease(Program.SAMPO_0_1_0, 3));
+    @RegisterExtension static final Cluster cluster = Cluster.ofRelease(Program.SAMPO_0_1_0, 3);
 
     @Test
     void aClusterIsUpgradedAndLosesNothing() {
@@ -68,7 +78,7 @@ final class UpgradeTest {
   @Nested
   @Tag("long")
   final class BackToTheFirstRelease {
-    @RegisterExtension static final Cluster cluster = ShortLogs.of(Cluster.of(3));
+    @RegisterExtension static final Cluster cluster = Cluster.of(3);
 
     @Test
     void aClusterGoesBackAndLosesNothing() {
@@ -77,8 +87,6 @@ final class UpgradeTest {
   }
 
   private static void underLoad(Cluster cluster, Consumer<Load> steps) {
-    ShortLogs.put(cluster.member(0), "large", ShortLogs.PUTS, 0);
-    ShortLogs.awaitTruncation(cluster.member(0));
     try (Load load = Load.start(cluster.members(), "upgrade")) {
       load.awaitMore(SOME_PUTS);
       steps.accept(load);
@@ -112,18 +120,12 @@ final class UpgradeTest {
     member.terminate();
     member.awaitExit();
     member.runNext(program);
-    int logged = member.log().size();
-    boolean isFirst = member == cluster.member(0);
-    if (isFirst) {
-      // It needs the store of another member, and all those run the other program.
+    if (member == cluster.member(0)) {
+      // It replays its log, or with a short log takes the store of a member of the other program.
       Folders.delete(member.flags().dataDir().resolve("member/store"));
     }
     member.start();
     member.awaitServing();
-    if (isFirst) {
-      assertThat(member.log().stream().skip(logged))
-          .anyMatch(line -> line.contains(ShortLogs.INSTALLED));
-    }
     cluster.moveLeadership(member);
     load.awaitMore(SOME_PUTS);
     cluster.moveLeadership(cluster.member(2));
