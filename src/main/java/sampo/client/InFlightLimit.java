@@ -99,8 +99,8 @@ final class InFlightLimit {
   /// The message for a request that finds the queue full.
   synchronized String describeFull() {
     return ("%d requests are under way already (sampo.client.max-in-flight), and %d more wait with"
-                + " %d KiB (sampo.client.max-waiting-bytes): wait for responses before you send"
-                + " more")
+            + " %d KiB (sampo.client.max-waiting-bytes): wait for responses before you send"
+            + " more")
         .formatted(inFlight, waiting.size(), waitingBytes >> 10);
   }
 }

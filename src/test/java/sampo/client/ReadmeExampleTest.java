@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,8 +37,7 @@ final class ReadmeExampleTest {
     }
   }
 
-  private static void example(
-      SampoClient client, Cache cache, Storage storage, String report) {
+  private static void example(SampoClient client, Cache cache, Storage storage, String report) {
     client.transaction().ifAbsent("orders/7").put("orders/7", "bread").run();
     long number = client.counter("orders").increment().toCompletableFuture().join();
 
