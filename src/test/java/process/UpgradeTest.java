@@ -43,7 +43,7 @@ final class UpgradeTest {
 
     @Test
     void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
-      ShortLogs.put(cluster.member(0), "large", ShortLogs.PUTS, 0);
+      ShortLogs.put(cluster.member(0), "large", ShortLogs.FIRST_PUTS, 0);
       ShortLogs.awaitTruncation(cluster.member(0));
       underLoad(
           cluster,
