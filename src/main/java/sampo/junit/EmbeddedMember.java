@@ -54,7 +54,7 @@ final class EmbeddedMember implements TestMember {
     Libraries.requireUsable();
     for (int attempt = 1; ; attempt++) {
       var urls = freeUrls();
-      var settings = settings(createFolder(), urls.getFirst(), urls.getLast());
+      var settings = settings(createDirectory(), urls.getFirst(), urls.getLast());
       try {
         return start(settings);
       } catch (InvalidSettings refused) {
@@ -65,7 +65,7 @@ final class EmbeddedMember implements TestMember {
     }
   }
 
-  /// Starts a member. If that fails, its folder is deleted.
+  /// Starts a member. If that fails, its directory is deleted.
   static EmbeddedMember start(Settings settings) {
     SampoNode node;
     try {
@@ -84,7 +84,7 @@ final class EmbeddedMember implements TestMember {
     return member;
   }
 
-  private static Path createFolder() {
+  private static Path createDirectory() {
     try {
       return Files.isWritable(MEMORY)
           ? Files.createTempDirectory(MEMORY, "sampo-test-")
@@ -94,8 +94,8 @@ final class EmbeddedMember implements TestMember {
     }
   }
 
-  private static void delete(Path folder) {
-    try (Stream<Path> files = Files.walk(folder)) {
+  private static void delete(Path directory) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }
@@ -117,12 +117,12 @@ final class EmbeddedMember implements TestMember {
     }
   }
 
-  /// The defaults, with a folder and URLs of its own.
-  static Settings settings(Path folder, HttpUrl clients, HttpUrl peers) {
+  /// The defaults, with a directory and URLs of its own.
+  static Settings settings(Path directory, HttpUrl clients, HttpUrl peers) {
     var defaults = Flags.parse("--name=test");
     return new Settings(
         defaults.name(),
-        folder,
+        directory,
         List.of(clients),
         List.of(clients),
         List.of(peers),
@@ -141,7 +141,7 @@ final class EmbeddedMember implements TestMember {
     return node;
   }
 
-  Path folder() {
+  Path directory() {
     return settings.dataDir();
   }
 
@@ -194,6 +194,6 @@ final class EmbeddedMember implements TestMember {
 
   private synchronized void stop() {
     node.close();
-    delete(folder());
+    delete(directory());
   }
 }

@@ -95,7 +95,7 @@ final class SampoTest {
     Path folder;
     try (var member = EmbeddedMember.start()) {
       member.deleteKeys();
-      folder = member.folder();
+      folder = member.directory();
       assertThat(folder.resolve("member")).isDirectoryNotContaining("glob:**/reserve");
     }
     assertThat(folder).doesNotExist();
