@@ -84,7 +84,7 @@ final class HttpServices implements AutoCloseable {
     var gateway =
         new Gateway(
             inside.channel(), jsonReader, limits.maxBodyBytes(), memory, member.permissions());
-    var site = new HttpConnections.Site(gateway.below(routes), gateway, access);
+    var site = new HttpConnections.Site(gateway.below(routes), gateway, access, gateway);
     return new HttpServices(
         new HttpConnections(site, limits, memory), observing, inside, jsonReader);
   }

@@ -42,11 +42,9 @@ final class CallHeaders {
     return metadata;
   }
 
-  /// The sender of a request, as the services will see it.
+  /// The sender of a request, without its address.
   static Caller caller(HttpHeaders http) {
-    var metadata = of(http);
-    return new Caller(Runnable::run, new Caller.Credentials(metadata.get(TOKEN), null))
-        .from(ClientAddress.parse(metadata.get(CLIENT)));
+    return new Caller(Runnable::run, new Caller.Credentials(of(http).get(TOKEN), null));
   }
 
   private static String token(String authorization) {

@@ -11,22 +11,28 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 import sampo.api.grpc.call.PassedCompletion;
 import sampo.api.http.Endpoint;
 import sampo.api.http.Request;
 import sampo.api.http.Response;
 import sampo.api.http.Routes;
+import sampo.api.http.Senders;
 import sampo.api.http.StreamEndpoint;
+import sampo.fairness.Flow;
 import sampo.memory.ClientMemory;
 import sampo.service.request.Permissions;
 
 /// The JSON gateway: serves all paths below `/v3/`.
-public final class Gateway implements Endpoint, StreamEndpoint {
+public final class Gateway implements Endpoint, StreamEndpoint, Senders {
 
   /// `/v3beta/` is the prefix of etcd 3.3.
   private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/");
@@ -34,9 +40,6 @@ public final class Gateway implements Endpoint, StreamEndpoint {
   /// A request up to this size is read on the event loop of its connection, in less than a
   /// millisecond.
   static final int INLINE_BYTES = 16 << 10;
-
-  /// A request up to this size needs no memory for large requests, as over gRPC.
-  private static final int UNCLAIMED_BYTES = 64 << 10;
 
   private final Channel services;
   private final Executor readers;
@@ -85,6 +88,21 @@ public final class Gateway implements Endpoint, StreamEndpoint {
   }
 
   @Override
+  public Flow flow(HttpRequest head, @Nullable SocketAddress client) {
+    return CallHeaders.caller(head.headers()).from(client).flow(permissions);
+  }
+
+  @Override
+  public boolean mayWaitWithoutLimit(HttpRequest head) {
+    try {
+      var method = Paths.method(new QueryStringDecoder(head.uri()).path());
+      return method != null && method.mayWaitWithoutLimit();
+    } catch (IllegalArgumentException undecodable) {
+      return false;
+    }
+  }
+
+  @Override
   public boolean serves(String path) {
     var method = Paths.method(path);
     return method != null && method.isStream();
@@ -114,19 +132,8 @@ public final class Gateway implements Endpoint, StreamEndpoint {
     var response = new UnaryResponse<R>();
     if (request.body().length <= INLINE_BYTES) {
       begin(method, request, response);
-      return response.future();
-    }
-    Runnable read = () -> beginLater(method, request, response);
-    if (request.body().length <= UNCLAIMED_BYTES || method.mayWaitWithoutLimit()) {
-      read.run();
-      return response.future();
-    }
-    // As over gRPC, large requests wait here, so that they do not overfill the queue of proposals.
-    var flow = CallHeaders.caller(request.headers()).flow(permissions);
-    var claim = memory.requests().budget().claim(request.body().length, flow, read);
-    var _ = response.future().whenComplete((_, _) -> claim.release());
-    if (claim.isImmediate()) {
-      read.run();
+    } else {
+      beginLater(method, request, response);
     }
     return response.future();
   }

@@ -17,7 +17,14 @@ public final class HttpConnections implements Consumer<ChannelPipeline>, AutoClo
   ///
   /// @param endpoint serves requests with a complete body
   /// @param streams serves requests whose body is a stream
-  public record Site(Endpoint endpoint, StreamEndpoint streams, AccessRules access) {}
+  public record Site(
+      Endpoint endpoint, StreamEndpoint streams, AccessRules access, Senders senders) {
+
+    /// A site without users.
+    public Site(Endpoint endpoint, StreamEndpoint streams, AccessRules access) {
+      this(endpoint, streams, access, Senders.ANONYMOUS);
+    }
+  }
 
   private static final int CHUNK_BYTES = 8 << 10;
 
@@ -46,12 +53,10 @@ public final class HttpConnections implements Consumer<ChannelPipeline>, AutoClo
             .setStrictLineParsing(false);
     pipeline.addLast(new GrpcWriteFilter());
     pipeline.addLast(new HttpServerCodec(decoder));
-    pipeline.addLast(new HttpTimeouts(limits.requestTimeout(), limits.idleTimeout()));
-    pipeline.addLast(
-        new HttpMemory(
-            memory.calls(),
-            request -> RequestAggregator.beginsStream(site.streams(), request),
-            new ClientWaits(pipeline.channel(), memory)));
+    var timeouts = new HttpTimeouts(limits.requestTimeout(), limits.idleTimeout());
+    var large = new LargeBodies(memory.requests().budget(), site, timeouts, limits.maxBodyBytes());
+    var waits = new ClientWaits(pipeline.channel(), memory);
+    pipeline.addLast(timeouts, new HttpMemory(memory, site, large, waits), large);
     pipeline.addLast(new RequestAggregator(site.streams(), limits.maxBodyBytes()));
     var connection = new HttpConnection(site, limits.maxBodyBytes());
     pipeline.addLast(connection, new GracefulClose(connection));

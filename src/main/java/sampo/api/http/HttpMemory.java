@@ -16,40 +16,50 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import sampo.api.LingeringClose;
 import sampo.etcd.EtcdError;
+import sampo.memory.ClientMemory;
 import sampo.memory.ClientWaits;
-import sampo.memory.MemoryBudget;
 
 /// Counts the memory of an HTTP/1.1 connection: the body of a request until it is answered, and
-/// each answer until the client has read it. Without memory, the request is refused. This handler
-/// is placed between the codec and the [RequestAggregator], which keeps the parts of a body.
+/// each answer until the client has read it. Without memory, the request is refused, unless
+/// [LargeBodies] has claimed memory for it. This handler is placed between the codec and that one.
 final class HttpMemory extends ChannelDuplexHandler {
 
-  private final MemoryBudget memory;
-  private final Predicate<HttpRequest> passesInParts;
+  private final ClientMemory memory;
+  private final HttpConnections.Site site;
+  private final LargeBodies large;
   private final ClientWaits waits;
-  private ClientWaits.@Nullable Wait requestWait;
+
+  /// The wait for the rest of a WebSocket message. [HttpTimeouts] limits that for a body.
+  private ClientWaits.@Nullable Wait messageWait;
+
+  /// Whether the request goes to a stream, which counts its memory itself.
   private boolean inParts;
+
+  private boolean isEndless;
   private boolean refused;
   private long request;
 
-  /// @param passesInParts whether a request goes to a stream, which counts its memory itself
-  HttpMemory(MemoryBudget memory, Predicate<HttpRequest> passesInParts, ClientWaits waits) {
+  /// The bytes of complete requests that may wait without limit.
+  private long lasting;
+
+  HttpMemory(ClientMemory memory, HttpConnections.Site site, LargeBodies large, ClientWaits waits) {
     this.memory = memory;
-    this.passesInParts = passesInParts;
+    this.site = site;
+    this.large = large;
     this.waits = waits;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof HttpRequest head) {
-      inParts = passesInParts.test(head);
+      inParts = RequestAggregator.beginsStream(site.streams(), head);
+      isEndless = !inParts && site.senders().mayWaitWithoutLimit(head);
     }
     if (!refused && !inParts && message instanceof ByteBufHolder part) {
-      refused = !receive(part.content().readableBytes());
+      refused = !receive(part) || (isEndless && part instanceof LastHttpContent && !makeLasting());
       if (refused) {
         refuse(context, message);
       }
@@ -64,15 +74,25 @@ final class HttpMemory extends ChannelDuplexHandler {
     }
   }
 
-  private boolean receive(int bytes) {
+  private boolean receive(ByteBufHolder part) {
+    int bytes = part.content().readableBytes();
     if (bytes == 0) {
       return true;
     }
     request += bytes;
-    if (requestWait == null) {
-      requestWait = waits.begin(0, true);
+    if (messageWait == null && part instanceof WebSocketFrame) {
+      messageWait = waits.begin(0, true);
     }
-    return memory.take(bytes);
+    return memory.calls().take(bytes) || large.isGranted();
+  }
+
+  /// Waits for locks must not take the memory of the calls that would release them.
+  private boolean makeLasting() {
+    long bytes = request;
+    memory.calls().giveBack(bytes);
+    request = 0;
+    lasting += bytes;
+    return memory.takeLasting(bytes);
   }
 
   private void refuse(ChannelHandlerContext context, Object message) {
@@ -102,14 +122,14 @@ final class HttpMemory extends ChannelDuplexHandler {
       context.write(message, promise);
       return;
     }
-    var _ = memory.take(bytes);
+    var _ = memory.calls().take(bytes);
     var wait = waits.begin(bytes, false);
     context
         .write(message, promise.unvoid())
         .addListener(
             _ -> {
               wait.end();
-              memory.giveBack(bytes);
+              memory.calls().giveBack(bytes);
             });
   }
 
@@ -120,12 +140,16 @@ final class HttpMemory extends ChannelDuplexHandler {
 
   private void giveBackRequest() {
     if (request > 0) {
-      memory.giveBack(request);
+      memory.calls().giveBack(request);
       request = 0;
     }
-    if (requestWait != null) {
-      requestWait.end();
-      requestWait = null;
+    if (lasting > 0) {
+      memory.giveBackLasting(lasting);
+      lasting = 0;
+    }
+    if (messageWait != null) {
+      messageWait.end();
+      messageWait = null;
     }
   }
 }

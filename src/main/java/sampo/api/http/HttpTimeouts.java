@@ -19,6 +19,8 @@ final class HttpTimeouts extends ChannelDuplexHandler {
   private final Duration idleTimeout;
   private @Nullable Future<?> deadline;
   private boolean reading;
+  private boolean isSuspended;
+  private @Nullable ChannelHandlerContext added;
 
   HttpTimeouts(Duration requestTimeout, Duration idleTimeout) {
     this.requestTimeout = requestTimeout;
@@ -28,6 +30,7 @@ final class HttpTimeouts extends ChannelDuplexHandler {
   /// The first bytes of a request have arrived when this handler is added.
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
+    added = context;
     closeAfter(context, requestTimeout);
   }
 
@@ -68,8 +71,25 @@ final class HttpTimeouts extends ChannelDuplexHandler {
     return reading;
   }
 
+  /// Stops all timeouts until [#resume], because the member does not read.
+  void suspend() {
+    isSuspended = true;
+    cancel();
+  }
+
+  /// Gives the client the whole timeout for the rest of its request.
+  void resume() {
+    isSuspended = false;
+    if (reading && added != null) {
+      closeAfter(added, requestTimeout);
+    }
+  }
+
   private void closeAfter(ChannelHandlerContext context, Duration timeout) {
     cancel();
+    if (isSuspended) {
+      return;
+    }
     deadline =
         context.executor().schedule(() -> context.close(), timeout.toNanos(), TimeUnit.NANOSECONDS);
   }

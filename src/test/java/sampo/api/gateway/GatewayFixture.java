@@ -80,7 +80,7 @@ final class GatewayFixture implements AutoCloseable {
     var gateway = new Gateway(services, answers, limits.maxBodyBytes(), memory, Permissions.open());
     connections =
         new HttpConnections(
-            new HttpConnections.Site(gateway, gateway, AccessRules.OPEN), limits, memory);
+            new HttpConnections.Site(gateway, gateway, AccessRules.OPEN, gateway), limits, memory);
     listener =
         new ServerBootstrap()
             .group(loops)

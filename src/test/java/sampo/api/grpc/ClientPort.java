@@ -139,7 +139,7 @@ public final class ClientPort implements AutoCloseable {
     var routes = page.below(gateway.below(Routes.of(health, metrics, context.bulkReads())));
     http =
         new HttpConnections(
-            new HttpConnections.Site(routes, gateway, access),
+            new HttpConnections.Site(routes, gateway, access, gateway),
             new HttpLimits(
                 limits.maxLineBytes(),
                 limits.maxHeaderBytes(),

@@ -43,7 +43,11 @@ public final class TestHttpClient implements AutoCloseable {
 
   /// Sends a POST without waiting for the response.
   public CompletableFuture<HttpResponse<String>> postAsync(String path, String body) {
-    return client.sendAsync(posting(path, body).build(), HttpResponse.BodyHandlers.ofString());
+    return sendAsync(posting(path, body));
+  }
+
+  public CompletableFuture<HttpResponse<String>> sendAsync(HttpRequest.Builder request) {
+    return client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
   /// A POST to be completed by further headers.

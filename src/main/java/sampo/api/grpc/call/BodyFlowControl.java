@@ -30,7 +30,8 @@ import sampo.memory.RequestMemory;
 ///    it.
 /// 3. Memory for the whole message is claimed when half of that has arrived. When it is granted,
 ///    the client may send the rest.
-/// 4. The memory is returned when the call ends, or when its next message begins.
+/// 4. The memory is returned when the call ends, when its next message begins, or when the call
+///    begins a wait without limit.
 ///
 /// A client that does not send what it has announced loses the memory again: its call fails after
 /// [RequestMemory#timeout], and after some seconds without a byte if others need the memory.
@@ -123,6 +124,14 @@ public final class BodyFlowControl implements Http2LocalFlowController {
       stream.setProperty(callKey, call);
     }
     return stream;
+  }
+
+  /// Returns the memory of a call's complete message before the call ends.
+  void returnMemory(Http2Stream stream) {
+    Body body = stream.getProperty(bodyKey);
+    if (body != null && !body.unfinished) {
+      body.returnMemory();
+    }
   }
 
   /// Whether the connection has few calls.

@@ -110,6 +110,8 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
   /// The memory that this call takes besides [ClientMemory#CALL_BYTES].
   private long taken;
 
+  private long takenLasting;
+
   UnaryCall(MethodContext<Q, R> method, ServerCall<ReceivedRequest<Q>, R> call, Metadata headers) {
     this.method = method;
     this.call = call;
@@ -163,13 +165,31 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
     }
   }
 
+  /// A request that may wait without limit must not hold the memory that others wait for.
+  private void takeLasting(int bytes) {
+    if (bytes <= SMALL_BYTES) {
+      return;
+    }
+    takenLasting += bytes;
+    if (!method.context.memory().takeLasting(bytes) && !ended) {
+      close(GrpcStatus.of(EtcdError.TOO_MANY_REQUESTS));
+    }
+    if (connection != null && stream != null) {
+      connection.returnMemory(stream);
+    }
+  }
+
   @Override
   public void onMessage(ReceivedRequest<Q> message) {
     if (received != null) {
       close(Status.INTERNAL.withDescription("Too many requests"));
     }
     received = message;
-    take(message.bytes());
+    if (method.blocking()) {
+      takeLasting(message.bytes());
+    } else {
+      take(message.bytes());
+    }
     if (wait == null && !ended) {
       wait = CallWaits.begin(call, 0);
     }
@@ -199,10 +219,19 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
     serve(message);
   }
 
-  private void serve(Q message) {
+  /// The service of a blocking call reads for itself, and must not keep the memory of these reads
+  /// while it waits: the waiters before it may need that to proceed.
+  private Caller.Completion completion() {
+    if (method.blocking()) {
+      return Caller.Completion.IMMEDIATE;
+    }
     var passed =
         method.kind == Kind.CHUNKED && stream == null ? PassedCompletion.of(headers) : null;
-    var caller = Callers.of(call, headers, eventLoop, passed == null ? this : passed);
+    return passed == null ? this : passed;
+  }
+
+  private void serve(Q message) {
+    var caller = Callers.of(call, headers, eventLoop, completion());
     var member = method.context.checks().member();
     trace =
         CallTraces.begin(member, call, message, caller, receivedBytes, began, method.blocking());
@@ -259,6 +288,9 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
       trace = null;
     }
     method.context.memory().endCall(method.blocking(), taken);
+    if (takenLasting > 0) {
+      method.context.memory().giveBackLasting(takenLasting);
+    }
     if (rejected > 0) {
       method.context.memory().countRejected(-rejected);
     }
