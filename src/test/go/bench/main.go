@@ -1,4 +1,5 @@
-// Command bench compares Sampo with etcd on large stores and beside heavy clients. ops/bench builds and runs it.
+// Command bench compares Sampo with etcd on large stores and beside heavy clients, and with another commit of its own.
+// ops/bench builds and runs it.
 //
 // It is written in Go so that the load comes from etcd's own client, and so that no JIT compiler of a load generator
 // competes with the members for the CPUs.
@@ -18,7 +19,7 @@ import (
 // A system is a server program that takes etcd's flags.
 type system struct{ name, program string }
 
-// options are the flags that both benchmarks have.
+// options are the flags that the comparisons with etcd have.
 type options struct {
 	sampo, etcd, only, data string
 }
@@ -105,9 +106,9 @@ func rounded(number float64) string {
 func init() { runtime.LockOSThread() }
 
 func main() {
-	commands := map[string]func([]string){"large": large, "neighbours": neighbours, "heavy": heavyProcess}
+	commands := map[string]func([]string){"large": large, "neighbours": neighbours, "against": against, "heavy": heavyProcess}
 	if len(os.Args) < 2 || commands[os.Args[1]] == nil {
-		fail("usage: ops/bench --large|--neighbours [--help]")
+		fail("usage: ops/bench --large|--neighbours|--against COMMIT [--help]")
 	}
 	commands[os.Args[1]](os.Args[2:])
 }

@@ -36,16 +36,14 @@ func neighbours(arguments []string) {
 	results := make([][]neighbourResult, len(heavies)) // by heavy client, then by system
 	for _, s := range o.systems() {
 		directory := o.directory(s)
-		cluster := startCluster(s, directory)
+		cluster := startCluster(s, directory, 100_000, 1000)
 		warm(cluster, *follower, *warmUp)
 		for i, heavy := range heavies {
 			results[i] = append(results[i], measureBeside(heavy, cluster, *follower, *duration))
 			say("%s: %s %s", s.name, strings.Join(neighbourRow(heavy, results[i][len(results[i])-1:]), " | "),
 				results[i][len(results[i])-1].heavy.LastError)
 		}
-		for _, m := range cluster {
-			m.kill()
-		}
+		killAll(cluster)
 		check(os.RemoveAll(directory))
 	}
 	var rows [][]string
@@ -59,7 +57,7 @@ func neighbours(arguments []string) {
 	}
 }
 
-func startCluster(s system, directory string) []*member {
+func startCluster(s system, directory string, keys, valueBytes int) []*member {
 	var cluster []*member
 	for _, name := range []string{"m1", "m2", "m3"} {
 		cluster = append(cluster, newMember(s, directory, name, "https", 8<<30))
@@ -72,8 +70,14 @@ func startCluster(s system, directory string) []*member {
 	}
 	client := connect(cluster[0].endpoint)
 	defer client.Close()
-	check(fill(client, 100_000, 1000))
+	check(fill(client, keys, valueBytes))
 	return cluster
+}
+
+func killAll(cluster []*member) {
+	for _, m := range cluster {
+		m.kill()
+	}
 }
 
 // warm sends the requests of the modest client and many small puts.

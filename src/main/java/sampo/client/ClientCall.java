@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,7 +21,6 @@ import sampo.api.ask.AskProtocol;
 import sampo.client.transport.ClientThreads;
 import sampo.client.transport.MemberConnection;
 import sampo.etcd.EtcdError;
-import sampo.etcd.etcdserverpb.Member;
 import sampo.net.RetryPolicy;
 import sampo.threads.Failures;
 
@@ -32,48 +32,13 @@ import sampo.threads.Failures;
 /// 3. It sends the request.
 /// 4. If a read gets no answer, or an error that may pass, the call tries the next member, until
 ///    the timeout.
+/// 5. If the member is overloaded, any request is sent again after a pause that doubles. Remoting
+///    has no flow control, so a request that a member has no memory for can only wait here.
 ///
 /// A write is sent again in the same way if it has a number ([ClientWriter]), because the members
 /// apply each number once. A write without a number is sent to one member only. A write whose last
 /// answer does not tell whether it was applied ends with [ClientException.OutcomeUnknown].
 final class ClientCall<R> {
-
-  /// Chooses the members that a request is sent to.
-  interface Route extends AutoCloseable {
-    /// The best reachable member that is not in `tried`; null if there is none.
-    @Nullable MemberConnection next(Set<MemberConnection> tried);
-
-    /// Searches for reachable members.
-    ///
-    /// @return completes with whether one was found; never fails
-    CompletionStage<Boolean> search();
-
-    /// Ends what members keep for a watch, which sends no more requests.
-    void endWatch(long watch);
-
-    /// Called when a member did not answer.
-    void noAnswer(MemberConnection connection);
-
-    /// Called with the Raft term of each response.
-    void sawTerm(long term);
-
-    /// A route that leads to one member only.
-    ///
-    /// @throws ClientException.WrongAddress if the client cannot send to this member
-    Route to(Member member);
-
-    /// Whether it is known that no member can be reached, so that the request need not wait.
-    ///
-    /// @param isOver as for [MemberConnection#areHopeless]
-    boolean isHopeless(boolean isOver);
-
-    /// Describes the state of each known member, for an error message.
-    String describe();
-
-    /// Closes the connections that this client alone uses.
-    @Override
-    void close();
-  }
 
   /// The state of the request.
   private sealed interface Stage {}
@@ -103,6 +68,9 @@ final class ClientCall<R> {
   /// The times of `knock-timeout` in which members that have never been reachable can start.
   private static final int TIMEOUT = 3;
 
+  /// The pause after an overload grows to 16 times `retry-pause`.
+  private static final int MAX_DOUBLINGS = 4;
+
   private static final Set<AskProtocol.Kind> READS =
       Set.of(AskProtocol.Kind.RANGE, AskProtocol.Kind.TXN);
 
@@ -118,6 +86,7 @@ final class ClientCall<R> {
   private final Map<MemberConnection, Duration> longerAttempts = new HashMap<>(0);
   private final long begunNanos = System.nanoTime();
   private final long deadlineNanos;
+  private int overloads;
 
   /// The number of a write; null before it has one.
   private volatile ClientWriter.@Nullable Numbered write;
@@ -388,7 +357,9 @@ final class ClientCall<R> {
   private void refused(MemberConnection connection, EtcdError error) {
     boolean wasApplied = error == EtcdError.RESPONSE_LOST;
     mayBeApplied |= isWrite() && leavesOpen(error);
-    if ((isRepeatable() || hasNoEffect(error))
+    if (error == EtcdError.TOO_MANY_REQUESTS) {
+      backOff();
+    } else if ((isRepeatable() || hasNoEffect(error))
         && RetryPolicy.CLIENT_CALL.isRetryable(error.code(), error)) {
       if (enter(new Refused(error))) {
         tried.add(connection);
@@ -405,6 +376,16 @@ final class ClientCall<R> {
       failed(connection + " answered: " + error.text(), error.exception());
     } else {
       end(was -> error.exception());
+    }
+  }
+
+  /// The request had no effect. The pause is random, so that the rejected requests do not return
+  /// together. As in [#beginAfterWait], none is sent without time for its response.
+  private void backOff() {
+    if (enter(new Refused(EtcdError.TOO_MANY_REQUESTS))) {
+      long least = settings.retryPause().toNanos() << Math.min(overloads++, MAX_DOUBLINGS - 1);
+      var pause = Duration.ofNanos(least + ThreadLocalRandom.current().nextLong(least + 1));
+      threads.after(pause, () -> guard(isNearlyOver() ? () -> end(this::timedOut) : this::attempt));
     }
   }
 
@@ -442,7 +423,8 @@ final class ClientCall<R> {
     } else if (was instanceof Waiting && route.next(Set.of()) != null) {
       return new ClientException.TimedOut(
           ("this request was not sent, because it has waited for earlier ones for most of its %d ms"
-                  + " (sampo.client.max-in-flight): send fewer at a time, or use a longer timeout")
+               + " (sampo.client.max-in-flight and max-in-flight-bytes): send fewer at a time, or"
+               + " use a longer timeout")
               .formatted(millis));
     }
     return writer != null && write == null && was instanceof Seeking

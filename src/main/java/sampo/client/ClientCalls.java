@@ -26,7 +26,7 @@ final class ClientCalls implements AutoCloseable {
           AskProtocol.Kind.REGISTER_WRITER);
 
   private final ClientThreads threads;
-  private final ClientCall.Route route;
+  private final Route route;
   private final InFlightLimit limit;
   private final int maxBytes;
   private final AtomicLong watches = new AtomicLong();
@@ -38,12 +38,13 @@ final class ClientCalls implements AutoCloseable {
   private volatile boolean closed;
 
   /// @param route leads to any member
-  ClientCalls(ActorSystem<?> system, ClientSettings settings, ClientCall.Route route) {
+  ClientCalls(ActorSystem<?> system, ClientSettings settings, Route route) {
     this.threads = ClientThreads.of(system);
     this.route = route;
     this.limit =
         new InFlightLimit(
             settings.maxInFlight(),
+            system.settings().config().getBytes("sampo.client.max-in-flight-bytes"),
             system.settings().config().getBytes("sampo.client.max-waiting-bytes"));
     this.writer =
         settings.repeatWrites() ? new ClientWriter(() -> register(settings, route)) : null;
@@ -52,7 +53,7 @@ final class ClientCalls implements AutoCloseable {
   }
 
   /// Ends a little before the write that waits for it, which then fails for the same reason.
-  private CompletionStage<Long> register(ClientSettings settings, ClientCall.Route route) {
+  private CompletionStage<Long> register(ClientSettings settings, Route route) {
     var timeout = settings.timeout().multipliedBy(9).dividedBy(10);
     return start(settings.withTimeout(timeout), route, ClientRequest.registration())
         .thenApply(WriterResponse::getWriter);
@@ -73,8 +74,7 @@ final class ClientCalls implements AutoCloseable {
   }
 
   /// Starts a request of the application. What follows its stage runs on the threads for that.
-  <R> CompletionStage<R> startFor(
-      ClientSettings settings, ClientCall.Route route, ClientRequest<R> request) {
+  <R> CompletionStage<R> startFor(ClientSettings settings, Route route, ClientRequest<R> request) {
     var observed = ObservedRequest.ofApplication(request.kind().name(), observers);
     var heard = new CompletableFuture<R>();
     start(settings, route, request, observed)
@@ -92,8 +92,7 @@ final class ClientCalls implements AutoCloseable {
 
   /// Starts a request of the client itself, for a watch or a session. Its stage runs on the threads
   /// of the client.
-  <R> CompletionStage<R> start(
-      ClientSettings settings, ClientCall.Route route, ClientRequest<R> request) {
+  <R> CompletionStage<R> start(ClientSettings settings, Route route, ClientRequest<R> request) {
     var observed = ObservedRequest.ofClient(request.kind().name(), observers, threads.callbacks());
     var answer = start(settings, route, request, observed);
     answer.whenComplete((response, failure) -> observed.endSoon(failure, threads.callbacks()));
@@ -101,10 +100,7 @@ final class ClientCalls implements AutoCloseable {
   }
 
   <R> CompletionStage<R> start(
-      ClientSettings settings,
-      ClientCall.Route route,
-      ClientRequest<R> request,
-      ObservedRequest observed) {
+      ClientSettings settings, Route route, ClientRequest<R> request, ObservedRequest observed) {
     if (closed) {
       return CompletableFuture.failedFuture(new ClientException.Closed());
     }

@@ -22,7 +22,7 @@ import sampo.etcd.etcdserverpb.Member;
 ///
 /// Only the endpoints of the settings are used. The members of etcd advertise addresses too, but
 /// often addresses that work only on their own host: the default is `localhost`.
-final class EndpointRouter implements ClientCall.Route {
+final class EndpointRouter implements Route {
 
   private final Map<GrpcMember, MemberConnection> connections = new LinkedHashMap<>();
   private final GrpcWatches watches = new GrpcWatches();
@@ -100,7 +100,7 @@ final class EndpointRouter implements ClientCall.Route {
   public void sawTerm(long term) {}
 
   @Override
-  public ClientCall.Route to(Member member) {
+  public Route to(Member member) {
     return connections.entrySet().stream()
         .filter(entry -> member.getClientURLsList().contains(entry.getKey().toString()))
         .map(entry -> new SingleRoute(entry.getValue(), this))

@@ -4,26 +4,42 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the requests of a client that are in flight. Further ones wait, and start in the order of
-/// their arrival. Thread-safe.
+/// Limits the requests of a client that are in flight, and the bytes of the large ones among them.
+/// Further ones wait, and start in the order of their arrival, except that small ones pass those
+/// that wait only for bytes. So a limit of one request keeps the order. Thread-safe.
 ///
-/// Invariant: while a request waits, the limit is reached, or a thread is in [#startWaiting] or is
+/// The bytes bound what a small request, such as the renewal of a lease, finds before it on the
+/// connection, and what the member must keep for this client.
+///
+/// Invariant: while a request waits that the limits allow, a thread is in [#startWaiting] or is
 /// about to call it.
 final class InFlightLimit {
 
   /// The memory of a waiting request beside its encoded bytes: its stages and its timer.
   private static final int CALL_BYTES = 1 << 10;
 
+  /// The bytes of smaller requests are bounded by their number.
+  private static final int SMALL_BYTES = 8 << 10;
+
   /// The place of one request, in flight or in the queue.
   static final class Place {
-    private final long bytes;
+    private final long arrival;
+    private final int requestBytes;
     private final Runnable start;
-    private final boolean waits;
+    private boolean waits;
 
-    private Place(long bytes, Runnable start, boolean waits) {
-      this.bytes = bytes;
+    private Place(long arrival, int requestBytes, Runnable start) {
+      this.arrival = arrival;
+      this.requestBytes = requestBytes;
       this.start = start;
-      this.waits = waits;
+    }
+
+    private long memory() {
+      return (long) CALL_BYTES + requestBytes;
+    }
+
+    private int largeBytes() {
+      return requestBytes > SMALL_BYTES ? requestBytes : 0;
     }
 
     /// Whether the request has entered the queue. Otherwise its caller starts it.
@@ -33,16 +49,21 @@ final class InFlightLimit {
   }
 
   private final int maxInFlight;
+  private final long maxInFlightBytes;
   private final long maxWaitingBytes;
-  private final Set<Place> waiting = new LinkedHashSet<>();
+  private final Set<Place> small = new LinkedHashSet<>();
+  private final Set<Place> large = new LinkedHashSet<>();
+  private long arrivals;
   private int inFlight;
+  private long inFlightBytes;
   private long waitingBytes;
 
   /// One thread at a time starts waiting requests. That keeps their order, and keeps the stack flat
   /// when they fail immediately.
   private boolean isStarting;
 
-  InFlightLimit(int maxInFlight, long maxWaitingBytes) {
+  InFlightLimit(int maxInFlight, long maxInFlightBytes, long maxWaitingBytes) {
+    this.maxInFlightBytes = maxInFlightBytes;
     this.maxInFlight = maxInFlight;
     this.maxWaitingBytes = maxWaitingBytes;
   }
@@ -52,25 +73,58 @@ final class InFlightLimit {
   /// @param start starts the request after a wait; it must not throw
   /// @return null if the queue is full
   synchronized @Nullable Place enter(int requestBytes, Runnable start) {
-    boolean waits = inFlight >= maxInFlight || isStarting || !waiting.isEmpty();
-    var place = new Place((long) CALL_BYTES + requestBytes, start, waits);
-    if (!waits) {
-      inFlight++;
-    } else if (waitingBytes + place.bytes > maxWaitingBytes) {
+    var place = new Place(arrivals++, requestBytes, start);
+    place.waits = isStarting || first() != null || !fits(place) || !queueOf(place).isEmpty();
+    if (!place.waits) {
+      count(place, 1);
+    } else if (inFlight + waiting() >= maxInFlight
+        && waitingBytes + place.memory() > maxWaitingBytes) {
       return null;
     } else {
-      waiting.add(place);
-      waitingBytes += place.bytes;
+      queueOf(place).add(place);
+      waitingBytes += place.memory();
     }
     return place;
   }
 
+  private Set<Place> queueOf(Place place) {
+    return place.largeBytes() > 0 ? large : small;
+  }
+
+  private int waiting() {
+    return small.size() + large.size();
+  }
+
+  private boolean fits(Place place) {
+    return inFlight < maxInFlight
+        && (place.largeBytes() == 0
+            || inFlightBytes == 0
+            || inFlightBytes + place.largeBytes() <= maxInFlightBytes);
+  }
+
+  private void count(Place place, int sign) {
+    inFlight += sign;
+    inFlightBytes += (long) sign * place.largeBytes();
+  }
+
+  /// The waiting request that may start now; null if there is none.
+  private @Nullable Place first() {
+    var one = firstIfItFits(small);
+    var other = firstIfItFits(large);
+    return one == null || (other != null && other.arrival < one.arrival) ? other : one;
+  }
+
+  private @Nullable Place firstIfItFits(Set<Place> queue) {
+    var first = queue.isEmpty() ? null : queue.iterator().next();
+    return first != null && fits(first) ? first : null;
+  }
+
   /// Notes that a request has ended. The caller must call [#startWaiting] afterwards.
   synchronized void leave(Place place) {
-    if (waiting.remove(place)) {
-      waitingBytes -= place.bytes;
+    if (queueOf(place).remove(place)) {
+      waitingBytes -= place.memory();
     } else {
-      inFlight--;
+      count(place, -1);
     }
   }
 
@@ -85,14 +139,13 @@ final class InFlightLimit {
     if (isStarting && !isStarter) {
       return null;
     }
-    isStarting = inFlight < maxInFlight && !waiting.isEmpty();
-    if (!isStarting) {
-      return null;
+    var next = first();
+    isStarting = next != null;
+    if (next != null) {
+      queueOf(next).remove(next);
+      waitingBytes -= next.memory();
+      count(next, 1);
     }
-    var next = waiting.iterator().next();
-    waiting.remove(next);
-    waitingBytes -= next.bytes;
-    inFlight++;
     return next;
   }
 
@@ -101,6 +154,6 @@ final class InFlightLimit {
     return ("%d requests are under way already (sampo.client.max-in-flight), and %d more wait with"
             + " %d KiB (sampo.client.max-waiting-bytes): wait for responses before you send"
             + " more")
-        .formatted(inFlight, waiting.size(), waitingBytes >> 10);
+        .formatted(inFlight, waiting(), waitingBytes >> 10);
   }
 }

@@ -28,7 +28,7 @@ import sampo.threads.Failures;
 record InnerClient(
     ClientThreads threads,
     ClientSettings settings,
-    ClientCall.Route route,
+    Route route,
     ClientCalls calls,
     WatchSteps.Requests watches)
     implements LeaseKeeper.Context {

@@ -37,7 +37,7 @@ import sampo.threads.JvmShutdown;
 /// - when a response comes from a later term than that of the known leader,
 /// - every ten `knock-timeout`, as long as there are responses. Members may have been added in the
 ///   same term, and if those that the client knows are removed, nobody tells it about the others.
-final class MemberRouter implements ClientCall.Route {
+final class MemberRouter implements Route {
 
   private static final int KNOCK_TIMEOUTS_PER_SEARCH = 10;
 
@@ -250,7 +250,7 @@ final class MemberRouter implements ClientCall.Route {
   }
 
   @Override
-  public ClientCall.Route to(Member member) {
+  public Route to(Member member) {
     return new SingleRoute(connectionTo(member), this);
   }
 

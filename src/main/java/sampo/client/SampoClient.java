@@ -75,7 +75,7 @@ public final class SampoClient implements AutoCloseable {
   private final ActorSystem<?> system;
   private final ClientThreads threads;
   private final ClientSettings settings;
-  private final ClientCall.Route router;
+  private final Route router;
   private final ClientCalls calls;
   private final WatchSteps.Requests watchRequests;
 
@@ -86,7 +86,7 @@ public final class SampoClient implements AutoCloseable {
       ActorSystem<?> system,
       @Nullable OwnSystem own,
       ClientSettings settings,
-      ClientCall.Route router,
+      Route router,
       ClientCalls calls) {
     this.system = system;
     this.own = own;
@@ -166,10 +166,7 @@ public final class SampoClient implements AutoCloseable {
   }
 
   private static SampoClient create(
-      ActorSystem<?> system,
-      @Nullable OwnSystem own,
-      ClientSettings settings,
-      ClientCall.Route router) {
+      ActorSystem<?> system, @Nullable OwnSystem own, ClientSettings settings, Route router) {
     var calls = new ClientCalls(system, settings, router);
     closeWith(system, new WeakReference<>(calls));
     return new SampoClient(system, own, settings, router, calls);
@@ -467,7 +464,7 @@ public final class SampoClient implements AutoCloseable {
     return threads.pause(Duration.ofMillis(ThreadLocalRandom.current().nextInt(1, 20)));
   }
 
-  private <R> CompletionStage<R> call(ClientCall.Route route, ClientRequest<R> request) {
+  private <R> CompletionStage<R> call(Route route, ClientRequest<R> request) {
     return calls.startFor(settings, route, request);
   }
 

@@ -10,7 +10,7 @@ import sampo.etcd.etcdserverpb.Member;
 /// A route that leads to one member only.
 ///
 /// @param all the route to all members
-record SingleRoute(MemberConnection connection, ClientCall.Route all) implements ClientCall.Route {
+record SingleRoute(MemberConnection connection, Route all) implements Route {
 
   @Override
   public @Nullable MemberConnection next(Set<MemberConnection> tried) {
@@ -38,7 +38,7 @@ record SingleRoute(MemberConnection connection, ClientCall.Route all) implements
   }
 
   @Override
-  public ClientCall.Route to(Member member) {
+  public Route to(Member member) {
     return all.to(member);
   }
 

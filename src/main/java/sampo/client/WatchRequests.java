@@ -24,24 +24,19 @@ final class WatchRequests implements WatchSteps.Requests {
   private final ClientThreads threads;
   private final ClientSettings settings;
   private final ClientSettings patient;
-  private final ClientCall.Route route;
+  private final Route route;
   private final ClientCalls calls;
   private final int maxBytes;
 
   /// The time that a member waits for events. It answers well within the timeout of an attempt.
   private final Duration maxWait;
 
-  WatchRequests(
-      ClientThreads threads, ClientSettings settings, ClientCall.Route route, ClientCalls calls) {
+  WatchRequests(ClientThreads threads, ClientSettings settings, Route route, ClientCalls calls) {
     this(0, threads, settings, route, calls);
   }
 
   private WatchRequests(
-      long watch,
-      ClientThreads threads,
-      ClientSettings settings,
-      ClientCall.Route route,
-      ClientCalls calls) {
+      long watch, ClientThreads threads, ClientSettings settings, Route route, ClientCalls calls) {
     this.watch = watch;
     this.threads = threads;
     this.settings = settings;

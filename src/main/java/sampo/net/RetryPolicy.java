@@ -18,7 +18,7 @@ public enum RetryPolicy {
   /// The requests of `sampo import`, which logs in again if its token has expired.
   IMPORT(Cause.UNAVAILABLE, Cause.TIMEOUT, Cause.OVERLOAD, Cause.EXPIRED_TOKEN),
 
-  /// One call of `SampoClient`, which moves to another member and leaves overload to its caller.
+  /// One call of `SampoClient`, which moves to another member. It stays at one that is overloaded.
   CLIENT_CALL(Cause.UNAVAILABLE, Cause.TIMEOUT, Cause.CANCELED, Cause.LEARNER),
 
   /// The steps of the sessions, locks and watches of `SampoClient`, which back off between calls.

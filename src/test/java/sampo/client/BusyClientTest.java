@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -26,9 +27,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.AskProtocol.Ask;
 import sampo.api.ask.AskProtocol.Kind;
+import sampo.etcd.EtcdError;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -250,7 +254,8 @@ final class BusyClientTest {
     var value = values.getFirst().substring(0, 30_000);
     try (var fresh = new TinyCluster()) {
       var leader = fresh.start();
-      try (var flooding = builder().contactPoints(leader.address()).connect();
+      var unbounded = builder().setting("sampo.client.max-in-flight-bytes", "1 GiB");
+      try (var flooding = unbounded.contactPoints(leader.address()).connect();
           var single = builder().contactPoints(leader.address()).connect()) {
         get(flooding.put("registered", "1"));
         get(single.put("registered", "2"));
@@ -265,6 +270,45 @@ final class BusyClientTest {
         assertThat(puts.stream().filter(p -> get(p).getHeader().getRevision() < revision).count())
             .isLessThan(30);
       }
+    }
+  }
+
+  @Test
+  void largeWritesWaitAtTheirClientAndItsSmallRequestsPassThem() {
+    hold(Kind.PUT);
+    var puts = many(60, i -> heavy.put(bytes("waiting"), values.get(i % VALUES)));
+    until(() -> held.size() >= (4 << 20) / VALUE_BYTES);
+    // It follows all that were sent, on the same connection.
+    awaitEarlierRequests(heavy);
+    assertThat(held).hasSize((4 << 20) / VALUE_BYTES);
+    release();
+    assertThat(puts.stream().map(put -> get(put).getHeader().getRevision()).distinct()).hasSize(60);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRequestThatAMemberHasNoRoomForIsSentAgain(boolean isNumbered) {
+    var key = "rejected " + isNumbered;
+    var rejections = new AtomicInteger(3);
+    member.guard =
+        ask -> {
+          if (ask.kind() != Kind.PUT || rejections.getAndDecrement() <= 0) {
+            return true;
+          }
+          ask.replyTo().tell(new AskProtocol.Refused(EtcdError.TOO_MANY_REQUESTS));
+          return false;
+        };
+    try (var client = builder().setting("sampo.client.repeat-writes", "" + isNumbered).connect()) {
+      get(client.put(key, "1"));
+      assertThat(rejections).hasValue(-1);
+
+      // Pauses of at least 50, 100, 200 and 400 ms leave time for five attempts.
+      rejections.set(1000);
+      assertThatThrownBy(() -> get(client.withTimeout(Duration.ofSeconds(1)).put(key, "2")))
+          .rootCause()
+          .hasMessageContaining("etcdserver: too many requests");
+      assertThat(rejections).hasValueBetween(995, 999);
+      assertThat(get(client.get(key)).getKvs(0).getVersion()).isEqualTo(1);
     }
   }
 

@@ -1,0 +1,44 @@
+package sampo.client;
+
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import sampo.client.transport.MemberConnection;
+import sampo.etcd.etcdserverpb.Member;
+
+/// Chooses the members that a request is sent to.
+interface Route extends AutoCloseable {
+  /// The best reachable member that is not in `tried`; null if there is none.
+  @Nullable MemberConnection next(Set<MemberConnection> tried);
+
+  /// Searches for reachable members.
+  ///
+  /// @return completes with whether one was found; never fails
+  CompletionStage<Boolean> search();
+
+  /// Ends what members keep for a watch, which sends no more requests.
+  void endWatch(long watch);
+
+  /// Called when a member did not answer.
+  void noAnswer(MemberConnection connection);
+
+  /// Called with the Raft term of each response.
+  void sawTerm(long term);
+
+  /// A route that leads to one member only.
+  ///
+  /// @throws ClientException.WrongAddress if the client cannot send to this member
+  Route to(Member member);
+
+  /// Whether it is known that no member can be reached, so that the request need not wait.
+  ///
+  /// @param isOver as for [MemberConnection#areHopeless]
+  boolean isHopeless(boolean isOver);
+
+  /// Describes the state of each known member, for an error message.
+  String describe();
+
+  /// Closes the connections that this client alone uses.
+  @Override
+  void close();
+}

@@ -1,0 +1,48 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// threadTimes has the CPU time of each thread of a cluster, by its directory in /proc.
+type threadTimes map[string]threadTime
+
+type threadTime struct {
+	name  string
+	nanos float64
+}
+
+func readThreadTimes(cluster []*member) threadTimes {
+	times := threadTimes{}
+	for _, m := range cluster {
+		check(m.running())
+		threads, err := filepath.Glob(m.proc("task/*"))
+		check(err)
+		for _, thread := range threads {
+			name, _ := os.ReadFile(filepath.Join(thread, "comm"))
+			text, _ := os.ReadFile(filepath.Join(thread, "schedstat"))
+			var nanos float64
+			if _, err := fmt.Sscan(string(text), &nanos); err == nil { // else the thread has ended
+				times[thread] = threadTime{strings.TrimRight(string(name), "\n#-0123456789"), nanos}
+			}
+		}
+	}
+	if len(times) == 0 {
+		fail("this kernel has no /proc/PID/task/TID/schedstat")
+	}
+	return times
+}
+
+// since returns the nanoseconds since an earlier reading, by the name of the threads without their numbers.
+func (now threadTimes) since(before threadTimes) map[string]float64 {
+	nanos := map[string]float64{}
+	for thread, time := range now {
+		nanos[time.name] += time.nanos - before[thread].nanos
+	}
+	return nanos
+}
+
+func isCompiler(thread string) bool { return strings.Contains(thread, "CompilerThre") }
