@@ -27,8 +27,17 @@ public final class EventLoops {
 
   /// Looks at its sockets after each turn of tasks. Netty's loop runs tasks for up to a second as
   /// long as other threads add some, and reads no request meanwhile.
+  ///
+  /// A turn consists of rounds, each of which runs the tasks that waited when it began. It has at
+  /// least [#MIN_ROUNDS], however long these take. Otherwise each task of a modest connection would
+  /// wait for a turn of its own, and a busy connection would read in between.
   private static final class TakingTurns extends SingleThreadIoEventLoop {
+    /// One round hands the responses to gRPC, and the next one writes them.
+    private static final int MIN_ROUNDS = 2;
+
     private long turnEnds;
+    private int rounds;
+    private int leftInRound;
 
     TakingTurns(IoEventLoopGroup parent, Executor executor, IoHandlerFactory io) {
       super(parent, executor, io);
@@ -38,12 +47,21 @@ public final class EventLoops {
     protected int runIo() {
       int handled = super.runIo();
       turnEnds = System.nanoTime() + TURN_NANOS;
+      rounds = 0;
+      leftInRound = 0;
       return handled;
     }
 
     @Override
     protected @Nullable Runnable pollTask() {
-      return System.nanoTime() - turnEnds < 0 ? super.pollTask() : null;
+      if (leftInRound == 0) {
+        if (rounds++ >= MIN_ROUNDS && System.nanoTime() - turnEnds >= 0) {
+          return null;
+        }
+        leftInRound = Math.max(1, pendingTasks());
+      }
+      leftInRound--;
+      return super.pollTask();
     }
   }
 

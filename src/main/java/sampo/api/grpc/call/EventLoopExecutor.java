@@ -23,6 +23,9 @@ public final class EventLoopExecutor implements Executor {
   private static final Logger LOGGER = LoggerFactory.getLogger(EventLoopExecutor.class);
   private static final int CHUNK = 32;
 
+  /// A turn has two runs, and gRPC takes twice as long as they do to write the responses.
+  private static final long RUN_NANOS = EventLoops.TURN_NANOS / 6;
+
   private final EventLoop loop;
   private final MpscUnboundedArrayQueue<Runnable> queue = new MpscUnboundedArrayQueue<>(CHUNK);
   private final WakeOnce wake = new WakeOnce(this::wakeLoop);
@@ -64,14 +67,13 @@ public final class EventLoopExecutor implements Executor {
   private void runQueued() {
     wake.beforeTake();
     // Tasks added from now on wait for the next run, so that the loop can serve its sockets.
-    long turnEnds = System.nanoTime() + EventLoops.TURN_NANOS / 2;
+    long turnEnds = System.nanoTime() + RUN_NANOS;
     for (int left = queue.size(); left > 0; left--) {
       var task = queue.poll();
       if (task == null) {
         return;
       }
       runOne(task);
-      // gRPC takes the other half of the turn to write the responses.
       left = left > 1 && System.nanoTime() - turnEnds < 0 ? left : 0;
     }
     if (!queue.isEmpty()) {
