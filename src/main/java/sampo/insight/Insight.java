@@ -16,8 +16,7 @@ import sampo.etcd.KeyRange;
 /// The load of a member: the requests of its clients by kind, prefix and client, and the slowest of
 /// them. Every request counts; nothing is sampled.
 ///
-/// Thread-safe. Most requests end on the one thread of the client port, so its lock is rarely
-/// contended.
+/// Thread-safe.
 public final class Insight {
 
   /// The time after which older load counts less. Also the distance of two points of the history.
@@ -36,6 +35,7 @@ public final class Insight {
   private final SlowRequests slow = new SlowRequests();
   private final Growth growth = new Growth();
   private Stages total = Stages.NONE;
+  private long stepBegan = System.nanoTime();
 
   /// The host and user by which clients are counted, however many connections they open.
   private record Origin(Object host, String user) {}
@@ -124,6 +124,7 @@ public final class Insight {
   public void next(ToLongFunction<ByteString> keys) {
     List<ByteString> written;
     synchronized (this) {
+      stepBegan = System.nanoTime();
       kinds.values().forEach(KindTimes::next);
       prefixes.decay();
       clients.decay();
@@ -184,11 +185,12 @@ public final class Insight {
   /// @param watchers the number of watchers by prefix
   public synchronized Load load(
       String member, long now, Map<ByteString, Integer> watchers, List<Load.Delay> delays) {
+    var inStep = Duration.ofNanos(System.nanoTime() - stepBegan);
     return new Load(
         member,
         now,
         kinds.entrySet().stream()
-            .map(kind -> Load.Kind.of(kind.getKey(), kind.getValue()))
+            .map(kind -> Load.Kind.of(kind.getKey(), kind.getValue(), inStep))
             .filter(kind -> kind.count() > 0)
             .toList(),
         slow.slowest(),

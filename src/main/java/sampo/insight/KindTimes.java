@@ -1,5 +1,6 @@
 package sampo.insight;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.HdrHistogram.Histogram;
@@ -59,9 +60,11 @@ final class KindTimes {
     return all;
   }
 
-  /// The time that the counts are of. The current step counts as a whole.
-  double seconds() {
-    return steps.size() * (double) Insight.STEP.toSeconds();
+  /// The time that the counts are of, but at least a second.
+  ///
+  /// @param inStep the time since the current step began
+  double seconds(Duration inStep) {
+    return Math.max(1, Insight.STEP.multipliedBy(steps.size() - 1L).plus(inStep).toMillis() / 1e3);
   }
 
   long errors() {

@@ -2,6 +2,7 @@ package sampo.insight;
 
 import com.google.protobuf.ByteString;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -41,13 +42,13 @@ public record Load(
   public record Kind(
       String kind, long count, long errors, double perSecond, long p50Micros, long p99Micros) {
 
-    static Kind of(String name, KindTimes times) {
+    static Kind of(String name, KindTimes times, Duration inStep) {
       var all = times.lastMinute();
       return new Kind(
           name,
           all.getTotalCount(),
           times.errors(),
-          Math.round(all.getTotalCount() / times.seconds() * 10) / 10.0,
+          Math.round(all.getTotalCount() / times.seconds(inStep) * 10) / 10.0,
           all.getValueAtPercentile(50),
           all.getValueAtPercentile(99));
     }

@@ -4,7 +4,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Where the time of a request went, in nanoseconds.
 ///
-/// @param queue from its arrival until Raft takes it
+/// @param queue from its arrival until Raft takes it, and the waits of a large read for memory and
+///   for a thread
 /// @param disk the write to the log of this member, at a leader also the wait for earlier writes
 /// @param replication the rest of the time until a quorum has a write. For a linearizable read, the
 ///   question whether the leader still leads, and the wait for a thread.

@@ -139,8 +139,9 @@ public final class Trace {
     long served = request.servedNanos();
     long taken = request.takenNanos() == 0 ? served : request.takenNanos();
     long onDisk = request.index() == 0 ? 0 : insight.onDisk(request.index(), taken, served);
-    return new Stages(
-        taken - began, onDisk, served - taken - onDisk, answer - served, end - answer);
+    long delay = Math.min(request.delayNanos(), answer - served);
+    long apply = answer - served - delay;
+    return new Stages(taken - began + delay, onDisk, served - taken - onDisk, apply, end - answer);
   }
 
   String kind() {

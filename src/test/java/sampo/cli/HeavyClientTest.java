@@ -104,6 +104,18 @@ final class HeavyClientTest {
     } finally {
       heavy.shutdownNow();
     }
+    // Most lists have waited for a second, which is no work of the store.
+    await()
+        .atMost(Member.TIMEOUT)
+        .untilAsserted(() -> assertThat(queueSeconds()).isGreaterThan(30));
+  }
+
+  private static double queueSeconds() throws Exception {
+    try (var http = new TestHttpClient(HostAndPort.fromString(member.endpoint()).getPort())) {
+      var name = "sampo_request_stage_seconds_total{stage=\"queue\"} ";
+      var line = http.get("/metrics").body().lines().filter(one -> one.startsWith(name)).findAny();
+      return Double.parseDouble(line.orElseThrow().substring(name.length()));
+    }
   }
 
   private static String delays(TestHttpClient http) throws Exception {

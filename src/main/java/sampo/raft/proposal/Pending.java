@@ -1,11 +1,10 @@
 package sampo.raft.proposal;
 
-import java.util.concurrent.CompletableFuture;
 
 /// A pending request, identified by a number.
 ///
 /// @param <R> the response
-public abstract class Pending<R> extends CompletableFuture<R> {
+public abstract class Pending<R> extends Delayed<R> {
 
   private long number;
   private long sinceNanos;

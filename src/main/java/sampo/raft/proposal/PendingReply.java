@@ -103,6 +103,9 @@ public final class PendingReply<R> extends Pending<R> {
     var _ =
         reading.whenComplete(
             (response, failure) -> {
+              if (reading instanceof Delayed<?> read) {
+                addDelay(read.delayNanos());
+              }
               if (failure == null) {
                 answer(response);
               } else {

@@ -11,6 +11,7 @@ import sampo.fairness.Flow;
 import sampo.fairness.Priority;
 import sampo.memory.MemoryBudget;
 import sampo.protocol.LimitExceeded;
+import sampo.raft.proposal.Delayed;
 import sampo.state.mvcc.read.Effort;
 import sampo.state.mvcc.read.StoreRead;
 
@@ -59,6 +60,9 @@ public final class LargeRead<R> {
 
   private Priority priority = Priority.SMALL;
 
+  /// The start of the wait for memory and a thread that precedes the next slice; 0 during one.
+  private long waitsSince;
+
   private LargeRead(
       MemberContext member,
       Caller caller,
@@ -99,7 +103,7 @@ public final class LargeRead<R> {
   /// to reject it.
   public static <R> CompletableFuture<R> finish(
       MemberContext member, Caller caller, StoreRead<R> read) {
-    var result = new CompletableFuture<R>();
+    var result = new Delayed<R>();
     var large = new LargeRead<>(member, caller, null, UnaryOperator.identity(), result);
     synchronized (large) {
       large.read = read;
@@ -131,6 +135,7 @@ public final class LargeRead<R> {
       claim.release();
     }
     claimedBytes = bytes;
+    waitsSince = System.nanoTime();
     claim = memory.claim(bytes, flow, this::schedule);
     if (!claim.isImmediate() && open != null && read != null) {
       // An old index would keep all nodes that writes replace during the wait.
@@ -138,6 +143,20 @@ public final class LargeRead<R> {
       read = null;
     }
     return claim.isImmediate();
+  }
+
+  private void endSlice() {
+    synchronized (this) {
+      waitsSince = System.nanoTime();
+    }
+    schedule();
+  }
+
+  private synchronized void endWait() {
+    if (waitsSince != 0 && result instanceof Delayed<R> observed) {
+      observed.addDelay(System.nanoTime() - waitsSince);
+    }
+    waitsSince = 0;
   }
 
   private void schedule() {
@@ -150,6 +169,7 @@ public final class LargeRead<R> {
 
   @SuppressWarnings("CatchingUnchecked") // the client must get any failure
   private void runSlice() {
+    endWait();
     try {
       var current = opened();
       if (current != null) {
@@ -181,7 +201,7 @@ public final class LargeRead<R> {
   private void proceed(StoreRead<R> current, Effort effort) {
     if (!current.measure(effort)) {
       priority = Priority.BULK;
-      schedule();
+      endSlice();
       return;
     }
     priority = current.readBytes() <= MODEST_BYTES ? Priority.SMALL : Priority.BULK;
@@ -194,7 +214,7 @@ public final class LargeRead<R> {
       return;
     }
     if (!current.sort(effort) || (transport == null && !current.collect(effort))) {
-      schedule();
+      endSlice();
       return;
     }
     var response = finish.apply(transport == null ? current.collected() : current.outline());
@@ -231,6 +251,7 @@ public final class LargeRead<R> {
         return;
       }
       ended = true;
+      endWait();
       toClose = read;
       toRelease = claim;
       read = null;
