@@ -158,6 +158,15 @@ build_if_needed() {
   ) 9>"$target/.build-lock"
 }
 
+# Deletes the classes of a build with another pom.xml. Maven compiles in several steps, each of which first deletes what it
+# has written last time. So a class that has moved to an earlier step would be missing from the jar.
+forget_other_builds() {
+  ! cmp -s "$root/pom.xml" "$target/.built-pom" || return 0
+  rm -rf -- "$target/classes" "$target/test-classes" "$target/maven-status"
+  mkdir -p "$target"
+  cp -- "$root/pom.xml" "$target/.built-pom"
+}
+
 # Builds the jar with the JDK in folder $1 and shows the current goal of Maven. All output goes to a log.
 build() {
   local log=$target/build.log begun=$SECONDS goal mvn proxy feature
@@ -167,6 +176,7 @@ build() {
   feature=$(jdk_feature "${JAVA_HOME:-/nonexistent}")
   [[ -z ${JAVA_HOME:-} || $feature == 25 ]] || say "JAVA_HOME is not a JDK 25, but ${feature:-no JDK}: taking $1"
   touch "$target/.building"
+  forget_other_builds
   # Members that run go on with the jar that they have opened. Maven would write into the same file.
   rm -f -- "$jar"
   say "building Sampo; the first time Maven downloads its libraries"
