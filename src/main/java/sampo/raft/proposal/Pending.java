@@ -1,6 +1,5 @@
 package sampo.raft.proposal;
 
-
 /// A pending request, identified by a number.
 ///
 /// @param <R> the response
