@@ -71,8 +71,15 @@ final class EtcdSourceTest extends ImportFixture {
     assertThat(walked.get()).isBetween((long) keys, 10L * keys);
   }
 
+  /// etcd starts a watcher before it notes the options, so its first events may lack the previous
+  /// values or the fragments. Such an attempt is checked too, but does not count.
   @Test
   void aRevisionIsDeliveredOnceIfItsFragmentsAreInterrupted() {
+    assertThat(LongStream.range(0, 10).anyMatch(_ -> deliverLargeDeletion() > 4)).isTrue();
+  }
+
+  /// @return the number of responses with events, of which the third is lost
+  private long deliverLargeDeletion() {
     IntStream.range(0, 4).forEach(i -> source.put("k" + i, "x".repeat(1_200_000)));
     long before = source.revision();
     assertThat(source.deleteRange("k", "l")).isEqualTo(4);
@@ -87,10 +94,10 @@ final class EtcdSourceTest extends ImportFixture {
         var feed = new ChangeFeed(client, before, true)) {
       feed.advanceTo(before + 1, events::add);
     }
-    assertThat(responses.get()).isGreaterThan(4);
     assertThat(events)
         .extracting(event -> event.getKv().getKey().toStringUtf8())
         .containsExactly("k0", "k1", "k2", "k3");
+    return responses.get();
   }
 
   /// An import that starts at a member, and knows the others.
