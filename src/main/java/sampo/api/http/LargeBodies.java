@@ -147,7 +147,7 @@ final class LargeBodies extends ChannelDuplexHandler {
     }
   }
 
-  /// The next handlers ask for the rest of a request even if the channel does not read by itself.
+  /// The next handlers ask for the rest of a request even if auto-read is off.
   @Override
   public void read(ChannelHandlerContext context) {
     if (state != State.WAITING) {

@@ -23,7 +23,7 @@ public final class EventLoopExecutor implements Executor {
   private static final Logger LOGGER = LoggerFactory.getLogger(EventLoopExecutor.class);
   private static final int CHUNK = 32;
 
-  /// A turn has two runs, and gRPC takes twice as long as they do to write the responses.
+  /// A turn has two runs, and leaves the rest of its time to gRPC, which writes the responses.
   private static final long RUN_NANOS = EventLoops.TURN_NANOS / 6;
 
   private final EventLoop loop;
