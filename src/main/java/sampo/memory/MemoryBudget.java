@@ -273,9 +273,14 @@ public final class MemoryBudget {
     return held >= limit() * TIGHT;
   }
 
+  /// Whether a claim waits for the memory of other connections, and not only for its own share.
+  synchronized boolean isContended() {
+    return !turns.isEmpty();
+  }
+
   /// Whether some client lacks memory that others hold.
-  public synchronized boolean isScarce() {
-    return !turns.isEmpty() || isTight();
+  public boolean isScarce() {
+    return isContended() || isTight();
   }
 
   /// The most bytes that can be held now.

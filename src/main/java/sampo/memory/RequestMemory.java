@@ -17,8 +17,8 @@ public final class RequestMemory {
 
   /// @param budget the memory for large requests
   /// @param maxUnfinished the most requests whose end has not arrived
-  /// @param timeout how long a request may take to arrive, without the time that it waits for
-  ///   memory
+  /// @param timeout how long a request may pause, or take to arrive while memory is scarce, without
+  ///   the time that it waits for memory
   public RequestMemory(MemoryBudget budget, int maxUnfinished, Duration timeout) {
     this.budget = budget;
     this.maxUnfinished = maxUnfinished;
@@ -56,9 +56,9 @@ public final class RequestMemory {
     unfinished.decrementAndGet();
   }
 
-  /// Whether other requests need what one that does not arrive holds.
+  /// Whether other connections need what a request that does not arrive holds.
   public boolean isScarce() {
-    return budget.waiting() > 0 || unfinished.get() > maxUnfinished / 2;
+    return budget.isContended() || unfinished.get() > maxUnfinished / 2;
   }
 
   /// The number of requests whose end has not arrived.

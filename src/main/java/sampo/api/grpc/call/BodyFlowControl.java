@@ -33,8 +33,8 @@ import sampo.memory.RequestMemory;
 /// 4. The memory is returned when the call ends, when its next message begins, or when the call
 ///    begins a wait without limit.
 ///
-/// A client that does not send what it has announced loses the memory again: its call fails after
-/// [RequestMemory#timeout], and after some seconds without a byte if others need the memory.
+/// A client that does not send what it has announced loses the memory again: its call fails at its
+/// [ArrivalTimeout], which does not run while the member withholds the window.
 public final class BodyFlowControl implements Http2LocalFlowController {
 
   /// The attribute of a connection's calls that holds its flow control.
@@ -51,11 +51,6 @@ public final class BodyFlowControl implements Http2LocalFlowController {
 
   /// Each gRPC message begins with a flag for compression and its length.
   private static final int PREFIX_BYTES = 5;
-
-  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /// The number of ticks without a byte after which a message is given up if others wait.
-  private static final int MAX_IDLE_TICKS = 5;
 
   /// The calls of a connection with more are the first to be rejected when memory is tight.
   private static final int LIGHT_CALLS = 32;
@@ -235,12 +230,6 @@ public final class BodyFlowControl implements Http2LocalFlowController {
     private MemoryBudget.@Nullable Claim claim;
     private @Nullable Future<?> ticks;
 
-    /// The start of the message, or of the time in which the client can send all of it.
-    private long sinceNanos;
-
-    private int missingAtTick;
-    private int idleTicks;
-
     /// Bytes that gRPC has taken and that are not returned to the client's window yet.
     private int withheld;
 
@@ -303,13 +292,14 @@ public final class BodyFlowControl implements Http2LocalFlowController {
       var flow = call == null ? Flow.LOCAL : call.flow();
       var open = memory.budget().claim(length, flow, () -> loop.execute(this::grantedLater));
       claim = open;
+      stopTicks();
       if (open.isImmediate()) {
         letSend();
       }
     }
 
     private void grantedLater() {
-      if (claim == null || !claim.isGranted()) {
+      if (!large || claim == null || !claim.isGranted()) {
         return;
       }
       try {
@@ -322,8 +312,7 @@ public final class BodyFlowControl implements Http2LocalFlowController {
 
     private void letSend() throws Http2Exception {
       large = false;
-      sinceNanos = System.nanoTime();
-      idleTicks = 0;
+      startTicks();
       windows.incrementWindowSize(stream, length);
       int bytes = withheld;
       withheld = 0;
@@ -331,23 +320,16 @@ public final class BodyFlowControl implements Http2LocalFlowController {
     }
 
     private void startTicks() {
-      sinceNanos = System.nanoTime();
-      missingAtTick = missing;
-      idleTicks = 0;
+      var timeout = new ArrivalTimeout(memory.timeout(), missing);
+      long nanos = ArrivalTimeout.TICK.toNanos();
       ticks =
           context()
               .executor()
-              .scheduleWithFixedDelay(this::tick, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
+              .scheduleWithFixedDelay(() -> tick(timeout), nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
-    private void tick() {
-      if (claim != null && !claim.isGranted()) {
-        return;
-      }
-      idleTicks = missing == missingAtTick ? idleTicks + 1 : 0;
-      missingAtTick = missing;
-      if ((idleTicks >= MAX_IDLE_TICKS && memory.isScarce())
-          || System.nanoTime() - sinceNanos >= memory.timeout().toNanos()) {
+    private void tick(ArrivalTimeout timeout) {
+      if (timeout.expiresAtTick(missing, memory.isScarce())) {
         stopTicks();
         refuse(
             Status.RESOURCE_EXHAUSTED.withDescription(
