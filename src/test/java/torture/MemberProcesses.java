@@ -60,7 +60,8 @@ final class MemberProcesses implements AutoCloseable {
   }
 
   private MemberProcess process(int host, String peer, String cluster, String state) {
-    String name = name(made++);
+    int number = made++;
+    String name = name(number);
     String endpoint = network.host(host) + ":" + freePort();
     List<String> flags =
         List.of(
@@ -76,7 +77,7 @@ final class MemberProcesses implements AutoCloseable {
         name,
         peer,
         endpoint,
-        network.on(host, program.command(flags)),
+        network.on(host, program.command(number, flags)),
         folder.resolve(name),
         folder.resolve(name + ".log"),
         interceptors);

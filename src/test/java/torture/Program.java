@@ -8,8 +8,10 @@ enum Program {
   /// Sampo, as the other tests of processes start it.
   SAMPO {
     @Override
-    List<String> command(List<String> flags) {
+    List<String> command(int member, List<String> flags) {
       List<String> words = new ArrayList<>(SHORT_LOG);
+      // Both layouts of the threads are tested, however many CPUs the machine has.
+      words.add("-Dsampo.raft.remoting-thread-cpus=" + (member % 2 == 0 ? 1 : Integer.MAX_VALUE));
       words.add("--watch-progress-notify-interval=" + PROGRESS_INTERVAL);
       words.addAll(flags);
       return process.fixture.Program.SAMPO.command(words);
@@ -24,7 +26,7 @@ enum Program {
     private static final String INTERVAL = "watch-progress-notify-interval=" + PROGRESS_INTERVAL;
 
     @Override
-    List<String> command(List<String> flags) {
+    List<String> command(int member, List<String> flags) {
       List<String> arguments =
           new ArrayList<>(List.of("etcd", "--logger=zap", "--log-level=error"));
       boolean isNew = Shell.succeeds("etcd --%s --version".formatted(INTERVAL));
@@ -51,5 +53,6 @@ enum Program {
     return this == SAMPO;
   }
 
-  abstract List<String> command(List<String> flags);
+  /// @param member the number of members that were created before this one
+  abstract List<String> command(int member, List<String> flags);
 }
