@@ -292,7 +292,8 @@ public final class Diagnosis {
                         one.user().isEmpty() ? "" : " (" + one.user() + ")",
                         (long) (one.bytes() / 1e6),
                         100 * one.bytes() / all)
-                + " and again, let it watch them.",
+                + " and again, let it watch them. If it writes, reduce the size or the rate of its"
+                + " values.",
             "sampo top");
       }
     }
@@ -308,7 +309,7 @@ public final class Diagnosis {
         add(
             "delayed-client",
             info,
-            ("%s%s has waited %,d ms for %s, with %,d requests in the queue. The member is"
+            ("%s%s has waited %,d ms for %s, with %,d request%s in the queue. The member is"
                     + " saturated, and delays the clients that ask for the most. Reduce their load,"
                     + " or give the members more resources.")
                 .formatted(
@@ -316,7 +317,8 @@ public final class Diagnosis {
                     one.user().isEmpty() ? "" : " (" + one.user() + ")",
                     one.micros() / 1000,
                     one.waitsFor(),
-                    one.requests()),
+                    one.requests(),
+                    one.requests() == 1 ? "" : "s"),
             "sampo top");
       }
     }

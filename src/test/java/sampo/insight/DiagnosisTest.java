@@ -20,6 +20,15 @@ final class DiagnosisTest {
 
   private final Diagnosis found = new Diagnosis("m1");
 
+  @ParameterizedTest
+  @CsvSource({"1, with 1 request in", "2, with 2 requests in"})
+  void aDelayedClientIsNamedWithItsQueue(int requests, String text) {
+    found.delays(List.of(new Load.Delay("10.0.0.1:5", "", "log", "the log", requests, 2_000_000)));
+    assertThat(found.findings().getFirst().text())
+        .startsWith("10.0.0.1:5 has waited 2,000 ms for the log")
+        .contains(text);
+  }
+
   @Test
   void aHealthyMemberHasNoFindings() {
     found.leader(true, List.of());

@@ -15,7 +15,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import sampo.etcd.etcdserverpb.KVGrpc;
+import sampo.etcd.etcdserverpb.LeaseGrantRequest;
+import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.v3lockpb.LockGrpc;
+import sampo.etcd.v3lockpb.LockRequest;
 import sampo.metrics.SlowCalls;
 
 /// The log of slow calls (etcd: `--warning-unary-request-duration`).
@@ -38,10 +42,31 @@ final class SlowCallsTest {
     logger.detachAppender(logged);
   }
 
+  /// Only the added time exceeds its threshold, even on a busy machine.
+  private ClientPort port() {
+    return new ClientPort(
+        new SlowCalls(Duration.ofSeconds(30), () -> System.nanoTime() + addedNanos.get()));
+  }
+
+  @Test
+  void theWaitForALockIsNotLogged() throws Exception {
+    try (var port = port()) {
+      var leases = LeaseGrpc.newBlockingStub(port.channel());
+      long lease = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build()).getID();
+      addedNanos.set(TimeUnit.MINUTES.toNanos(1));
+      var lock = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("a")).setLease(lease);
+      assertThat(LockGrpc.newBlockingStub(port.channel()).lock(lock.build()).getKey()).isNotEmpty();
+      var _ =
+          KVGrpc.newBlockingStub(port.channel())
+              .put(PutRequest.newBuilder().setKey(lock.getName()).build());
+      Awaitility.await().until(() -> !logged.list.isEmpty());
+    }
+    assertThat(logged.list).singleElement().asString().contains("KV/Put", "; 0 more");
+  }
+
   @Test
   void slowCallsAreLoggedWithoutKeysAndValues() throws Exception {
-    var slow = new SlowCalls(SLOW, () -> System.nanoTime() + addedNanos.get());
-    try (var port = new ClientPort(slow)) {
+    try (var port = port()) {
       var kv = KVGrpc.newFutureStub(port.channel());
       var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("secret")).build();
       kv.put(put).get(10, TimeUnit.SECONDS);
@@ -58,8 +83,8 @@ final class SlowCallsTest {
         .singleElement()
         .asString()
         .containsPattern(
-            "\\[WARN\\] request stats: etcdserverpb.KV/Put of /127.0.0.1:\\d+ took 60\\d{3} ms,"
-                + " longer than --warning-unary-request-duration \\(300 ms\\): OK, 8 bytes asked,"
+            "\\[WARN\\] request stats: etcdserverpb.KV/Put of /127.0.0.1:\\d+ took \\d{5,} ms,"
+                + " longer than --warning-unary-request-duration \\(30000 ms\\): OK, 8 bytes asked,"
                 + " \\d+ bytes answered; 0 more since the last line")
         .doesNotContain("secret");
   }

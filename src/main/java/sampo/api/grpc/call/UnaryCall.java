@@ -425,7 +425,7 @@ final class UnaryCall<Q extends Message, R extends MessageLite>
     wait = CallWaits.begin(call, sending == null ? sentBytes : 0);
     call.close(status, new Metadata());
     method.metrics.handled(status.getCode().value(), began);
-    if (method.slow().isSlow(began)) {
+    if (!method.blocking() && method.slow().isSlow(began)) {
       method.slow().log(summary(), began);
     }
   }
