@@ -34,15 +34,18 @@ class Catalog {
     return documents.get("catalog").thenApply(ResponseEntity::of);
   }
 
+  /// Each response has a body, so that Spring flushes it. Tomcat's graceful shutdown waits only for
+  /// the handler, and can close the connection before it has sent a response without a body.
   @PutMapping("/catalog")
-  ResponseEntity<Void> importFrom(InputStream upload) throws IOException {
+  ResponseEntity<String> importFrom(InputStream upload) throws IOException {
     var waiting = session.lock("locks/import", Duration.ofSeconds(30));
     try (var lock = waiting.toCompletableFuture().join()) {
       var catalog = new String(upload.readAllBytes(), StandardCharsets.UTF_8);
       // The write has no effect if this node has lost the lock meanwhile.
       var write = client.transaction().ifHeld(lock).put(documents, "catalog", catalog).commit();
-      boolean written = write.toCompletableFuture().join().succeeded();
-      return ResponseEntity.status(written ? HttpStatus.OK : HttpStatus.CONFLICT).build();
+      return write.toCompletableFuture().join().succeeded()
+          ? ResponseEntity.ok("imported")
+          : ResponseEntity.status(HttpStatus.CONFLICT).body("the lock was lost: retry the import");
     }
   }
 }

@@ -10,7 +10,8 @@ class CatalogTest extends ShopTestBase {
 
   @Test
   void anImportIsStored(@Autowired SampoClient client) {
-    shop().put().uri("/catalog").body("bread").retrieve().toBodilessEntity();
+    var response = shop().put().uri("/catalog").body("bread").retrieve();
+    assertThat(response.body(String.class)).isEqualTo("imported");
     assertThat(shop().get().uri("/catalog").retrieve().body(String.class)).isEqualTo("bread");
     assertThat(client.get("documents/catalog").toCompletableFuture().join().getCount()).isOne();
   }
