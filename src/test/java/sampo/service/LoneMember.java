@@ -8,7 +8,9 @@ import actors.RoleName;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -28,6 +30,7 @@ import sampo.metrics.Metrics;
 import sampo.metrics.PromotionMetrics;
 import sampo.raft.MemberId;
 import sampo.raft.proposal.PendingReplies;
+import sampo.raft.proposal.ReadBatch;
 import sampo.raft.proposal.RequestIds;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.service.locks.Elections;
@@ -281,16 +284,25 @@ public final class LoneMember implements AutoCloseable {
   }
 
   /// From now on, applies no proposals and serves no linearizable reads.
-  public void fallSilent() {
+  public synchronized void fallSilent() {
     silent = true;
   }
 
-  /// Continues after [#fallSilent], beginning with the messages that have arrived since.
+  /// Continues after [#fallSilent], beginning with the messages that have arrived since. Reads come
+  /// last, so that their order does not depend on whether the lessor has begun one.
   public void goOn() {
-    silent = false;
-    for (var message = held.poll(); message != null; message = held.poll()) {
-      tell(message);
+    var reads = new ArrayList<Raft.Local>();
+    synchronized (this) {
+      silent = false;
+      for (var message = held.poll(); message != null; message = held.poll()) {
+        if (message instanceof Raft.Read) {
+          reads.add(message);
+        } else {
+          tell(message);
+        }
+      }
     }
+    reads.forEach(this::tell);
   }
 
   /// Loses the proposals that wait for [#goOn], and lets their requests time out.
@@ -441,8 +453,7 @@ public final class LoneMember implements AutoCloseable {
       read.source().get().serve();
       return;
     }
-    if (silent) {
-      held.add(message);
+    if (holds(message)) {
       return;
     }
     log.execute(
@@ -450,10 +461,19 @@ public final class LoneMember implements AutoCloseable {
           switch (message) {
             case Raft.Propose propose -> apply(propose.source().get().awaited());
             case Raft.ProposeAsLeader propose -> apply(propose.proposals());
-            case Raft.Read read -> read.source().get().serve();
+            case Raft.Read read -> takeUnlessSilent(read).ifPresent(ReadBatch::serve);
             default -> throw new IllegalArgumentException("unexpected " + message);
           }
         });
+  }
+
+  private synchronized boolean holds(Raft.Local message) {
+    return silent && held.add(message);
+  }
+
+  /// A notification from before [#fallSilent] must not serve the reads that have begun since.
+  private synchronized Optional<ReadBatch> takeUnlessSilent(Raft.Read read) {
+    return holds(read) ? Optional.empty() : Optional.of(read.source().get());
   }
 
   private void apply(List<ByteString> proposals) {

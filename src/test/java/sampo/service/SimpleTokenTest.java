@@ -79,9 +79,12 @@ final class SimpleTokenTest {
   void statusWaitsForTheEntryOfAToken() {
     var caller = withTheNextToken();
     member.fallSilent();
+    // The lessor may begin a read at any time, and that of the status joins its batch.
+    var _ = member.raftRequests().confirm();
     var _ = proposeTheNextToken();
 
     var status = member.maintenance().status(caller);
+    assertThat(status).isNotDone();
     member.goOn();
 
     assertThat(status.join().getRaftTerm()).isPositive();
