@@ -5,11 +5,11 @@
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>sampo</groupId>
-  <artifactId>sampo</artifactId>
-  <version>0.3.0-SNAPSHOT</version>
-  <packaging>jar</packaging>
-  <name>Sampo</name>
-  <description>An etcd for the JVM: a Raft-replicated, strictly serializable key-value store.</description>
+  <artifactId>sampo-parent</artifactId>
+  <version>0.4.0-SNAPSHOT</version>
+  <packaging>pom</packaging>
+  <name>Sampo parent</name>
+  <description>The versions and the build that the modules of Sampo share.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -24,54 +24,45 @@
     mvn -Dfast -Dtest=X test  one test class, whatever its tags are
     mvn -Dformat validate   format the sources
     mvn package -DskipTests target/sampo.jar, the program with all of its libraries
-    mvn install -DskipTests also the artifacts for applications in the local repository: sampo, a member
-                            to embed, sampo-client, the client alone, and sampo-pekko, Pekko's own
-                            interfaces on that client
+    mvn install -DskipTests also the modules, with sources and Javadoc, in the local repository
+    mvn deploy -DskipTests -DaltDeploymentRepository=ID::URL    the same in another repository
+
+    All modules have their sources in src/main, and each compiles the packages of its property
+    module.classes against only its own dependencies. This pom has no dependencies and no
+    dependencyManagement: sampo-bom would pass them on to applications.
 
     Maven itself may run on JDK 17 or later; the compiler and the tests run on the JDK 25 that
     the toolchains plugin finds in the usual folders. .mvn/jvm.config lets Maven do without the C2
     compiler, which would take most of its processor time.
   -->
 
+  <modules>
+    <module>modules/bom</module>
+    <module>modules/client</module>
+    <module>modules/pekko</module>
+    <module>modules/java</module>
+    <module>modules/server</module>
+  </modules>
+
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <generated.sources>${project.build.directory}/generated-sources/protobuf</generated.sources>
-
-    <!--
-      JUnit tags:
-        process   starts other processes: members, etcd, etcdctl
-        torture   faults under load
-        seeds     many runs of the simulator; ops/test with all tests gives them one JVM of their own
-        slow      left out by ops/test without options
-        long      repeats others with more requests, clients or data: run before a release only,
-                  or when the class is named with -Dtest
-      The first property is for the phase `test`, the second for the tests of processes, which run
-      after the jar has been built, and only in ops/test.
-    -->
-    <excludedGroups>process,torture,long</excludedGroups>
-    <processes.excludedGroups>torture,slow,long</processes.excludedGroups>
-    <processes.forks>2</processes.forks>
-    <!--
-      More options for the JVMs that run tests. The optimizing compiler (C2) would take a third of
-      their processor time, so it compiles only what is very busy.
-    -->
-    <late.c2>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</late.c2>
-    <test.jvm>${late.c2}</test.jvm>
-    <seeds.skip>true</seeds.skip>
-    <processes.skip>true</processes.skip>
 
     <!--
       The packages of sampo-client and sampo-pekko, which run on the Java of the application. The two
       single classes cannot leave their packages, because released public methods throw, take or
-      return them (docs/compatibility.md).
+      return them (docs/reference/compatibility.md).
     -->
     <application.release>17</application.release>
-    <client.classes>sampo/api/ask/**,sampo/client/**,sampo/etcd/**,sampo/net/**,sampo/protocol/**,sampo/remoting/*,sampo/text/**,sampo/threads/**,sampo/tls/**,sampo/config/InvalidSettings.*,sampo/raft/WriteId.*</client.classes>
-    <!-- The classes of @Sampo that run in the JVM of an application's tests. -->
-    <junit.classes>sampo/junit/Sampo*,sampo/junit/Shared*,sampo/junit/TestMember.*,sampo/junit/Child*,sampo/junit/Jdks.*,sampo/junit/package-info.*</junit.classes>
+    <client.classes>sampo/api/ask/**,sampo/client/**,sampo/etcd/**,sampo/net/**,sampo/remoting/*,sampo/tls/**,sampo/util/**,sampo/config/InvalidSettings.*,sampo/raft/WriteId.*</client.classes>
     <pekko.classes>sampo/pekko/**</pekko.classes>
+    <client.protos>ask.proto,*/*.proto</client.protos>
+    <!-- What a module compiles, and has in its jar of sources; and what its Javadoc describes. -->
+    <module.classes>**/*.java</module.classes>
+    <module.documented>${module.classes}</module.documented>
+    <!-- Where Javadoc finds further sources: nowhere, as for the compiler. -->
+    <module.sourcepath>.</module.sourcepath>
 
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
@@ -80,6 +71,7 @@
     <pekko.management.version>1.1.1</pekko.management.version>
     <leveldbjni.version>1.8</leveldbjni.version>
     <leveldb.version>0.12</leveldb.version>
+    <!-- with 1.86.0, connections are still open a second after their last call in a graceful shutdown (GracefulShutdownTest) -->
     <grpc.version>1.85.1</grpc.version>
     <!-- the newest patch release of the line that grpc-netty brings -->
     <netty.version>4.2.21.Final</netty.version>
@@ -98,7 +90,8 @@
     <jagged.version>1.0.0</jagged.version>
     <jose.version>10.10</jose.version>
     <!-- the libraries of the web page; PageFiles names their files -->
-    <preact.version>10.28.0</preact.version>
+    <!-- preact 10.26.5 to 10.28.1 have CVE-2026-22028, and no later one is a WebJar -->
+    <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <jsdiff.version>5.1.0</jsdiff.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -124,488 +117,99 @@
     <errorprone.checks>-Xep:RemoveUnusedImports:WARN -Xep:WildcardImport:WARN -Xep:PackageLocation:WARN -Xep:ReturnsNullCollection:WARN -Xep:PatternMatchingInstanceof:WARN -Xep:StatementSwitchToExpressionSwitch:WARN -Xep:ClassName:WARN -Xep:NonFinalStaticField:WARN -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:EnumOrdinal:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ReferenceEquality:OFF -Xep:IdentityHashMapUsage:OFF -Xep:JavaLangClash:OFF -Xep:ClassInitializationDeadlock:OFF</errorprone.checks>
     <nullaway.marked>-XepOpt:NullAway:OnlyNullMarked=true</nullaway.marked>
     <nullaway.checks>-Xep:NullAway:ERROR ${nullaway.marked}</nullaway.checks>
+    <errorprone.main>-XepExcludedPaths:.*/generated-sources/.* ${errorprone.checks} ${nullaway.checks}</errorprone.main>
   </properties>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-bom_${scala.binary}</artifactId>
-        <version>${pekko.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-bom</artifactId>
-        <version>${grpc.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-bom</artifactId>
-        <version>${protobuf.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.junit</groupId>
-        <artifactId>junit-bom</artifactId>
-        <version>${junit.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-api</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jspecify</groupId>
-        <artifactId>jspecify</artifactId>
-        <version>${jspecify.version}</version>
-      </dependency>
-      <!-- the newest of the versions that guava, gRPC and Gson name -->
-      <dependency>
-        <groupId>com.google.errorprone</groupId>
-        <artifactId>error_prone_annotations</artifactId>
-        <version>2.52.0</version>
-      </dependency>
-      <!-- org.iq80.leveldb alone would pull grpc down to guava 21 -->
-      <dependency>
-        <groupId>com.google.guava</groupId>
-        <artifactId>guava</artifactId>
-        <version>${guava.version}</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
-  <dependencies>
-    <!-- actors -->
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-actor-typed_${scala.binary}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
-      <exclusions>
-        <!-- LMDB and its native access serve durable distributed data only, which is not used -->
-        <exclusion>
-          <groupId>org.lmdbjava</groupId>
-          <artifactId>lmdbjava</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-remote_${scala.binary}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-persistence-typed_${scala.binary}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-persistence-query_${scala.binary}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-slf4j_${scala.binary}</artifactId>
-    </dependency>
-
-    <!-- what sampo.pekko implements for applications, which bring it -->
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-discovery_${scala.binary}</artifactId>
-      <version>${pekko.discovery.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-management-cluster-bootstrap_${scala.binary}</artifactId>
-      <version>${pekko.management.version}</version>
-      <scope>provided</scope>
-    </dependency>
-
-    <!-- LevelDB: native, and in Java where there is no native library -->
-    <dependency>
-      <groupId>org.fusesource.leveldbjni</groupId>
-      <artifactId>leveldbjni-all</artifactId>
-      <version>${leveldbjni.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.iq80.leveldb</groupId>
-      <artifactId>leveldb</artifactId>
-      <version>${leveldb.version}</version>
-      <exclusions>
-        <!-- leveldbjni-all carries these org.iq80.leveldb classes; one copy on the class path -->
-        <exclusion>
-          <groupId>org.iq80.leveldb</groupId>
-          <artifactId>leveldb-api</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-
-    <!-- the wire -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-inprocess</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-      <version>${gson.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>preact</artifactId>
-      <version>${preact.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>uplot</artifactId>
-      <version>${uplot.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>diff</artifactId>
-      <version>${jsdiff.version}</version>
-    </dependency>
-    <!-- named here so that applications get this version, and not the one of org.iq80.leveldb -->
-    <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava</artifactId>
-    </dependency>
-
-    <!-- the rest of the house -->
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <version>${picocli.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-      <version>${hdrhistogram.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-core</artifactId>
-      <version>${prometheus.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-      <version>${prometheus.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.jctools</groupId>
-      <artifactId>jctools-core</artifactId>
-      <version>${jctools.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
-      <version>${caffeine.version}</version>
-    </dependency>
-    <!-- PEM files and self-signed certificates, which the JDK alone does neither read nor make -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-      <version>${bouncycastle.version}</version>
-    </dependency>
-    <!-- passwords and tokens -->
-    <dependency>
-      <groupId>at.favre.lib</groupId>
-      <artifactId>bcrypt</artifactId>
-      <version>${bcrypt.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.nimbusds</groupId>
-      <artifactId>nimbus-jose-jwt</artifactId>
-      <version>${jose.version}</version>
-    </dependency>
-    <!--
-      Backups in S3, with the JDK's HTTP client only; sts serves the roles of service accounts.
-      Optional, so that an application which embeds a member keeps its own version of the SDK.
-    -->
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-      <version>${aws.version}</version>
-      <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-      <version>${aws.version}</version>
-      <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-      <version>${aws.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <!-- encrypted backups, in the format of age -->
-    <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-framework</artifactId>
-      <version>${jagged.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-x25519</artifactId>
-      <version>${jagged.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-      <version>${snakeyaml.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <version>${logback.version}</version>
-      <!-- for the program; an application that embeds a member chooses how it logs -->
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-
-    <!-- the extension for tests of applications, which bring JUnit themselves -->
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
-
-    <!-- tests -->
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-persistence-testkit_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster-sharding-typed_${scala.binary}</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>org.lmdbjava</groupId>
-          <artifactId>lmdbjava</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <version>${assertj.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <version>${awaitility.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <version>${selenium.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-support</artifactId>
-      <version>${selenium.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
-      <version>${jqwik.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <version>${archunit.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <version>${jetcd.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- the examples of docs/pekko.md -->
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-      <version>${micrometer.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-api</artifactId>
-      <version>${opentelemetry.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- run by ops/build/Format.java, which sees the test class path -->
-    <dependency>
-      <groupId>com.google.googlejavaformat</groupId>
-      <artifactId>google-java-format</artifactId>
-      <version>${googlejavaformat.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- for ops/build/FastStart.java and ops/build/PublicClasses.java -->
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-      <version>${asm.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
-      <version>${japicmp.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <!-- for reports in XML -->
-        <exclusion>
-          <groupId>org.glassfish.jaxb</groupId>
-          <artifactId>jaxb-runtime</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>jakarta.xml.bind</groupId>
-          <artifactId>jakarta.xml.bind-api</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-  </dependencies>
-
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <excludes>
-          <exclude>sampo/version.properties</exclude>
-        </excludes>
-      </resource>
-      <resource>
-        <directory>src/main/resources</directory>
-        <includes>
-          <include>sampo/version.properties</include>
-        </includes>
-        <filtering>true</filtering>
-      </resource>
-    </resources>
     <pluginManagement>
       <plugins>
-        <!-- on the toolchain's JDK, as the formatter parses with the compiler it runs on -->
         <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <groupId>io.github.ascopes</groupId>
+          <artifactId>protobuf-maven-plugin</artifactId>
+          <version>3.10.3</version>
           <configuration>
-            <executable>java</executable>
-            <classpathScope>test</classpathScope>
-            <arguments>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-              <argument>--sun-misc-unsafe-memory-access=allow</argument>
-              <argument>-XX:TieredStopAtLevel=1</argument>
-              <argument>-classpath</argument>
-              <classpath/>
-              <argument>ops/build/Format.java</argument>
-            </arguments>
+            <protocVersion>${protobuf.version}</protocVersion>
+            <sourceDirectories>
+              <sourceDirectory>${project.basedir}/../../src/main/proto</sourceDirectory>
+            </sourceDirectories>
+            <ignoreProjectDependencies>true</ignoreProjectDependencies>
+            <binaryMavenPlugins>
+              <binaryMavenPlugin>
+                <groupId>io.grpc</groupId>
+                <artifactId>protoc-gen-grpc-java</artifactId>
+                <version>${grpc.version}</version>
+              </binaryMavenPlugin>
+            </binaryMavenPlugins>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>generate</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-resources-plugin</artifactId>
+          <version>3.3.1</version>
+          <configuration>
+            <propertiesEncoding>ISO-8859-1</propertiesEncoding>
+          </configuration>
+        </plugin>
+        <!-- A run of javac is over before the C2 compiler pays, also with Error Prone. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-compiler-plugin</artifactId>
+          <version>3.14.1</version>
+          <configuration>
+            <fork>true</fork>
+            <parameters>true</parameters>
+            <proc>none</proc>
+            <useIncrementalCompilation>true</useIncrementalCompilation>
+            <failOnWarning>true</failOnWarning>
+            <compilerArgs>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-Xlint:all</arg>
+              <!-- No sources there: javac would otherwise find those of the other modules. -->
+              <arg>-sourcepath</arg>
+              <arg>${project.basedir}</arg>
+            </compilerArgs>
+            <includes>${module.classes}</includes>
+          </configuration>
+        </plugin>
+        <!-- All tests belong to the module server. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-surefire-plugin</artifactId>
+          <version>3.5.6</version>
+          <executions>
+            <execution>
+              <id>default-test</id>
+              <phase>none</phase>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-jar-plugin</artifactId>
+          <version>3.4.2</version>
+          <configuration>
+            <archive>
+              <manifest>
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
+            </archive>
+          </configuration>
+        </plugin>
+        <!-- Only the server has an SBOM, but its goal runs in the reactor, where the other modules resolve. -->
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.1</version>
+          <configuration>
+            <skip>true</skip>
           </configuration>
         </plugin>
       </plugins>
@@ -628,585 +232,81 @@
           </execution>
         </executions>
       </plugin>
-
-      <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.3</version>
-        <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
-          <sourceDirectories>
-            <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
-          </sourceDirectories>
-          <outputDirectory>${generated.sources}</outputDirectory>
-          <failOnMissingSources>false</failOnMissingSources>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
-              <groupId>io.grpc</groupId>
-              <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc.version}</version>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>generate</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
+        <artifactId>maven-source-plugin</artifactId>
         <version>3.3.1</version>
         <configuration>
-          <propertiesEncoding>ISO-8859-1</propertiesEncoding>
-        </configuration>
-        <executions>
-          <execution>
-            <id>artifact-poms</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/artifacts</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>ops/build</directory>
-                  <includes>
-                    <include>sampo-bom.xml</include>
-                    <include>sampo-client.xml</include>
-                    <include>sampo-java.xml</include>
-                    <include>sampo-pekko.xml</include>
-                  </includes>
-                  <filtering>true</filtering>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-          <execution>
-            <id>client-sources</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/client-sources</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.build.sourceDirectory}</directory>
-                  <includes>${client.classes}</includes>
-                </resource>
-                <resource>
-                  <directory>${generated.sources}</directory>
-                  <includes>${client.classes}</includes>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!-- The documentation of what applications use. sampo-client has that of its own classes. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.12.0</version>
-        <executions>
-          <execution>
-            <id>documentation</id>
-            <phase>install</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <attach>false</attach>
-              <doclint>none</doclint>
-              <quiet>true</quiet>
-              <sourcepath>${project.build.sourceDirectory};${generated.sources}</sourcepath>
-              <sourceFileIncludes>
-                <sourceFileInclude>sampo/*.java</sourceFileInclude>
-                <sourceFileInclude>sampo/client/*.java</sourceFileInclude>
-                <sourceFileInclude>sampo/config/**/*.java</sourceFileInclude>
-                <sourceFileInclude>sampo/etcd/*.java</sourceFileInclude>
-                <sourceFileInclude>sampo/junit/*.java</sourceFileInclude>
-                <sourceFileInclude>sampo/pekko/**/*.java</sourceFileInclude>
-              </sourceFileIncludes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>client-documentation</id>
-            <phase>install</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <attach>false</attach>
-              <classifier>client-javadoc</classifier>
-              <doclint>none</doclint>
-              <quiet>true</quiet>
-              <use>false</use>
-              <additionalJOptions>-J-XX:TieredStopAtLevel=1</additionalJOptions>
-              <outputDirectory>${project.build.directory}/client-javadoc</outputDirectory>
-              <sourcepath>${project.build.directory}/client-sources</sourcepath>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!--
-        sampo-client: the classes that SampoClient needs, with a pom of its own. sampo-pekko: the
-        package sampo.pekko, which needs sampo-client. A test compares the lists of files with what the
-        classes refer to.
-      -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
-        <executions>
-          <execution>
-            <id>documentation</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${project.build.directory}/${project.build.finalName}-javadoc.jar</file>
-              <groupId>${project.groupId}</groupId>
-              <artifactId>${project.artifactId}</artifactId>
-              <version>${project.version}</version>
-              <packaging>jar</packaging>
-              <classifier>javadoc</classifier>
-              <generatePom>false</generatePom>
-            </configuration>
-          </execution>
-          <execution>
-            <id>bom</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${project.build.directory}/artifacts/sampo-bom.xml</file>
-              <pomFile>${project.build.directory}/artifacts/sampo-bom.xml</pomFile>
-              <packaging>pom</packaging>
-            </configuration>
-          </execution>
-          <execution>
-            <id>client</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${project.build.directory}/${project.build.finalName}-client.jar</file>
-              <sources>${project.build.directory}/${project.build.finalName}-client-sources.jar</sources>
-              <javadoc>${project.build.directory}/${project.build.finalName}-client-javadoc.jar</javadoc>
-              <pomFile>${project.build.directory}/artifacts/sampo-client.xml</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>java</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${project.build.directory}/${project.build.finalName}-java.jar</file>
-              <pomFile>${project.build.directory}/artifacts/sampo-java.xml</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>pekko</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${project.build.directory}/${project.build.finalName}-pekko.jar</file>
-              <sources>${project.build.directory}/${project.build.finalName}-pekko-sources.jar</sources>
-              <javadoc>${project.build.directory}/${project.build.finalName}-javadoc.jar</javadoc>
-              <pomFile>${project.build.directory}/artifacts/sampo-pekko.xml</pomFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!--
-        Generated code is compiled first and without lint; ours then sees it as classes. A run of
-        javac is over before the C2 compiler pays, also with Error Prone.
-      -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
-        <configuration>
-          <fork>true</fork>
-          <parameters>true</parameters>
-          <proc>none</proc>
-          <useIncrementalCompilation>true</useIncrementalCompilation>
-          <failOnWarning>true</failOnWarning>
-          <compilerArgs>
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-Xlint:all</arg>
-          </compilerArgs>
-        </configuration>
-        <executions>
-          <execution>
-            <id>generated</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration combine.self="override">
-              <release>${application.release}</release>
-              <fork>true</fork>
-              <parameters>true</parameters>
-              <proc>none</proc>
-              <compileSourceRoots>
-                <compileSourceRoot>${generated.sources}</compileSourceRoot>
-              </compileSourceRoots>
-              <showWarnings>false</showWarnings>
-              <failOnWarning>false</failOnWarning>
-              <compilerArgs>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-Xlint:none</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <!-- The classes of sampo-client, sampo-pekko and @Sampo. -->
-          <execution>
-            <id>applications</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <release>${application.release}</release>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
-              </compileSourceRoots>
-              <includes>${client.classes},${pekko.classes},${junit.classes}</includes>
-              <implicit>none</implicit>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
-              </compileSourceRoots>
-              <excludes>${client.classes},${pekko.classes},${junit.classes}</excludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.6</version>
-        <configuration>
-          <!-- Temporary files stay below target: the folder is one that Surefire makes for its own. -->
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm} -Djava.io.tmpdir=${project.build.directory}/surefire</argLine>
-          <trimStackTrace>true</trimStackTrace>
-        </configuration>
-        <executions>
-          <!-- The simulator needs the C2 compiler, and each further JVM would compile it again. -->
-          <execution>
-            <id>seeds</id>
-            <phase>test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skipTests>${seeds.skip}</skipTests>
-              <groups>seeds</groups>
-              <excludedGroups>long</excludedGroups>
-              <forkCount>1</forkCount>
-              <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC ${late.c2} -Djava.io.tmpdir=${project.build.directory}/surefire</argLine>
-            </configuration>
-          </execution>
-          <execution>
-            <id>processes</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skipTests>${processes.skip}</skipTests>
-              <groups>process,torture</groups>
-              <excludedGroups>${processes.excludedGroups}</excludedGroups>
-              <!-- Each JVM starts a cluster. The members need the processors more than the C2 compiler does. -->
-              <forkCount>${processes.forks}</forkCount>
-              <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.io.tmpdir=${project.build.directory}/surefire</argLine>
-              <systemPropertyVariables>
-                <process.classpath>${project.build.directory}/sampo.jar</process.classpath>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!-- Plain jars side by side, so that an AOT cache can be trained on them. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
-        <configuration>
-          <archive>
-            <manifest>
-              <mainClass>sampo.cli.Main</mainClass>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
-          </archive>
+          <includes>${module.classes}</includes>
+          <excludeResources>true</excludeResources>
         </configuration>
         <executions>
           <execution>
             <id>sources</id>
-            <phase>package</phase>
             <goals>
-              <goal>jar</goal>
+              <goal>jar-no-fork</goal>
             </goals>
-            <configuration>
-              <classifier>sources</classifier>
-              <classesDirectory>${project.build.sourceDirectory}</classesDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>client</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>client</classifier>
-              <includes>${client.classes},reference.conf,sampo-client.conf</includes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>client-sources</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>client-sources</classifier>
-              <classesDirectory>${project.build.directory}/client-sources</classesDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- sampo-java is only its dependencies. With a jar, it needs no type in a pom. -->
-            <id>java</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>java</classifier>
-              <includes>none</includes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>pekko</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>pekko</classifier>
-              <includes>${pekko.classes},sampo-pekko.conf</includes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>pekko-sources</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>pekko-sources</classifier>
-              <classesDirectory>${project.build.sourceDirectory}</classesDirectory>
-              <includes>
-                <include>sampo/pekko/**</include>
-              </includes>
-            </configuration>
           </execution>
         </executions>
       </plugin>
+      <!-- Javadoc is slow, so it runs only when the artifacts are installed, just before that. -->
       <plugin>
-        <!--
-          The program in one jar. A member that starts from the jars of its libraries spends a third
-          of its start in reading their manifests, which are long where they hold signatures.
-        -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.2</version>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.12.0</version>
+        <configuration>
+          <sourceFileIncludes>${module.documented}</sourceFileIncludes>
+          <detectOfflineLinks>false</detectOfflineLinks>
+          <doclint>none</doclint>
+          <quiet>true</quiet>
+          <use>false</use>
+          <additionalOptions>-sourcepath '${module.sourcepath}'</additionalOptions>
+          <additionalJOptions>-J-XX:TieredStopAtLevel=1</additionalJOptions>
+        </configuration>
         <executions>
           <execution>
-            <id>program</id>
-            <phase>package</phase>
+            <id>documentation</id>
+            <phase>install</phase>
             <goals>
-              <goal>shade</goal>
+              <goal>jar</goal>
             </goals>
-            <configuration>
-              <outputFile>${project.build.directory}/sampo.jar</outputFile>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                    <exclude>META-INF/*.EC</exclude>
-                    <exclude>META-INF/INDEX.LIST</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/proguard/**</exclude>
-                    <exclude>META-INF/versions/9/OSGI-INF/**</exclude>
-                    <exclude>**/module-info.class</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <!-- sources and test data -->
-                  <artifact>software.amazon.awssdk:*</artifact>
-                  <excludes>
-                    <exclude>**/VersionInfo.java*</exclude>
-                    <exclude>**/*TestCases.json</exclude>
-                    <exclude>META-INF/native-image/**</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <artifact>org.webjars.npm:*</artifact>
-                  <includes>
-                    <include>**/LICENSE</include>
-                    <include>**/dist/preact.min.umd.js</include>
-                    <include>**/hooks/dist/hooks.umd.js</include>
-                    <include>**/dist/uPlot.iife.min.js</include>
-                    <include>**/dist/uPlot.min.css</include>
-                    <include>**/dist/diff.min.js</include>
-                  </includes>
-                </filter>
-                <filter>
-                  <artifact>org.apache.pekko:pekko-protobuf-v3_${scala.binary}</artifact>
-                  <excludes>
-                    <exclude>google/protobuf/*.proto</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <manifestEntries>
-                    <Main-Class>sampo.cli.Main</Main-Class>
-                    <Implementation-Title>${project.name}</Implementation-Title>
-                    <Implementation-Version>${project.version}</Implementation-Version>
-                    <Multi-Release>true</Multi-Release>
-                  </manifestEntries>
-                </transformer>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>reference.conf</resource>
-                </transformer>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/io.netty.versions.properties</resource>
-                </transformer>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/LICENSE</resource>
-                </transformer>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/LICENSE.txt</resource>
-                </transformer>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>LICENSE</resource>
-                </transformer>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/NOTICE</resource>
-                </transformer>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/NOTICE.txt</resource>
-                </transformer>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>NOTICE</resource>
-                </transformer>
-              </transformers>
-            </configuration>
           </execution>
         </executions>
       </plugin>
-      <!-- Changes the jar of the Shade plugin, and so must stand after it. -->
+      <!-- At the end, so that a build whose tests fail publishes no module. -->
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>3.1.4</version>
+        <configuration>
+          <installAtEnd>true</installAtEnd>
+        </configuration>
         <executions>
           <execution>
-            <id>fast-start</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <arguments combine.self="override">
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>ops/build/FastStart.java</argument>
-                <argument>${project.build.directory}/sampo.jar</argument>
-              </arguments>
-            </configuration>
+            <id>default-install</id>
+            <phase>none</phase>
           </execution>
-          <!-- the first promise of docs/compatibility.md -->
           <execution>
-            <id>public-classes</id>
-            <phase>verify</phase>
+            <id>after-documentation</id>
+            <phase>install</phase>
             <goals>
-              <goal>exec</goal>
+              <goal>install</goal>
             </goals>
-            <configuration>
-              <arguments combine.self="override">
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>ops/build/PublicClasses.java</argument>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-              </arguments>
-            </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-deploy-plugin</artifactId>
+        <version>3.1.4</version>
+        <configuration>
+          <deployAtEnd>true</deployAtEnd>
+        </configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- A test class that is named runs, whatever its tags are. -->
-    <profile>
-      <id>named-test</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <excludedGroups>none</excludedGroups>
-      </properties>
-    </profile>
     <profile>
       <id>checked</id>
       <activation>
@@ -1215,148 +315,62 @@
         </property>
       </activation>
       <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.6.3</version>
-            <dependencies>
-              <dependency>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>extra-enforcer-rules</artifactId>
-                <version>1.10.0</version>
-              </dependency>
-            </dependencies>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>enforce</goal>
-                </goals>
-                <configuration>
-                  <rules>
-                    <requireUpperBoundDeps/>
-                    <banDuplicateClasses>
-                      <findAllDuplicates>true</findAllDuplicates>
-                      <scopes>
-                        <scope>compile</scope>
-                        <scope>runtime</scope>
-                      </scopes>
-                    </banDuplicateClasses>
-                  </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>format-check</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <arguments combine.children="append">
-                    <argument>--dry-run</argument>
-                    <argument>--set-exit-if-changed</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <proc>full</proc>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-              <compilerArgs combine.children="append">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-              </compilerArgs>
-            </configuration>
-            <executions>
-              <execution>
-                <id>applications</id>
-                <configuration>
-                  <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne ${errorprone.checks} ${nullaway.checks}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne ${errorprone.checks} ${nullaway.checks}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF ${nullaway.marked}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>format</id>
-      <activation>
-        <property>
-          <name>format</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>format</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <arguments combine.children="append">
-                    <argument>--replace</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <proc>full</proc>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                  <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+                </compilerArgs>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne ${errorprone.main}</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF ${nullaway.marked}</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
   </profiles>

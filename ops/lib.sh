@@ -117,11 +117,33 @@ read_memory() {
   done 2>/dev/null <"${1:-}/proc/self/cgroup" || true
 }
 
+# Sets millicores to the smallest CPU limit of the cgroups of this process, or to 0 if there is none. Starts no process.
+#
+#   read_cpu_limit [DIRECTORY THAT HAS proc AND sys]
+read_cpu_limit() {
+  local rest name path group quota period
+  millicores=0
+  while IFS=: read -r rest name path; do
+    [[ -z $name || ,$name, == *,cpu,* ]] || continue
+    path=${path%/}
+    while :; do
+      group=${1:-}/sys/fs/cgroup${name:+/cpu}$path quota='' period=''
+      read -r quota period <"$group/cpu.max" \
+        || { read -r quota <"$group/cpu.cfs_quota_us" && read -r period <"$group/cpu.cfs_period_us"; } || true
+      if [[ $quota/$period =~ ^[1-9][0-9]*/[1-9][0-9]*$ ]] && ((millicores == 0 || quota * 1000 / period < millicores)); then
+        millicores=$((quota * 1000 / period))
+      fi
+      [[ -n $path ]] || break
+      path=${path%/*}
+    done
+  done 2>/dev/null <"${1:-}/proc/self/cgroup" || true
+}
+
 # Sets heap to the largest heap of a member, unless SAMPO_HEAP does, and direct to its largest direct memory in MiB.
 #
 # The heap may take half of the memory, or of the member's share if SAMPO_LOCAL_MEMBERS run on this machine; the rest is
 # for buffers and the page cache. It stays below the size at which references need twice the memory. It has at least
-# 512 MiB if that leaves the 240 MiB that a member needs beside it, and a member cannot start with less than 64 MiB.
+# 512 MiB if that leaves the 240 MiB that a member needs beside it, and never less than the 96 MiB that a member needs.
 choose_heap() {
   local members=${SAMPO_LOCAL_MEMBERS:-1} share size=0
   [[ $members =~ ^[1-9][0-9]{0,3}$ ]] || die "SAMPO_LOCAL_MEMBERS is the number of members on this machine, not \"$members\""
@@ -130,7 +152,7 @@ choose_heap() {
   if [[ -z $heap ]]; then
     size=$((share / 2 > 28672 ? 28672 : share / 2 < 512 ? 512 : share / 2))
     if ((memory > 0 && memory - 240 < size)); then size=$((memory - 240)); fi
-    if ((size < 64)); then size=64; fi
+    if ((size < 96)); then size=96; fi
     heap=${size}m
   elif [[ $heap =~ ^([1-9][0-9]{0,8})([mMgG])$ ]]; then
     size=${BASH_REMATCH[1]}
@@ -140,11 +162,11 @@ choose_heap() {
   if ((direct < 256)); then direct=256; fi
 }
 
-# Whether the jar is missing or older than its sources.
+# Whether the jar is missing or older than its sources. A training sets keep_jar, because it is for one jar.
 needs_build() {
-  [[ -d $root/src ]] || return 1
+  [[ -d $root/src && -z ${keep_jar:-} ]] || return 1
   [[ -f $jar && -f $target/.built ]] || return 0
-  [[ -n $(find "$root/pom.xml" "$root/src/main" -newer "$target/.built" -print -quit) ]]
+  [[ -n $(find "$root/pom.xml" "$root"/modules/*/pom.xml "$root/src/main" -newer "$target/.built" -print -quit) ]]
 }
 
 # Builds the jar if necessary. A lock prevents two builds at the same time.
@@ -158,11 +180,11 @@ build_if_needed() {
   ) 9>"$target/.build-lock"
 }
 
-# Deletes the classes of a build with another pom.xml. Maven compiles in several steps, each of which first deletes what it
-# has written last time. So a class that has moved to an earlier step would be missing from the jar.
+# Deletes the classes of a build with another pom.xml, which assigns the packages to the modules. The compiler first deletes
+# what it has written last time. So a class that has moved from the server to the client would be missing from the jar.
 forget_other_builds() {
   ! cmp -s "$root/pom.xml" "$target/.built-pom" || return 0
-  rm -rf -- "$target/classes" "$target/test-classes" "$target/maven-status"
+  rm -rf -- "$target/classes" "$target/test-classes" "$target/maven-status" "$root"/modules/*/target
   mkdir -p "$target"
   cp -- "$root/pom.xml" "$target/.built-pom"
 }
@@ -198,13 +220,21 @@ build() {
 # Creates the AOT caches if there are none for this jar. They are optional and make starts faster. A lock prevents
 # two trainings at the same time.
 train_if_needed() {
-  [[ ${SAMPO_AOT:-on} == on && -d $root/src ]] || return 0
-  ! is_trained || return 0
+  await_training
+  needs_training || return 0
   (
     flock 9
-    is_trained || "$root/ops/dev/aot" || say "no AOT cache: members start more slowly"
+    is_trained || "$root/ops/dev/aot" || say "continuing without an AOT cache: members start more slowly. SAMPO_AOT=off skips the training"
   ) 9>"$target/.aot-lock"
 }
+
+# Waits for a training that is running, such as that of ops/cluster in the background.
+await_training() {
+  [[ -w $target/.aot-lock ]] || return 0
+  flock -n "$target/.aot-lock" true || { say "waiting for the training of the JVM" && flock "$target/.aot-lock" true; }
+}
+
+needs_training() { [[ ${SAMPO_AOT:-on} == on && -d $root/src ]] && ! is_trained; }
 
 is_trained() { [[ $target/sampo.aot -nt $jar && $target/sampo-client.aot -nt $jar ]]; }
 

@@ -25,8 +25,8 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /// Compares the public classes of a jar with those of each release, and fails if a program that
-/// uses them would not compile or run any more. The table in `docs/compatibility.md` says which
-/// classes are public.
+/// uses them would not compile or run any more. The table in `docs/reference/compatibility.md` says
+/// which classes are public.
 ///
 /// `mvn verify` passes the jar of this build. `--keep RELEASE JAR` keeps the classes of a new
 /// release, without their code, in the test resources.
@@ -98,7 +98,7 @@ final class PublicClasses {
   /// The public classes of a jar, without their code, as a jar.
   private static byte[] publicClasses(Path jar) throws IOException {
     var rows =
-        Files.readString(Path.of("docs", "compatibility.md"))
+        Files.readString(Path.of("docs", "reference", "compatibility.md"))
             .lines()
             .filter(line -> line.startsWith("| `"))
             .map(Row::of)

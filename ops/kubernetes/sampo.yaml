@@ -114,11 +114,11 @@ spec:
             requests: {cpu: 500m, memory: 1536Mi}
             limits: {memory: 1536Mi}
           startupProbe:
-            httpGet: {path: /livez, port: client}
+            httpGet: {path: "/livez?exclude=disk", port: client}
             periodSeconds: 5
             failureThreshold: 120
           livenessProbe:
-            httpGet: {path: /livez, port: client}
+            httpGet: {path: "/livez?exclude=disk", port: client}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 12

@@ -72,10 +72,17 @@ autoCompactionMode: "" # periodic or revision
 autoCompactionRetention: ""
 initialClusterToken: etcd-cluster-k8s
 logLevel: info
-# The largest heap of the JVM, such as 2g. Without it, the heap may grow to half of the memory limit (docs/sizing.md).
+# The largest heap of the JVM, such as 2g. Without it, the heap may grow to half of the memory limit (docs/guides/sizing.md).
 heap: ""
+# A member that is cut off, or whose disk hangs, sends its clients to the others (docs/guides/impaired.md).
+withdrawWhenImpaired: true
+# The healthy pod with the highest priority leads. By the numbers of the pods, such as [2, 1, 0]; the default is 1.
+leaderPriorities: []
+# Pods that are learners serve all requests.
+serveAsLearner: false
 
-# Any other setting of a member, as a variable: ETCD_QUOTA_BACKEND_BYTES for --quota-backend-bytes
+# Any other setting of a member, as a variable: ETCD_QUOTA_BACKEND_BYTES for --quota-backend-bytes. One of the
+# chart's variables is replaced.
 extraEnvVars: []
 extraEnvVarsCM: ""
 extraEnvVarsSecret: ""
@@ -106,6 +113,7 @@ containerSecurityContext:
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
   seccompProfile: {type: RuntimeDefault}
+# A member needs at least 250m and 256Mi, for a small store and a light load. A CPU limit delays requests.
 resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 1Gi}
@@ -144,6 +152,7 @@ sidecars: []
 podAnnotations: {}
 podLabels: {}
 podAffinityPreset: "" # soft or hard
+# For nodes. Different zones are preferred too, unless there are topologySpreadConstraints or a podAffinityPreset.
 podAntiAffinityPreset: soft
 nodeAffinityPreset: {type: "", key: "", values: []}
 affinity: {}
@@ -224,18 +233,47 @@ metrics:
     namespace: ""
     labels: {grafana_dashboard: "1"}
 
-# Backups and a continuous archive that the members write (docs/backups.md)
+# Backups and a continuous archive that the members write (docs/guides/backups.md)
 backups:
   url: "" # s3://bucket/prefix
   continuous: true
   # Variables for the members: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL
   existingSecret: ""
+  # The URL of a store other than Amazon's, in place of AWS_ENDPOINT_URL. The network policy opens its port.
+  endpoint: ""
+  # An empty value means the default of the flag --backup-interval, --backup-retention, --backup-keep and so on.
+  interval: "" # 6h
+  retention: "" # 48h
+  keep: ""
+  keepDaily: "" # 7
+  keepWeekly: "" # 4
+  delete: "" # false leaves retention to the bucket
+  # A public key of age, or a list of them, to which all files are encrypted. See recovery.identitySecret.
+  recipient: ""
+  # Encryption by the store: AES256, aws:kms or aws:kms:dsse, and the id of a key
+  sse: ""
+  sseKmsKey: ""
 
-# A new cluster begins with a backup of Sampo or etcd. It is read only if no pod has data.
+# The ways back from a disaster (docs/guides/disasters.md)
+recovery:
+  # If no pod has data, the newest state at backups.url is restored. Pods wait if it is uncertain or cannot be read.
+  automatic: true
+  # The secret whose key "identity" has the private keys of encrypted backups. It need not exist before a restore.
+  identitySecret: "" # NAME-identity, where NAME is that of the StatefulSet
+  # Another state than the newest, for the next restore only: a time ("2030-01-01T14:01:00Z") or a revision, and the id
+  # of a timeline, in quotes
+  restoreTo: ""
+  timeline: ""
+  # After the loss of most volumes: a pod with data and the id of its cluster, such as sampo-2@cdf818194e3a8c32
+  continueFrom: ""
+  # For a lost password: each pod that starts gives root the password of the secret.
+  resetRootPassword: false
+
+# A new cluster begins with a backup of Sampo or etcd from elsewhere. It is read only if no pod has data, and with
+# backups.url only once.
 startFromSnapshot:
   enabled: false
-  # The newest state at an s3:// URL, with the variables of backups.existingSecret. The URL must have the backups of one
-  # cluster only, so give the restored cluster a new backups.url, and afterwards set this to the same.
+  # An s3:// URL, which is read with the variables of backups.existingSecret
   url: ""
   # Or a file in a claim. All pods mount it, so on several nodes it must be ReadOnlyMany or ReadWriteMany. Otherwise
   # restore with replicaCount 1, then switch this off, then raise replicaCount.
@@ -277,3 +315,4 @@ pdb:
   create: true
   minAvailable: ""
   maxUnavailable: "" # 1, unless there is a minAvailable
+  unhealthyPodEvictionPolicy: "" # AlwaysAllow, so that a cluster without a quorum blocks no drain

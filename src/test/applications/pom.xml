@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Applications with the dependencies that docs/pekko.md describes, in several orders and versions, each as a team may
+  Applications with the dependencies that docs/guides/java.md describes, in several orders and versions, each as a team may
   have them. Those without sources run the same program. src/test/sh/samples runs them on JDK 17.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
@@ -27,7 +27,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <sampo.version>0.3.0-SNAPSHOT</sampo.version>
+    <sampo.version>0.4.0-SNAPSHOT</sampo.version>
   </properties>
 
   <build>
@@ -46,13 +46,21 @@
           <execution>
             <phase>verify</phase>
             <goals>
-              <goal>java</goal>
+              <goal>exec</goal>
             </goals>
           </execution>
         </executions>
+        <!-- A JVM for each: in Maven's, threads that outlive one application would fail in the log of the next. -->
         <configuration>
-          <mainClass>application.Application</mainClass>
+          <executable>${java.home}/bin/java</executable>
           <arguments>
+            <argument>-XX:TieredStopAtLevel=1</argument>
+            <argument>-XX:+UseSerialGC</argument>
+            <argument>-Dcontact.point=${contact.point}</argument>
+            <argument>-Dsampo.client.peer-secret-file=${sampo.client.peer-secret-file}</argument>
+            <argument>-classpath</argument>
+            <classpath/>
+            <argument>application.Application</argument>
             <argument>${project.artifactId}</argument>
             <argument>${contact.point}</argument>
             <argument>${endpoint}</argument>

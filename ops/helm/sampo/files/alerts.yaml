@@ -1,5 +1,6 @@
 # Alert rules for Prometheus. They select the jobs whose names contain etcd or sampo; the Helm chart selects its own pods
-# instead. etcd's own rules work beside them, and add alerts about latency.
+# instead. The members of one cluster are those with the same labels namespace and job. etcd's own rules work beside these,
+# and add alerts about latency.
 groups:
   - name: sampo
     rules:
@@ -8,13 +9,57 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          description: "Member {{ $labels.instance }} does not respond. Start it, or replace it: sampo doctor says how."
+          description: "Member {{ $labels.instance }} does not respond. Start it; sampo doctor tells more."
+      # A pod that is Pending or gone is no target, and so has no series up.
+      - alert: SampoMemberMissing
+        expr: >-
+          max by (namespace, job) (sampo_cluster_members{job=~".*(etcd|sampo).*"})
+          > count by (namespace, job) (up{job=~".*(etcd|sampo).*"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          description: "A member of {{ $labels.job }} is not scraped: its pod is Pending or gone, or it was added and never started."
+      - alert: SampoNoMembers
+        expr: absent(up{job=~".*(etcd|sampo).*"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          description: "No member is scraped: all pods are Pending or gone."
+      - alert: SampoPeerUnreachable
+        expr: >-
+          sampo_peer_connected{job=~".*(etcd|sampo).*"} == 0
+          and on (namespace, job, From) label_replace(etcd_server_id, "From", "$1", "server_id", "(.*)")
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          description: "Member {{ $labels.instance }} does not hear the member {{ $labels.From }}, which runs. Check the network and the peer secrets."
+      - alert: SampoDataLost
+        expr: sampo_lost_data{job=~".*(etcd|sampo).*"} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          description: "Member {{ $labels.instance }} has lost its data, and does not vote before all other members run. Run sampo doctor."
+      - alert: SampoMemberBehind
+        expr: >-
+          max by (namespace, job) (etcd_server_proposals_committed_total{job=~".*(etcd|sampo).*"})
+          - on (namespace, job) group_right etcd_server_proposals_applied_total > 10000
+          and on (namespace, job, instance) etcd_server_has_leader == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          description: "Member {{ $labels.instance }} lacks {{ $value }} entries. Its disk, CPU or network is too slow."
       - alert: SampoNoLeader
         expr: etcd_server_has_leader{job=~".*(etcd|sampo).*"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          description: "Member {{ $labels.instance }} has no leader, and serves no writes. Most members are down or cut off."
+          description: "Member {{ $labels.instance }} has no leader, and serves no writes. It is cut off, or most members are down. Run sampo doctor."
+      - alert: SampoMemberWithdrawn
+        expr: sampo_withdrawn{job=~".*(etcd|sampo).*"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          description: "Member {{ $labels.instance }} sends its clients to other members ({{ $labels.cause }}). Run sampo doctor."
       - alert: SampoQuotaLow
         expr: >-
           etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*(etcd|sampo).*"} / etcd_server_quota_backend_bytes > 0.9
@@ -28,12 +73,103 @@ groups:
         labels: {severity: critical}
         annotations:
           description: "The index of member {{ $labels.instance }} is almost full. Compact, or give the member more memory."
+      - alert: SampoNoSpace
+        expr: >-
+          count by (namespace, job)
+          (etcd_debugging_server_alarms{job=~".*(etcd|sampo).*"} and etcd_debugging_server_alarms{alarm_type="NOSPACE"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          description: "{{ $labels.job }} has the NOSPACE alarm, and rejects writes. Run sampo doctor."
+      - alert: SampoCorrupt
+        expr: >-
+          count by (namespace, job, server_id)
+          (etcd_debugging_server_alarms{job=~".*(etcd|sampo).*"} and etcd_debugging_server_alarms{alarm_type="CORRUPT"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          description: "{{ $labels.job }} has the CORRUPT alarm for the member {{ $labels.server_id }}. Run sampo doctor."
+      - alert: SampoEntryRejected
+        expr: increase(sampo_refused_entries_total{job=~".*(etcd|sampo).*"}[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          description: "Member {{ $labels.instance }} has rejected a log entry because of a bug. sampo endpoint status names it."
+      - alert: SampoDiskFull
+        expr: sampo_disk_free_bytes{job=~".*(etcd|sampo).*"} < sampo_disk_reserve_bytes
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          description: "The disk of member {{ $labels.instance }} is full, and it rejects writes. Free some space, or enlarge the volume."
+      - alert: SampoDiskLow
+        expr: >-
+          sampo_disk_free_bytes{job=~".*(etcd|sampo).*"} < 2 * sampo_disk_reserve_bytes
+          unless sampo_disk_free_bytes < sampo_disk_reserve_bytes
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          description: "The disk of member {{ $labels.instance }} is almost full. Free some space, or enlarge the volume."
+      - alert: SampoDiskStalls
+        expr: >-
+          sampo_disk_stalled{job=~".*(etcd|sampo).*"} == 1
+          or increase(sampo_disk_stalls_total{job=~".*(etcd|sampo).*"}[15m]) > 3
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          description: "The disk of member {{ $labels.instance }} stalls. Look at the disk, and at the log of the operating system."
+      - alert: SampoDiskSlow
+        expr: >-
+          histogram_quantile(0.99, sum by (namespace, job, instance, le)
+          (rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*(etcd|sampo).*"}[5m]))) > 0.128
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          description: "Member {{ $labels.instance }} needs {{ $value | humanizeDuration }} for a sync (p99). Give it a faster disk."
+      - alert: SampoClientMemoryLow
+        expr: sampo_client_memory_bytes{job=~".*(etcd|sampo).*"} / sampo_client_memory_limit_bytes > 0.75
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          description: "The clients of member {{ $labels.instance }} hold most of the memory that they may. sampo top names them."
       - alert: SampoBackupIsOld
         expr: sampo_backup_age_seconds{job=~".*(etcd|sampo).*"} > 2 * sampo_backup_interval_seconds
         for: 10m
         labels: {severity: warning}
         annotations:
           description: "Member {{ $labels.instance }} has not saved a backup for twice the interval. Its log has the reason."
+      - alert: SampoArchiveLags
+        expr: >-
+          sampo_archive_lag_seconds{job=~".*(etcd|sampo).*"} > 30
+          and on (namespace, job, instance) etcd_server_has_leader == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          description: "A restore from the archive of member {{ $labels.instance }} would lose {{ $value | humanizeDuration }}. Its log has the reason."
+      - alert: SampoBackupNotRestorable
+        expr: >-
+          sampo_backup_restorable{job=~".*(etcd|sampo).*"} == 0
+          and on (namespace, job, instance) etcd_server_has_leader == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          description: "The files of member {{ $labels.instance }} have a gap or no backup, and no new backup was saved. Its log has the reason."
+      - alert: SampoBackupDeletionFails
+        expr: sampo_backup_deletion_failing{job=~".*(etcd|sampo).*"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          description: "Member {{ $labels.instance }} cannot delete obsolete backups. Its log has the reason."
+      - alert: SampoSecondBackupWriter
+        expr: sampo_backup_second_writer{job=~".*(etcd|sampo).*"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          description: "Another process writes the backups of member {{ $labels.instance }}. Give it another --backup-dir."
+      - alert: SampoClusterEmptied
+        expr: max by (namespace, job) (sampo_backup_stranded_keys{job=~".*(etcd|sampo).*"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          description: "{{ $labels.job }} has started empty beside backups with {{ $value }} keys. Run sampo doctor."
       - alert: SampoCertificateExpires
         expr: >-
           sampo_client_certificate_expiry_seconds{job=~".*(etcd|sampo).*"} < 7 * 86400
@@ -41,4 +177,4 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          description: "A certificate of member {{ $labels.instance }} expires within a week. Replace its files."
+          description: "A certificate of member {{ $labels.instance }}, or its CA, expires within a week. Replace its files."

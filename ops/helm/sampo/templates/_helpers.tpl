@@ -15,7 +15,7 @@
 
 {{- define "sampo.selector" -}}
 app.kubernetes.io/name: {{ include "sampo.name" . }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
 app.kubernetes.io/component: member
 {{- end }}
 
@@ -31,7 +31,7 @@ labels:
   app.kubernetes.io/managed-by: {{ $.Release.Service }}
   app.kubernetes.io/name: {{ include "sampo.name" $ }}
   {{- if not .unselected }}
-  app.kubernetes.io/instance: {{ $.Release.Name }}
+  app.kubernetes.io/instance: {{ quote $.Release.Name }}
   {{- end }}
   {{- with merge (dict) (default (dict) .labels) $.Values.commonLabels }}
   {{- include "sampo.render" (list $ .) | nindent 2 }}
@@ -146,17 +146,26 @@ Arguments: the context and the value. */}}
 {{- else }}etcd-root-password{{ end }}
 {{- end }}
 
-{{- /* Pods near to or far from each other. Arguments: the context, and "soft" or "hard". */}}
+{{- /* Pods near to or far from each other. Arguments: the context, "soft" or "hard" for nodes, and whether zones are
+preferred too. */}}
 {{- define "sampo.podTerms" -}}
-{{- $ := index . 0 }}
-{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "sampo.selector" $ | fromYaml)) }}
+{{- $pods := dict "matchLabels" (include "sampo.selector" (index . 0) | fromYaml) }}
+{{- $node := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $pods }}
+{{- $preferred := list }}
 {{- if eq (index . 1) "hard" }}
 requiredDuringSchedulingIgnoredDuringExecution:
-  - {{ toJson $term }}
+  - {{ toJson $node }}
 {{- else }}
+{{- $preferred = append $preferred $node }}
+{{- end }}
+{{- if index . 2 }}
+{{- $preferred = append $preferred (dict "topologyKey" "topology.kubernetes.io/zone" "labelSelector" $pods) }}
+{{- end }}
+{{- with $preferred }}
 preferredDuringSchedulingIgnoredDuringExecution:
-  - weight: 100
-    podAffinityTerm: {{ toJson $term }}
+  {{- range . }}
+  - {weight: 100, podAffinityTerm: {{ toJson . }}}
+  {{- end }}
 {{- end }}
 {{- end }}
 
@@ -166,11 +175,11 @@ preferredDuringSchedulingIgnoredDuringExecution:
 {{- else }}
 {{- with .Values.podAffinityPreset }}
 podAffinity:
-  {{- include "sampo.podTerms" (list $ .) | nindent 2 }}
+  {{- include "sampo.podTerms" (list $ . false) | nindent 2 }}
 {{- end }}
 {{- with .Values.podAntiAffinityPreset }}
 podAntiAffinity:
-  {{- include "sampo.podTerms" (list $ .) | nindent 2 }}
+  {{- include "sampo.podTerms" (list $ . (not (or $.Values.topologySpreadConstraints $.Values.podAffinityPreset))) | nindent 2 }}
 {{- end }}
 {{- with .Values.nodeAffinityPreset }}
 {{- if .type }}
@@ -194,7 +203,7 @@ nodeAffinity:
 {{- if index . 2 }}
 {{- include "sampo.render" (list (index . 0) (index . 2)) }}
 {{- else if $settings.enabled }}
-httpGet: {path: {{ index . 3 }}, port: metrics}
+httpGet: {path: {{ index . 3 | quote }}, port: metrics}
 {{ toYaml (omit $settings "enabled") }}
 {{- end }}
 {{- end }}

@@ -57,6 +57,23 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "sampo.selector" $ | nindent 14 }}
+    {{- if or ($.Values.backups).url $.Values.startFromSnapshot.url }}
+    {{- $backups := default dict $.Values.backups }}
+    {{- $endpoint := $backups.endpoint }}
+    {{- if $backups.existingSecret }}
+    {{- $secret := lookup "v1" "Secret" $.Release.Namespace (include "sampo.render" (list $ $backups.existingSecret)) }}
+    {{- $endpoint = default (dig "data" "AWS_ENDPOINT_URL" "" $secret | b64dec | trim) $endpoint }}
+    {{- else }}
+    # The agent of EKS Pod Identity
+    - to: [{ipBlock: {cidr: 169.254.170.23/32}}, {ipBlock: {cidr: "fd00:ec2::23/128"}}]
+      ports: [{port: 80}]
+    {{- end }}
+    {{- with $endpoint }}
+    {{- $url := urlParse . }}
+    # The store of the backups
+    - ports: [{port: {{ regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (eq $url.scheme "http" | ternary 80 443) }}}]
+    {{- end }}
+    {{- end }}
     {{- with .extraEgress }}
     {{- include "sampo.render" (list $ .) | nindent 4 }}
     {{- end }}

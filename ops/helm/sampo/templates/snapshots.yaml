@@ -1,11 +1,14 @@
 {{- $name := include "sampo.fullname" . }}
+{{- /* The name of a CronJob has at most 52 characters. The hash keeps releases with a common prefix apart. */}}
+{{- $job := printf "%s-snapshotter" $name }}
+{{- if gt (len $job) 52 }}{{ $job = printf "%s-%s-snapshotter" (trunc 33 $name | trimAll "-.") (sha256sum $name | trunc 6) }}{{ end }}
 {{- $client := .Values.auth.client }}
 {{- with .Values.disasterRecovery }}
 {{- if .enabled }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  {{- include "sampo.metadata" (dict "context" $ "name" (printf "%s-snapshotter" $name)) | nindent 2 }}
+  {{- include "sampo.metadata" (dict "context" $ "name" $job) | nindent 2 }}
 spec:
   schedule: {{ .cronjob.schedule | quote }}
   concurrencyPolicy: Forbid
@@ -16,7 +19,7 @@ spec:
         metadata:
           labels:
             app.kubernetes.io/name: {{ include "sampo.name" $ }}
-            app.kubernetes.io/instance: {{ $.Release.Name }}
+            app.kubernetes.io/instance: {{ quote $.Release.Name }}
             app.kubernetes.io/component: snapshotter
             {{ $name }}-client: "true"
             {{- with .cronjob.podLabels }}
@@ -59,8 +62,6 @@ spec:
                   file=$FOLDER/db-$(date -u +%Y-%m-%d_%H-%M)
                   [[ ! -e $file ]] || file+=-$(date -u +%S)
                   for member in $MEMBERS; do
-                    # Root could log in at a member without a leader too, and would get a stale backup.
-                    [[ -z ${ETCDCTL_USER:-} ]] || sampo get health --endpoints="$member" >/dev/null || continue
                     sampo snapshot save "$file" --endpoints="$member" || continue
                     new=$(revision "$file")
                     ls -1 "$FOLDER"/db-* | sort -r | tail -n "+$((KEEP + 1))" | while read -r old; do

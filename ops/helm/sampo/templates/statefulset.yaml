@@ -19,6 +19,22 @@
 {{- if and $restore.url (not $restore.enabled) }}
 {{- fail "startFromSnapshot.url has no effect without startFromSnapshot.enabled=true: set that, or remove the url" }}
 {{- end }}
+{{- range $value := list "interval" "retention" "keep" "keepDaily" "keepWeekly" "recipient" "sse" "sseKmsKey" }}
+{{- if and (index (default dict $.Values.backups) $value) (not $.Values.backups.url) }}
+{{- fail (printf "backups.%s has no effect without backups.url" $value) }}
+{{- end }}
+{{- end }}
+{{- with .Values.recovery }}
+{{- if and (or .restoreTo .timeline .identitySecret) (not $restore.enabled) (not (include "sampo.restoresAutomatically" $)) }}
+{{- fail "recovery.restoreTo, timeline and identitySecret need backups.url with recovery.automatic, or startFromSnapshot" }}
+{{- end }}
+{{- if and .continueFrom (not (regexMatch (printf "^%s-[0-9]+@[0-9a-fA-F]{1,16}$" (regexQuoteMeta $name)) (toString .continueFrom))) }}
+{{- fail (printf "recovery.continueFrom is a pod and the hexadecimal id of its cluster, such as %s-2@cdf818194e3a8c32" $name) }}
+{{- end }}
+{{- if and .resetRootPassword (not (include "sampo.hasRoot" $)) }}
+{{- fail "recovery.resetRootPassword needs the new password: auth.rbac.create=true" }}
+{{- end }}
+{{- end }}
 {{- $restoresFile := and $restore.enabled (not $restore.url) }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -29,7 +45,12 @@ spec:
   serviceName: {{ $name }}-headless
   podManagementPolicy: {{ .Values.podManagementPolicy }}
   updateStrategy:
-    {{- toYaml .Values.updateStrategy | nindent 4 }}
+    {{- $strategy := deepCopy (default dict .Values.updateStrategy) }}
+    {{- if and (eq (toString $strategy.type) "RollingUpdate") (not $strategy.rollingUpdate) }}
+    {{- /* Without a partition, a pod that is deleted during a stalled update may come back with the old values. */}}
+    {{- $_ := set $strategy "rollingUpdate" (dict "partition" 0) }}
+    {{- end }}
+    {{- toYaml $strategy | nindent 4 }}
   selector:
     matchLabels:
       {{- include "sampo.selector" . | nindent 6 }}
@@ -90,79 +111,8 @@ spec:
             {{- include "sampo.render" (list $ .) | nindent 12 }}
           {{- end }}
           {{- include "sampo.securityContext" (list . .Values.containerSecurityContext) | nindent 10 }}
-          # A later variable of the same name counts, so extraEnvVars can change each of them.
           env:
-            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            - {name: ETCD_NAME, value: $(POD_NAME)}
-            - {name: ETCD_DATA_DIR, value: /var/lib/etcd/data}
-            - name: ETCD_LISTEN_CLIENT_URLS
-              value: {{ include "sampo.clientScheme" . }}://0.0.0.0:{{ .Values.containerPorts.client }}
-            - name: ETCD_ADVERTISE_CLIENT_URLS
-              value: {{ include "sampo.clientScheme" . }}://$(POD_NAME).{{ include "sampo.domain" . }}:{{ .Values.containerPorts.client }}
-            - name: ETCD_LISTEN_PEER_URLS
-              value: {{ include "sampo.peerScheme" . }}://0.0.0.0:{{ .Values.containerPorts.peer }}
-            - name: ETCD_INITIAL_ADVERTISE_PEER_URLS
-              value: {{ include "sampo.peerScheme" . }}://$(POD_NAME).{{ include "sampo.domain" . }}:{{ .Values.containerPorts.peer }}
-            - name: ETCD_LISTEN_METRICS_URLS
-              value: http://0.0.0.0:{{ .Values.containerPorts.metrics }}
-            # This pod bootstraps the cluster if no pod has data. Every other one adds itself, and removes itself when there
-            # are fewer replicas.
-            - name: ETCD_INITIAL_CLUSTER
-              value: {{ include "sampo.initialCluster" . }}
-            - {name: ETCD_INITIAL_CLUSTER_STATE, value: auto}
-            - {name: ETCD_INITIAL_CLUSTER_TOKEN, value: {{ include "sampo.quote" .Values.initialClusterToken }}}
-            - {name: ETCD_LEAVE_ON_SCALE_IN, value: "true"}
-            {{- if $restore.enabled }}
-            - {name: ETCD_INITIAL_SNAPSHOT, value: {{ default (printf "/snapshots/%v" $restore.snapshotFilename) $restore.url | quote }}}
-            {{- end }}
-            {{- with .Values.backups }}
-            {{- if .url }}
-            - {name: ETCD_BACKUP_DIR, value: {{ quote .url }}}
-            - {name: ETCD_BACKUP_CONTINUOUS, value: {{ quote .continuous }}}
-            {{- end }}
-            {{- end }}
-            - {name: ETCD_LOG_LEVEL, value: {{ .Values.image.debug | ternary "debug" .Values.logLevel }}}
-            {{- if $peerCertificates }}
-            - {name: ETCD_PEER_CERT_FILE, value: /certs/peer/{{ $peer.certFilename }}}
-            - {name: ETCD_PEER_KEY_FILE, value: /certs/peer/{{ $peer.certKeyFilename }}}
-            - {name: ETCD_PEER_TRUSTED_CA_FILE, value: /certs/peer/{{ default "ca.crt" $peer.caFilename }}}
-            - {name: ETCD_PEER_CLIENT_CERT_AUTH, value: "true"}
-            {{- else }}
-            - {name: ETCD_PEER_SECRET_FILE, value: /secrets/peer/peer-secret}
-            {{- end }}
-            {{- if $client.secureTransport }}
-            {{- if $client.existingSecret }}
-            - {name: ETCD_CERT_FILE, value: /certs/client/{{ $client.certFilename }}}
-            - {name: ETCD_KEY_FILE, value: /certs/client/{{ $client.certKeyFilename }}}
-            {{- if $client.enableAuthentication }}
-            - {name: ETCD_CLIENT_CERT_AUTH, value: "true"}
-            - {name: ETCD_TRUSTED_CA_FILE, value: /certs/client/{{ default "ca.crt" $client.caFilename }}}
-            {{- end }}
-            {{- else }}
-            - {name: ETCD_AUTO_TLS, value: "true"}
-            {{- end }}
-            {{- end }}
-            {{- if include "sampo.hasRoot" $ }}
-            - {name: ETCD_ROOT_PASSWORD_FILE, value: /secrets/root/{{ include "sampo.passwordKey" . }}}
-            {{- end }}
-            {{- with .Values.auth.token }}
-            {{- if $jwt }}
-            - name: ETCD_AUTH_TOKEN
-              value: jwt,priv-key=/secrets/token/{{ .privateKey.filename }},sign-method={{ .signMethod }},ttl={{ .ttl }}
-            {{- end }}
-            {{- end }}
-            {{- with .Values.autoCompactionMode }}
-            - {name: ETCD_AUTO_COMPACTION_MODE, value: {{ quote . }}}
-            {{- end }}
-            {{- with .Values.autoCompactionRetention }}
-            - {name: ETCD_AUTO_COMPACTION_RETENTION, value: {{ include "sampo.quote" . }}}
-            {{- end }}
-            {{- with .Values.heap }}
-            - {name: SAMPO_HEAP, value: {{ include "sampo.quote" . }}}
-            {{- end }}
-            {{- with .Values.extraEnvVars }}
-            {{- include "sampo.render" (list $ .) | nindent 12 }}
-            {{- end }}
+            {{- include "sampo.env" . | nindent 12 }}
           {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret (.Values.backups).existingSecret }}
           envFrom:
             {{- with (.Values.backups).existingSecret }}
@@ -179,11 +129,12 @@ spec:
             {{- range $port, $number := .Values.containerPorts }}
             - {name: {{ $port }}, containerPort: {{ $number }}}
             {{- end }}
-          {{- with include "sampo.probe" (list . .Values.startupProbe .Values.customStartupProbe "/livez") }}
+          {{- /* A restart does not help a member whose disk stalls, and shared storage stalls for all at once. */}}
+          {{- with include "sampo.probe" (list . .Values.startupProbe .Values.customStartupProbe "/livez?exclude=disk") }}
           startupProbe:
             {{- . | nindent 12 }}
           {{- end }}
-          {{- with include "sampo.probe" (list . .Values.livenessProbe .Values.customLivenessProbe "/livez") }}
+          {{- with include "sampo.probe" (list . .Values.livenessProbe .Values.customLivenessProbe "/livez?exclude=disk") }}
           livenessProbe:
             {{- . | nindent 12 }}
           {{- end }}
@@ -213,6 +164,9 @@ spec:
             {{- if $jwt }}
             - {name: token-key, mountPath: /secrets/token, readOnly: true}
             {{- end }}
+            {{- if include "sampo.identitySecret" . }}
+            - {name: backup-identity, mountPath: /secrets/identity, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- include "sampo.render" (list $ .) | nindent 12 }}
             {{- end }}
@@ -234,6 +188,9 @@ spec:
         {{- end }}
         {{- if $jwt }}
         - {name: token-key, secret: {secretName: {{ .Values.auth.token.privateKey.existingSecret }}, defaultMode: 0400}}
+        {{- end }}
+        {{- with include "sampo.identitySecret" . }}
+        - {name: backup-identity, secret: {secretName: {{ . }}, optional: true, defaultMode: 0400}}
         {{- end }}
         {{- if $restoresFile }}
         - {name: snapshot, persistentVolumeClaim: {claimName: {{ .Values.startFromSnapshot.existingClaim }}, readOnly: true}}

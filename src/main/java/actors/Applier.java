@@ -266,7 +266,7 @@ public final class Applier extends ExtensibleBehavior<Message> {
 
   private void apply(Batch batch, Entry entry) {
     switch (entry.kind()) {
-      case NO_OP -> {}
+      case NO_OP -> batch.recordEntry(entry.index(), entry.term(), Proposal.getDefaultInstance());
       case PROPOSAL -> applyTimed(batch, entry);
       case MEMBERSHIP -> {
         machine.applyMembership(batch, entry);
@@ -285,6 +285,7 @@ public final class Applier extends ExtensibleBehavior<Message> {
 
   private void applyTimed(Batch batch, Entry entry) {
     var proposal = parse(entry);
+    batch.recordEntry(entry.index(), entry.term(), proposal);
     listeners.replies().applying(proposal, entry.index(), batchBegan);
     long began = System.nanoTime();
     var answer = apply(batch, proposal);

@@ -69,7 +69,7 @@ final class Bootstrapping extends ExtensibleBehavior<Message> {
     this.hasLostData = hasLostJournal(raftContext, recovered);
     this.early = new ArrayList<>(early);
     this.silent = new HashSet<>(membership.peersOf(raftContext.self()));
-    this.askId = raftContext.dice().nextLong();
+    this.askId = raftContext.randomId();
   }
 
   /// @param recovered the journal, which has no term
@@ -104,6 +104,7 @@ final class Bootstrapping extends ExtensibleBehavior<Message> {
 
   private void publish(String what) {
     raftContext.listener().transition(raftContext.self(), RoleName.BOOTSTRAPPING, 0, what);
+    raftContext.listener().lostData(hasLostData);
     raftContext
         .listener()
         .status(

@@ -15,15 +15,13 @@ import sampo.raft.EntryId;
 import sampo.raft.MemberId;
 import sampo.raft.Parts;
 import sampo.raft.proposal.ProposalGate;
-import sampo.raft.proposal.ReadBatch;
 
 /// A member that follows the leader of the current term (paper §5.2).
 ///
 /// 1. It appends the leader's entries to its log, and acknowledges them once they are durable.
 /// 2. It applies entries up to the commit index that the leader tells.
 /// 3. It forwards the proposals of its own clients to the leader.
-/// 4. It asks the leader for a read index for the reads of its own clients, one request at a time;
-///    reads that arrive in the meantime go with the next request.
+/// 4. It asks the leader for a read index for the reads of its own clients ([FollowerReads]).
 /// 5. It grants at most one vote a term.
 ///
 /// While no leader is known, proposals and reads are held back.
@@ -32,15 +30,13 @@ import sampo.raft.proposal.ReadBatch;
 /// leader transfers leadership to this member.
 final class Follower extends Role {
 
-  /// A read-index request in flight, and the reads that wait for its answer.
-  private record PendingReadIndex(long readId, ReadBatch reads) {}
-
   private @Nullable MemberId leader;
-  private @Nullable PendingReadIndex readIndex;
+  private final FollowerReads reads;
   private final Parts<EntryId> parts = new Parts<>();
 
   private Follower(RaftState state) {
     super(state);
+    reads = new FollowerReads(state);
     state.cancelAllTimers();
   }
 
@@ -116,10 +112,7 @@ final class Follower extends Role {
 
   @Override
   void leave() {
-    if (readIndex != null) {
-      state.held().add(Raft.Read.again(readIndex.reads()));
-      readIndex = null;
-    }
+    reads.leave();
   }
 
   // -- messages of the leader
@@ -223,7 +216,7 @@ final class Follower extends Role {
     leader = from;
     state.announce(name(), "follows " + from);
     state.held().releaseProposals().forEach(this::onPropose);
-    state.held().releaseReads().forEach(this::onRead);
+    reads.addHeld(from);
   }
 
   private void secondLeader(MemberId known, MemberId other) {
@@ -266,7 +259,7 @@ final class Follower extends Role {
   }
 
   private Behavior<Message> campaignForTransfer() {
-    if (!state.mayStand()) {
+    if (!state.mayStand() || state.storeStalls()) {
       return this;
     }
     leave();
@@ -328,38 +321,21 @@ final class Follower extends Role {
   }
 
   private Behavior<Message> onRead(Raft.Read read) {
-    if (leader == null || readIndex != null) {
+    if (leader == null) {
       return hold(read);
     }
-    requestReadIndex(leader, read.source().get());
+    reads.add(read, leader);
     return this;
   }
 
-  /// Asks for a read index. Each request has an id of its own, because the answer to an earlier
-  /// request proves nothing about reads that began after it.
-  private void requestReadIndex(MemberId to, ReadBatch reads) {
-    if (reads.isEmpty()) {
-      return;
-    }
-    readIndex = new PendingReadIndex(state.freshId(), reads);
-    state.tell(to, new Raft.ReadIndex(state.self(), state.term(), readIndex.readId()));
-    state.start(FollowerTimer.READ_RETRY_TIMEOUT, state.settings().readRetryInterval());
-  }
-
   private Behavior<Message> onReadIndexReply(Raft.ReadIndexReply reply) {
-    if (readIndex == null || readIndex.readId() != reply.readId()) {
-      return this;
-    }
-    state.serveReadsAt(reply.index(), List.of(readIndex.reads()));
-    readIndex = null;
-    state.cancel(FollowerTimer.READ_RETRY_TIMEOUT);
-    state.held().releaseReads().forEach(this::onRead);
+    reads.onReply(reply);
     return this;
   }
 
   private Behavior<Message> onReadRetryTimeout() {
-    if (readIndex != null && leader != null) {
-      requestReadIndex(leader, readIndex.reads());
+    if (leader != null) {
+      reads.onTimeout(leader);
     }
     return this;
   }

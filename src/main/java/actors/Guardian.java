@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
+import sampo.backup.history.WallClock;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.MemberId;
@@ -167,7 +168,7 @@ public final class Guardian {
                   applier,
                   guardianContext.fetchSnapshot(),
                   identity.dice(),
-                  proposal -> ProposalGate.stamp(proposal, System.currentTimeMillis()),
+                  proposal -> ProposalGate.stamp(proposal, WallClock.SYSTEM.read()),
                   guardianContext.listeners().raft(),
                   identity.bootstrap()));
         });

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/// Stops [JournalStore] when a write takes too long.
+/// Stops [JournalStore] when a write takes longer than an operator has allowed.
 ///
 /// A timer of [JournalStore] itself would not help: an event-sourced actor does not receive its
 /// messages while it persists an event. The timeout of the plugin does not help either, because it

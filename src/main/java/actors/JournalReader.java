@@ -167,11 +167,17 @@ final class JournalReader {
         }
         case Replayed(JournalProtocol.RecoverySuccess _) -> onAllReplayed();
         case Replayed(JournalProtocol.ReplayMessagesFailure failure) ->
-            throw new JournalDamaged(
-                "event " + nextNumber + " cannot be read: " + IoFailure.text(failure.cause()),
-                failure.cause());
+            throw unreadable(failure.cause());
         case Replayed _, Deleted _ -> Behaviors.unhandled();
       };
+    }
+
+    /// A failure of the operating system says nothing about the files, which must then be kept.
+    private RuntimeException unreadable(Throwable cause) {
+      String what = "event " + nextNumber + " cannot be read: " + IoFailure.text(cause);
+      return JournalFailure.isLossOfLog(cause)
+          ? new JournalDamaged(what, cause)
+          : new IllegalStateException(what, cause);
     }
 
     private void take(JournalEvent event) {

@@ -160,7 +160,9 @@ public final class JournalStore
           }
           var store = new JournalStore(context, settings, applied, raft, listener);
           context.watch(store.reader);
-          context.watch(context.spawn(store.deadline.watch().unsafeCast(), "deadline"));
+          if (settings.writeTimeout().isPositive()) {
+            context.watch(context.spawn(store.deadline.watch().unsafeCast(), "deadline"));
+          }
           // The plugin stops when it cannot open its files. Without this watch, recovery would
           // only fail after its timeout.
           context.watch(Adapter.toTyped(JournalReader.plugin(context)));

@@ -86,7 +86,7 @@ final class Leader extends Role {
   @Override
   void leave() {
     reads.leave();
-    if (state.isDiskBehind()) {
+    if (state.isDiskBehind() || state.storeStalls()) {
       state.explain(ElectionCause.STALLED_DISK);
     }
   }
@@ -266,6 +266,7 @@ final class Leader extends Role {
     for (MemberId peer : replicator.peers()) {
       long commit = replicator.commitKnownTo(peer);
       state.tell(peer, new Raft.Heartbeat(state.self(), state.term(), commit, reads.round()));
+      transfer.noteHeartbeat(peer);
       if (heardSinceTick.contains(peer)) {
         replicator.repeatWhatMayBeLost(peer);
       }
@@ -282,6 +283,7 @@ final class Leader extends Role {
   private void hear(MemberId peer) {
     heardSinceQuorumCheck.add(peer);
     heardSinceTick.add(peer);
+    transfer.noteHeard(peer);
   }
 
   /// A leader without a quorum steps down, so that its clients try another member (thesis §6.2). So
@@ -296,7 +298,8 @@ final class Leader extends Role {
       state.explain(ElectionCause.LOST_QUORUM);
       return stepDown("lost touch with a quorum");
     }
-    if (stallDetector.lasts(replicator.quorumIndex(), state.log().lastIndex())) {
+    if (stallDetector.lasts(
+        replicator.quorumIndex(), state.log().lastIndex(), replicator.awaitedBytes())) {
       state.explain(ElectionCause.STANDSTILL);
       return stepDown(
           "a quorum answers, but has stored no entry for "
@@ -306,6 +309,7 @@ final class Leader extends Role {
     if (othersAreQuorum && state.isDiskBehind() && !transfer.isInProgress()) {
       transfer.begin(null);
     }
+    transfer.checkStore(othersAreQuorum);
     return this;
   }
 

@@ -23,7 +23,9 @@ import sampo.state.lease.LeaseQuestion;
 /// - *asked*: another member is the leader, and was sent the question.
 /// - *busy*: the leader answered that a proposal about this lease must be applied first.
 ///
-/// A question whose round fails, or that the leader does not answer, waits again until its timeout.
+/// A question whose round fails waits again until its timeout. A message without a response is sent
+/// again with the same id, so that a response to any of its copies counts, however long the link
+/// is.
 final class LeaseQuestions {
 
   /// The maximum number of questions in one message.
@@ -35,6 +37,8 @@ final class LeaseQuestions {
       LeaseQuestion question, CompletableFuture<LeaseAnswer> answer, long sinceNanos) {}
 
   /// The questions that were sent to another member, in one message.
+  ///
+  /// @param atNanos the time of the last attempt
   private record Asked(long askId, MemberId leader, List<Waiting> questions, long atNanos) {}
 
   /// Sends questions to the leader.
@@ -119,17 +123,25 @@ final class LeaseQuestions {
 
   // -- while another member is the leader
 
-  /// Sends the waiting questions to the leader, unless earlier ones have no answer yet.
+  /// Sends the waiting questions to the leader, unless earlier ones have no answer yet. Retries
+  /// those if it is time.
   void ask(MemberId leader, long nowNanos, Sender sender) {
-    if (asked != null || waiting.isEmpty()) {
-      return;
+    if (asked == null && !waiting.isEmpty()) {
+      List<Waiting> questions = new ArrayList<>();
+      while (!waiting.isEmpty() && questions.size() < MAX_ASKED) {
+        questions.add(waiting.removeFirst());
+      }
+      send(new Asked(askIds.getAsLong(), leader, questions, nowNanos), sender);
+    } else if (asked != null
+        && asked.leader().equals(leader)
+        && nowNanos - asked.atNanos() > limits.retryInterval().toNanos()) {
+      send(new Asked(asked.askId(), leader, asked.questions(), nowNanos), sender);
     }
-    List<Waiting> questions = new ArrayList<>();
-    while (!waiting.isEmpty() && questions.size() < MAX_ASKED) {
-      questions.add(waiting.removeFirst());
-    }
-    asked = new Asked(askIds.getAsLong(), leader, questions, nowNanos);
-    sender.send(asked.askId(), questions.stream().map(Waiting::question).toList());
+  }
+
+  private void send(Asked message, Sender sender) {
+    asked = message;
+    sender.send(message.askId(), message.questions().stream().map(Waiting::question).toList());
   }
 
   /// Completes the questions of the message `askId`. Ignores an answer that comes too late.
@@ -166,13 +178,13 @@ final class LeaseQuestions {
   // -- time
 
   /// Fails the questions that have waited too long. Lets questions wait again that were sent to an
-  /// earlier leader, or that the leader has not answered in time.
+  /// earlier leader, or together with one that fails.
   ///
   /// @param leader the leader now; null if none is known
   void tick(long nowNanos, @Nullable MemberId leader) {
     if (asked != null
         && (!asked.leader().equals(leader)
-            || nowNanos - asked.atNanos() > limits.retryInterval().toNanos())) {
+            || asked.questions().stream().anyMatch(one -> isOverdue(one, nowNanos)))) {
       takeBack();
     }
     wakeBusy();
@@ -180,13 +192,17 @@ final class LeaseQuestions {
     Iterator<Waiting> all = waiting.iterator();
     while (all.hasNext()) {
       Waiting one = all.next();
-      if (nowNanos - one.sinceNanos() > limits.requestTimeout().toNanos()) {
+      if (isOverdue(one, nowNanos)) {
         one.answer().completeExceptionally(error.exception());
       }
       if (one.answer().isDone()) {
         all.remove();
       }
     }
+  }
+
+  private boolean isOverdue(Waiting one, long nowNanos) {
+    return nowNanos - one.sinceNanos() > limits.requestTimeout().toNanos();
   }
 
   /// Fails all questions, whatever they wait for.

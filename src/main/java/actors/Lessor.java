@@ -55,8 +55,8 @@ public final class Lessor extends AbstractMatchingBehavior<Message> {
   /// The messages between members. Any of them may be lost: unanswered questions are sent again.
   public sealed interface Rpc extends Message, PeerMessage.Body {
 
-    /// The id of the [Questions], which the response repeats. A member never uses an id twice, not
-    /// even after a restart.
+    /// The id of the [Questions], which the response repeats. A member never uses an id for other
+    /// questions, not even after a restart.
     long askId();
   }
 

@@ -19,7 +19,7 @@ import sampo.raft.proposal.RequestId;
 ///
 /// The direction of a message is a type, so that a role names only the messages that it handles and
 /// ignores the other directions as a whole. A new message needs its record here, a case in the role
-/// that handles it, and a codec in `sampo.wire.RaftCodecs`.
+/// that handles it, and a codec in `sampo.remoting.wire.RaftCodecs`.
 public final class Raft {
 
   private Raft() {}
@@ -74,7 +74,7 @@ public final class Raft {
   /// @param leaderCommit the leader's commit index
   public record AppendEntries(
       MemberId from, long term, EntryId previous, List<Entry> entries, long leaderCommit)
-      implements FromLeader {}
+      implements FromLeader, PeerMessage.Bulk {}
 
   /// Replicates a part of an entry that is too large for one message. All parts of the entry, in
   /// order, count as one [AppendEntries] with this entry alone.
@@ -96,7 +96,7 @@ public final class Raft {
       int offset,
       int size,
       long leaderCommit)
-      implements FromLeader {}
+      implements FromLeader, PeerMessage.Bulk {}
 
   /// Keeps the receiver a follower, tells it the commit index, and confirms a round of reads. The
   /// reply waits for no disk, unlike the reply to AppendEntries.
@@ -158,7 +158,8 @@ public final class Raft {
   /// @param forwardId unique among the messages of the sender. The leader uses it to drop copies,
   ///   because proposals are not idempotent.
   public record ForwardProposals(
-      MemberId from, long term, long forwardId, List<ByteString> proposals) implements ToLeader {}
+      MemberId from, long term, long forwardId, List<ByteString> proposals)
+      implements ToLeader, PeerMessage.Bulk {}
 
   /// Brings the leader a part of a proposal that is too large for one message. All parts of the
   /// proposal count as one [ForwardProposals] with this proposal alone.
@@ -176,7 +177,7 @@ public final class Raft {
       ByteString part,
       int offset,
       int size)
-      implements ToLeader {}
+      implements ToLeader, PeerMessage.Bulk {}
 
   /// Asks the leader for an index at which the reads that wait at the sender are linearizable
   /// (thesis §6.4).
@@ -256,11 +257,16 @@ public final class Raft {
   /// The journal holds the log up to `last` durably.
   public record Written(EntryId last) implements Bookkeeping {}
 
-  /// The journal has waited for a write longer than `sampo.journal.stall-after`, or the disk has
-  /// completed that write.
+  /// A write has waited longer than `sampo.journal.stall-after`, or the disk has completed it.
   ///
-  /// @param lasts whether the journal still waits
-  public record DiskStall(boolean lasts) implements Bookkeeping {}
+  /// @param lasts whether the write still waits
+  public record DiskStall(DiskWriter writer, boolean lasts) implements Bookkeeping {
+
+    /// A stall of the journal.
+    public DiskStall(boolean lasts) {
+      this(DiskWriter.JOURNAL, lasts);
+    }
+  }
 
   /// The store has applied the log up to `index`.
   public record Applied(long index) implements Bookkeeping {}
@@ -321,7 +327,7 @@ public final class Raft {
 
   /// Asks the leader to transfer leadership (thesis §3.10).
   ///
-  /// @param target the voter that shall lead; null for the one whose log is longest
+  /// @param target the voter that shall lead; null for the responding one whose log is longest
   public record TransferLeadership(@Nullable MemberId target) implements ForLeader {}
 
   // -- timers
@@ -340,7 +346,7 @@ public final class Raft {
   public enum FollowerTimer implements Timer {
     /// No message of a leader arrived for the minimum election timeout.
     LEADER_SILENT,
-    /// The leader did not answer a ReadIndex in time.
+    /// The response to a ReadIndex takes long ([FollowerReads]).
     READ_RETRY_TIMEOUT
   }
 

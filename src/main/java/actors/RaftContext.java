@@ -31,6 +31,11 @@ public record RaftContext(
     Listener listener,
     Bootstrap bootstrap) {
 
+  /// An id that tells the responses to a request from those to an earlier process.
+  long randomId() {
+    return dice.nextLong();
+  }
+
   /// Keeps a member that has lost its data from taking part as if it were new ([Bootstrapping]).
   ///
   /// @param asksFirst whether a member without data asks the others first whether it is new
@@ -57,6 +62,9 @@ public record RaftContext(
 
     /// The status may have changed.
     void status(RaftStatus status);
+
+    /// Whether this member has lost its data, and may not vote yet. Called before each status.
+    default void lostData(boolean isLost) {}
 
     /// The log names other members, whether the change is committed or not.
     void members(Membership now);

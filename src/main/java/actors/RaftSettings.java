@@ -9,7 +9,7 @@ import java.time.Duration;
 /// @param electionTimeout the least time without a leader before an election; the real one is drawn
 ///   between once and twice of it (paper §5.2)
 /// @param firstElection when a member that starts stands for election, if it hears no leader
-/// @param readRetryInterval how long a follower waits for a read index before it asks anew
+/// @param readRetryInterval how long a follower waits for a read index before it asks again
 /// @param maxHoldBack how long entries that do not fill a message may wait for a peer to
 ///   acknowledge those before them; zero for not at all
 /// @param maxAppendBytes the entries of one AppendEntries, in bytes; one entry may be larger
@@ -89,6 +89,12 @@ public record RaftSettings(
   int idleHeartbeatIntervals() {
     long intervals = electionTimeout.toNanos() / heartbeatInterval.toNanos();
     return intervals >= 2 * IDLE_HEARTBEATS ? 2 : 1;
+  }
+
+  /// The size of the entries that may be in flight to one peer: enough to fill a long link, and
+  /// little of the memory of a peer that stores them slowly.
+  long maxInFlightBytes() {
+    return Math.max(4L * maxAppendBytes, Math.min(32L * maxAppendBytes, maxUncommittedBytes / 4));
   }
 
   /// How long a commit index may wait for the next entries ([CommitNotices]); zero for not at all.

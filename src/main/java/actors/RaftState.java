@@ -57,6 +57,7 @@ final class RaftState {
   private final UnappliedProposals unapplied;
 
   private boolean diskStalls;
+  private boolean storeStalls;
   private final HeldRequests held = new HeldRequests();
   private final SnapshotsInUse snapshots = new SnapshotsInUse();
 
@@ -128,10 +129,6 @@ final class RaftState {
 
   long lastApplied() {
     return feed.lastApplied();
-  }
-
-  long leaderChanges() {
-    return leaderChanges;
   }
 
   // -- term and vote
@@ -225,9 +222,18 @@ final class RaftState {
     applyCommitted();
   }
 
-  /// Notes whether the journal waits too long for the disk.
-  void noteStall(boolean lasts) {
-    diskStalls = lasts;
+  /// Notes whether the journal or the store waits too long for the disk.
+  void noteStall(Raft.DiskStall stall) {
+    switch (stall.writer()) {
+      case JOURNAL -> diskStalls = stall.lasts();
+      case STORE -> storeStalls = stall.lasts();
+    }
+  }
+
+  /// Whether the store stalls. The member still stands for election, because its log may be the
+  /// only one that can win, but it does not take the lead from a leader.
+  boolean storeStalls() {
+    return storeStalls;
   }
 
   /// Whether the disk stalls while other members commit entries without it, so that one of them
@@ -414,6 +420,7 @@ final class RaftState {
       lastMembership = log.membership();
       raftContext.listener().members(lastMembership);
     }
+    raftContext.listener().lostData(!mayVote());
     raftContext
         .listener()
         .status(

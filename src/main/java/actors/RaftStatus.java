@@ -13,7 +13,8 @@ import sampo.raft.MemberId;
 ///   member has the entry that adds it
 /// @param lacksSnapshot whether the store lacks entries that the log no longer has, so that the
 ///   member can serve no clients before it has a snapshot of another member's store
-/// @param diskStalls whether a write to the journal takes longer than `sampo.journal.stall-after`
+/// @param diskStalls whether a write takes longer than `sampo.journal.stall-after`. The Raft actor
+///   reports that of the journal, and [#withStall] adds that of the store
 public record RaftStatus(
     MemberId self,
     RoleName role,
@@ -32,20 +33,27 @@ public record RaftStatus(
   /// ([RaftOutbox]). It stays at or below the commit index.
   public RaftStatus withApplied(long index) {
     long applied = Math.min(index, commitIndex);
-    return applied <= lastApplied
-        ? this
-        : new RaftStatus(
-            self,
-            role,
-            term,
-            leader,
-            commitIndex,
-            applied,
-            lastIndex,
-            leaderChanges,
-            voters,
-            isMember,
-            lacksSnapshot,
-            diskStalls);
+    return applied <= lastApplied ? this : with(applied, diskStalls);
+  }
+
+  /// This status with a disk that stalls.
+  public RaftStatus withStall() {
+    return with(lastApplied, true);
+  }
+
+  private RaftStatus with(long applied, boolean stalls) {
+    return new RaftStatus(
+        self,
+        role,
+        term,
+        leader,
+        commitIndex,
+        applied,
+        lastIndex,
+        leaderChanges,
+        voters,
+        isMember,
+        lacksSnapshot,
+        stalls);
   }
 }

@@ -3,6 +3,7 @@ package actors;
 import actors.Raft.LeaderTimer;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
@@ -16,15 +17,28 @@ import sampo.raft.Replication;
 /// A peer gets the entries after its `nextIndex`. Entries that are no longer in memory are read
 /// from the journal first. A peer whose next entry was compacted is told to fetch a snapshot.
 /// Entries that do not fill a message wait for the acknowledgement of earlier ones, at most
-/// [RaftSettings#maxHoldBack], so that batches grow with the load.
+/// [RaftSettings#maxHoldBack], so that batches grow with the load. Where acknowledgements take
+/// longer and proposals are few, such a wait only adds latency, so it is tried only now and then.
 final class Replicator {
+
+  private static final int MAX_PROBE_BYTES = 4 << 10;
+  private static final int MAX_PARTS_IN_FLIGHT = 4;
+
+  /// A wait that gathers fewer entries was in vain: it has saved one message at most.
+  private static final int MIN_GATHERED = 3;
+
+  /// The number of entries that do not wait after a wait in vain.
+  static final int UNHELD_ENTRIES = 32;
 
   private final RaftState state;
   private final Replication replication;
   private final CommitNotices notices;
 
-  /// Whether entries are held back and the timer for them runs.
-  private boolean holdsBack;
+  /// The first entry that was held back while the timer for that runs; 0 while it does not.
+  private long heldFrom;
+
+  /// The last entry that does not wait, because a wait before it was in vain.
+  private long unheldUpTo;
 
   /// Starts with a probe of every peer at the end of the leader's log.
   Replicator(RaftState state, CommitNotices notices) {
@@ -80,9 +94,9 @@ final class Replicator {
             <= state.settings().maxAppendBytes();
   }
 
-  /// The other voter with the greatest `matchIndex`; null if there is none.
-  @Nullable MemberId furthest() {
-    return replication.furthest();
+  /// The other voter with the greatest `matchIndex` among some; null if there is none.
+  @Nullable MemberId furthest(Predicate<MemberId> among) {
+    return replication.furthest(among);
   }
 
   /// Whether a peer holds the whole log.
@@ -108,6 +122,23 @@ final class Replicator {
   /// The greatest index that a quorum holds durably.
   long quorumIndex() {
     return replication.quorumIndex(state.durableIndex());
+  }
+
+  /// The most bytes that a peer needs before a quorum can hold more: the next entry, or a message.
+  /// The size of entries that are only in the journal is not known.
+  long awaitedBytes() {
+    long next = quorumIndex() + 1;
+    long last = state.log().lastIndex();
+    long message = state.settings().maxAppendBytes();
+    boolean isProbing = next == 1;
+    if (next > last || isProbing) {
+      return 0;
+    } else if (!state.log().isInMemory(next)) {
+      return Math.max(message, state.settings().maxRequestBytes());
+    }
+    return Math.max(
+        state.log().bytesBetween(next, next),
+        Math.min(message, state.log().bytesBetween(next, last)));
   }
 
   /// The commit index that a peer may be told: at most the last index that it has acknowledged.
@@ -142,7 +173,7 @@ final class Replicator {
         return true;
       }
       if (maySaveMessages && isWorthWaiting(peer)) {
-        holdBack();
+        holdBack(peer);
         return sent;
       }
       long next = replication.of(peer).nextIndex();
@@ -184,30 +215,50 @@ final class Replicator {
   private boolean isWorthWaiting(MemberId peer) {
     Progress progress = replication.of(peer);
     return progress.isAwaited()
+        && (progress.nextIndex() > unheldUpTo || isWindowHalfFull(progress))
         && state.log().isInMemory(progress.nextIndex())
         && state.log().bytesBetween(progress.nextIndex(), state.log().lastIndex())
             < state.settings().maxAppendBytes();
   }
 
+  /// A message for each entry would fill the window of a very long link, and entries would then
+  /// wait for a round trip.
+  private static boolean isWindowHalfFull(Progress progress) {
+    return progress instanceof Progress.Replicating replicating && replicating.isHalfFull();
+  }
+
   /// Bounds the wait, because the acknowledgement may take long or be lost.
-  private void holdBack() {
-    if (!holdsBack) {
-      holdsBack = true;
+  private void holdBack(MemberId peer) {
+    if (heldFrom == 0) {
+      heldFrom = replication.of(peer).nextIndex();
       state.start(LeaderTimer.HOLD_BACK_TIMEOUT, state.settings().maxHoldBack());
     }
   }
 
   /// Sends the entries that were held back.
   void sendHeldBack() {
-    holdsBack = false;
+    long last = state.log().lastIndex();
+    if (last - heldFrom + 1 < MIN_GATHERED) {
+      unheldUpTo = last + UNHELD_ENTRIES;
+    }
+    heldFrom = 0;
     peers().forEach(peer -> replicate(peer, false));
   }
 
-  /// Sends entries. A large one is not sent as a probe: probes are repeated with each heartbeat,
-  /// and copies of a large entry would fill a slow network.
+  /// Sends entries. Large ones are not sent as a probe: probes are repeated with each heartbeat,
+  /// and the copies would fill a slow network.
   private void sendOrProbe(MemberId peer, List<Entry> entries) {
     boolean probes = replication.of(peer) instanceof Progress.Probing;
-    send(peer, probes && isTooLarge(entries) ? List.of() : entries);
+    boolean isLarge = isTooLarge(entries) || bytesOf(entries) > MAX_PROBE_BYTES;
+    send(peer, probes && isLarge ? List.of() : entries);
+  }
+
+  private static long bytesOf(List<Entry> entries) {
+    long bytes = 0;
+    for (Entry entry : entries) {
+      bytes += entry.data().size();
+    }
+    return bytes;
   }
 
   /// Whether the entries are a single one that is too large for a message.
@@ -219,9 +270,8 @@ final class Replicator {
   private void send(MemberId peer, List<Entry> entries) {
     long previous = replication.of(peer).nextIndex() - 1;
     var previousId = new EntryId(previous, state.log().termAt(previous));
-    int messages = 1;
     if (isTooLarge(entries)) {
-      messages = sendInParts(peer, previousId, entries.getFirst());
+      sendInParts(peer, previousId, entries.getFirst());
     } else {
       state.tell(
           peer,
@@ -229,14 +279,25 @@ final class Replicator {
               state.self(), state.term(), previousId, entries, state.commitIndex()));
     }
     notices.noteTold(peer, Math.min(state.commitIndex(), previous + entries.size()));
-    int sent = messages;
-    replication.update(peer, progress -> progress.sent(previous + entries.size(), sent));
+    int slots = slotsOf(entries);
+    replication.update(peer, progress -> progress.sent(previous + entries.size(), slots));
   }
 
-  /// @return the number of messages
-  private int sendInParts(MemberId peer, EntryId previous, Entry entry) {
-    var parts = Parts.of(entry.data(), state.settings().maxAppendBytes());
-    for (var part : parts) {
+  /// The share of the window that entries take: by their size, but more for the parts of a large
+  /// entry. A peer collects one entry at a time, and would complete none if the parts of many
+  /// arrived out of order.
+  private int slotsOf(List<Entry> entries) {
+    int all = Progress.Replicating.MAX_IN_FLIGHT;
+    long bytes = bytesOf(entries);
+    long slots =
+        isTooLarge(entries)
+            ? Math.ceilDiv(bytes, state.settings().maxAppendBytes()) * (all / MAX_PARTS_IN_FLIGHT)
+            : Math.ceilDiv(bytes * all, state.settings().maxInFlightBytes());
+    return Math.clamp(slots, 1, all);
+  }
+
+  private void sendInParts(MemberId peer, EntryId previous, Entry entry) {
+    for (var part : Parts.of(entry.data(), state.settings().maxAppendBytes())) {
       state.tell(
           peer,
           new Raft.AppendPart(
@@ -248,7 +309,6 @@ final class Replicator {
               entry.data().size(),
               state.commitIndex()));
     }
-    return parts.size();
   }
 
   void noteAccepted(Raft.AppendEntriesAccepted reply) {

@@ -195,7 +195,7 @@ abstract sealed class Role extends ExtensibleBehavior<Message>
   }
 
   final Behavior<Message> noteStall(Raft.DiskStall stall) {
-    state.noteStall(stall.lasts());
+    state.noteStall(stall);
     return this;
   }
 

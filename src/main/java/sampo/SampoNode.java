@@ -30,7 +30,7 @@ import sampo.node.Frontend;
 import sampo.node.PortCheck;
 import sampo.service.Kv;
 import sampo.service.Leases;
-import sampo.threads.Threads;
+import sampo.util.threads.Threads;
 
 /// One member of a Sampo cluster, running in this process.
 ///

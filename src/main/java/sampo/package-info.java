@@ -2,7 +2,7 @@
 ///
 /// To follow a write, read `sampo.service.Kv`, `sampo.service.request.RaftRequests`,
 /// `actors.Leader`, `actors.Applier` and `sampo.state.apply.StateMachine`, in this order.
-/// `docs/architecture.md` describes the system and lists its packages.
+/// `docs/internals/architecture.md` describes the system and lists its packages.
 @NullMarked
 package sampo;
 

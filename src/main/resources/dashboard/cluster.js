@@ -1,7 +1,8 @@
 // The view Cluster: the leader, the lag of each member, and the effect of one more failure.
 
-import { Bar, clock, count, duration, micros, Pending, plural, Section, size, Table, tags, view, zone } from "./lib.js";
-import { elections, reason, summary, withNames } from "./members.js";
+import { api, Bar, clock, count, duration, micros, Pending, plural, Section, size, Table, tags, usePolled, view,
+  zone } from "./lib.js";
+import { elections, lineup, reason, summary, withNames } from "./members.js";
 import { Chart, RATE, TIME } from "./chart.js";
 import { Figures } from "./figures.js";
 import { line, requests, useHistories, usual } from "./history.js";
@@ -36,7 +37,8 @@ function Answer({ members }) {
   const names = silent.map((m) => m.name || m.id).join(", ");
   const next = now.spare < 0
     ? `Clients cannot write: ${now.answering} of ${now.voters} voting members answer, and ${now.quorum} must. `
-      + `Start ${names} again.`
+      + `Start ${names} again, or connect this member to those that run.`
+    : !now.leader ? "Clients cannot write until a leader is elected."
     : now.spare === 0
       ? now.voters === 1
         ? "This is the only member. If it fails, clients wait until it runs again."
@@ -51,6 +53,13 @@ function Answer({ members }) {
       : "No member leads."),
     p(next),
     silent.length > 0 && now.spare >= 0 && p({ class: "problem" }, `${names} ${silent.length > 1 ? "do" : "does"} not answer.`));
+}
+
+// The critical findings of the view Health.
+function Critical({ members }) {
+  const found = usePolled(() => api("findings"), "findings", 10000, lineup(members)).data?.findings ?? [];
+  return found.filter((f) => f.severity === "critical").map((f, key) => p({ key, class: "problem", role: "alert" },
+    strong(f.member || "The cluster"), `: ${f.text} `, tags.a({ href: "#health" }, "All findings")));
 }
 
 export function Cluster({ polled, session }) {
@@ -79,6 +88,7 @@ export function Cluster({ polled, session }) {
   ];
   const troubles = members.flatMap((m) => (m.report?.errors ?? []).map((text) => `${m.name}: ${withNames(text, members)}`));
   return div(
+    session.monitor && view(Critical, { members }),
     view(Answer, { members }),
     view(Figures, { members, histories, session }),
     view(Transfers, { members }),

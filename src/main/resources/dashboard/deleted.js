@@ -11,7 +11,7 @@ const { a, button, details, div, form, input, li, p, span, summary, ul } =
 
 /** @param {{one: Deletion, onRestore: OnRestore}} props */
 function Entry({ one, onRestore }) {
-  const wish = { key: one.prefix, prefix: one.count > 1, to: String(one.revision - 1) };
+  const wish = { key: one.prefix, prefix: one.count > 1, to: String(one.revision), only: true };
   return li({ class: "deletion" },
     details(
       summary(span({ class: "key" }, keyOf(one.prefix) + (wish.prefix ? "…" : "")),

@@ -11,18 +11,17 @@ const { div, p, span, strong } = tags;
 
 const TONES = { critical: "bad", warning: "fair", info: "" };
 
-// A limit at which writes are rejected, with the growth of the last ten minutes and the seconds until it is reached.
-function limit(history, series, used, most, what) {
-  const points = (history?.series?.[series] ?? []).slice(-60);
-  const growth = points.length < 7 ? NaN : (points.at(-1) - points[0]) / ((points.length - 1) * history.stepSeconds);
+// A limit at which writes are rejected, with the steady growth and the seconds until it is reached.
+function limit(growths, series, used, most, what) {
+  const growth = growths?.[series] ?? NaN;
   const seconds = used >= most ? 0 : growth > 0 ? (most - used) / growth : Infinity;
   return { used, most, what, growth, share: used / most, seconds: seconds > 365 * 86400 ? Infinity : seconds };
 }
 
 // The limit that is reached first; without growth, the fuller one.
-function nearerLimit(history, store) {
-  const quota = limit(history, "bytesInUse", store.bytesInUse, store.quota, "");
-  const index = limit(history, "indexBytes", store.indexBytes, store.indexLimit ?? Infinity, " by the index of the keys");
+function nearerLimit(growths, store) {
+  const quota = limit(growths, "bytesInUse", store.bytesInUse, store.quota, "");
+  const index = limit(growths, "indexBytes", store.indexBytes, store.indexLimit ?? Infinity, " by the index of the keys");
   return (index.seconds === quota.seconds ? index.share > quota.share : index.seconds < quota.seconds) ? index : quota;
 }
 
@@ -30,7 +29,7 @@ function forecast({ growth, seconds }) {
   if (seconds === 0) return "It is full: writes that add data are rejected.";
   if (Number.isNaN(growth)) return "The member has not run long enough for a forecast.";
   return seconds === Infinity
-    ? "It does not grow now."
+    ? "It does not grow steadily now."
     : `At the growth of the last minutes (${size(growth * 3600)} an hour), it is full in ${duration(seconds)}.`;
 }
 
@@ -41,9 +40,9 @@ export function Health({ polled, session }) {
   const found = usePolled(() => members.length ? api("findings", { production: production || undefined }) : undefined,
     "findings " + production, 10000, lineup(members));
   const histories = useHistories(members).data?.all;
-  const history = histories?.find((one) => one.member.self)?.live;
+  const growths = usePolled(() => api("growth"), "growth", 10000).data;
   const store = self?.report;
-  const near = store && nearerLimit(history, store);
+  const near = store && nearerLimit(growths, store);
   const chart = (label, unit, series) => view(Chart, { label, unit, lines: histories.map((one) => line(one, series)) });
   return div(
     view(Section, { title: "Findings", note: tags.label({ class: "box" },
@@ -62,7 +61,7 @@ export function Health({ polled, session }) {
       p({ class: "big" }, strong(size(near.used)), ` of ${size(near.most)} are in use${near.what}`,
         span({ class: "note" }, ` ${(100 * near.share).toFixed(1)} %`)),
       view(Bar, { share: Math.min(1, near.share), tone: "long" }),
-      history && p(forecast(near)),
+      growths && p(forecast(near)),
       p({ class: "note" }, `Data: ${size(store.bytesInUse)} of ${size(store.quota)}. Files: ${size(store.bytesOnDisk)}. `
         + `The index of the keys needs ${size(store.indexBytes)} of memory`
         + (store.indexLimit ? `, and may take ${size(store.indexLimit)}.` : "."))),

@@ -38,7 +38,7 @@ export async function api(name, query = {}, body, timeout = PATIENCE) {
   const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== "");
   const url = `dashboard/api/${name}?${new URLSearchParams(given)}`;
   const headers = token && name !== "login" ? { Authorization: token } : {};
-  let response;
+  let response, text;
   try {
     response = await fetch(url, {
       method: body ? "POST" : "GET",
@@ -46,10 +46,12 @@ export async function api(name, query = {}, body, timeout = PATIENCE) {
       body: body && JSON.stringify(body),
       signal: AbortSignal.timeout(timeout),
     });
+    // A body that breaks off is no answer, whatever the status says.
+    text = await response.text();
   } catch (unreachable) {
     throw new Error("This member does not answer. The page goes on trying.");
   }
-  const answer = await response.json().catch(() => ({ error: response.statusText }));
+  const answer = await new Response(text).json().catch(() => ({ error: response.statusText }));
   if (response.ok) return answer;
   if (response.status === 401) login.needed();
   const failure = new Error(answer.error);

@@ -12,11 +12,6 @@
   </parent>
   <artifactId>oldest-libraries</artifactId>
 
-  <properties>
-    <!-- The thread that reads the output of the member ends only with the JVM. -->
-    <exec.cleanupDaemonThreads>false</exec.cleanupDaemonThreads>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <dependency>

@@ -69,6 +69,9 @@ type monitor struct {
 }
 
 func TestAlertsNameAFullStoreButNoGarbage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("writes more than 600 MB")
+	}
 	c := members.Start(t, 1, fmt.Sprintf("--quota-backend-bytes=%d", quotaBytes))
 	m := newMonitor(t, c)
 	m.overwrite()
@@ -77,20 +80,23 @@ func TestAlertsNameAFullStoreButNoGarbage(t *testing.T) {
 	m.fill()
 	// The size stays within some bytes of the quota, so the forecast is above or below it by chance.
 	m.undecided = append(m.undecided, "etcdExcessiveDatabaseGrowth")
-	m.expect("at the quota", long, "etcdDatabaseQuotaLowSpace", "SampoQuotaLow", "etcdHighNumberOfFailedGRPCRequests")
+	m.expect("at the quota", long, "etcdDatabaseQuotaLowSpace", "SampoQuotaLow", "SampoNoSpace",
+		"etcdHighNumberOfFailedGRPCRequests")
 }
 
 func TestAlertsNameMembersThatAreDown(t *testing.T) {
-	c := members.Start(t, 3, "--backup-dir="+t.TempDir())
+	c := members.Start(t, 3)
 	m := newMonitor(t, c)
 	m.expect("all members are up", long)
-	m.expectDashboard()
 	c.Members[0].Kill()
 	m.expect("a minority is down", long, "etcdMembersDown", "SampoMemberDown")
 	c.Members[1].Kill()
 	m.patience = 100 * time.Millisecond
 	m.expect("a majority is down", long, "etcdMembersDown", "etcdInsufficientMembers", "etcdNoLeader",
 		"etcdHighNumberOfFailedGRPCRequests", "SampoMemberDown", "SampoNoLeader")
+	if testing.Short() {
+		return
+	}
 	c.Members[0].Start(t)
 	c.Members[1].Start(t)
 	c.Members[0].AwaitServing(t)
@@ -142,6 +148,7 @@ func newMonitor(t *testing.T, cluster *members.Cluster) *monitor {
 		// They can be true on a busy machine.
 		undecided: []string{
 			"etcdGRPCRequestsSlow", "etcdMemberCommunicationSlow", "etcdHighFsyncDurations", "etcdHighCommitDurations",
+			"SampoDiskSlow", "SampoDiskStalls", "SampoDiskLow", "SampoPeerUnreachable",
 		},
 	}
 }

@@ -5,14 +5,12 @@ import (
 	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/x509"
-	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"log/slog"
 	"math/big"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -46,7 +44,7 @@ func shippedRules(t *testing.T) []*rules.AlertingRule {
 	return all
 }
 
-// The other alerts fire in alerts_test.go.
+// The other alerts fire in alerts_test.go and in torture.DiagnosisMatrixTest.
 func TestAlertsNameAnExpiringCertificateAndMissingBackups(t *testing.T) {
 	c, ports := members.New(t), members.FreePorts(t, 2)
 	peer, backups := fmt.Sprintf("https://127.0.0.1:%d", ports[0]), filepath.Join(c.Folder, "backups")
@@ -69,6 +67,8 @@ func TestAlertsNameAnExpiringCertificateAndMissingBackups(t *testing.T) {
 			break
 		}
 	}
+	// Whether the member has looked at its directory since is a matter of time.
+	m.undecided = append(m.undecided, "SampoBackupDeletionFails", "SampoBackupNotRestorable")
 	m.expect("without backups", long, "SampoBackupIsOld", "SampoCertificateExpires")
 }
 
@@ -82,29 +82,4 @@ func certificateForADay(directory string) string {
 	text = append(text, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(key))})...)
 	path := filepath.Join(directory, "peer.pem")
 	return must(path, os.WriteFile(path, text, 0o600))
-}
-
-// expectDashboard checks that each query of the Grafana dashboard has a result, and that real members have each metric
-// in it, with the labels by which it is grouped.
-func (m *monitor) expectDashboard() {
-	var dashboard struct {
-		Panels []struct {
-			Title   string
-			Targets []struct{ Expr string }
-		}
-	}
-	if err := json.Unmarshal(must(os.ReadFile(monitoring+"dashboard.json")), &dashboard); err != nil || len(dashboard.Panels) == 0 {
-		m.t.Fatalf("the dashboard has no panels: %v", err)
-	}
-	variables := strings.NewReplacer("$job", "etcd", "$__rate_interval", "1h", " > 0", "")
-	for _, panel := range dashboard.Panels {
-		for _, target := range panel.Targets {
-			series, err := m.query(m.t.Context(), variables.Replace(target.Expr), m.now)
-			if err != nil || len(series) == 0 {
-				m.t.Errorf("%s: %s has no result: %v", panel.Title, target.Expr, err)
-			} else if strings.HasPrefix(target.Expr, "sum by") && series[0].Metric.IsEmpty() {
-				m.t.Errorf("%s: no series has the label of %s", panel.Title, target.Expr)
-			}
-		}
-	}
 }

@@ -1,5 +1,5 @@
-// Command bench compares Sampo with etcd on large stores and beside heavy clients, and with another commit of its own.
-// ops/bench builds and runs it.
+// Command bench compares Sampo with etcd on large stores, beside heavy clients and on bad networks, and with another
+// commit of its own. ops/bench builds and runs it.
 //
 // It is written in Go so that the load comes from etcd's own client, and so that no JIT compiler of a load generator
 // competes with the members for the CPUs.
@@ -106,9 +106,10 @@ func rounded(number float64) string {
 func init() { runtime.LockOSThread() }
 
 func main() {
-	commands := map[string]func([]string){"large": large, "neighbours": neighbours, "against": against, "heavy": heavyProcess}
+	commands := map[string]func([]string){"large": large, "neighbours": neighbours, "sites": sites, "against": against,
+		"impaired": impaired, "heavy": heavyProcess}
 	if len(os.Args) < 2 || commands[os.Args[1]] == nil {
-		fail("usage: ops/bench --large|--neighbours|--against COMMIT [--help]")
+		fail("usage: ops/bench --large|--neighbours|--sites|--impaired|--against COMMIT [--help]")
 	}
 	commands[os.Args[1]](os.Args[2:])
 }

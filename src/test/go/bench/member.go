@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -23,6 +25,8 @@ type member struct {
 	name, dataDir string
 	endpoint      string
 	peerURL       string
+	listenPeerURL string   // if it differs from peerURL
+	wrapper       []string // a command that executes the program
 	flags         []string
 	process       *os.Process
 	exited        chan struct{}
@@ -66,10 +70,11 @@ func (m *member) start(state string, cluster ...*member) {
 	log, err := os.OpenFile(m.dataDir+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	check(err)
 	defer log.Close()
-	command := exec.Command(m.system.program, append([]string{"--name=" + m.name, "--data-dir=" + m.dataDir,
+	words := slices.Concat(m.wrapper, []string{m.system.program, "--name=" + m.name, "--data-dir=" + m.dataDir,
 		"--listen-client-urls=" + m.endpoint, "--advertise-client-urls=" + m.endpoint,
-		"--listen-peer-urls=" + m.peerURL, "--initial-advertise-peer-urls=" + m.peerURL,
-		"--initial-cluster-state=" + state, "--initial-cluster=" + initialCluster(cluster...)}, m.flags...)...)
+		"--listen-peer-urls=" + cmp.Or(m.listenPeerURL, m.peerURL), "--initial-advertise-peer-urls=" + m.peerURL,
+		"--initial-cluster-state=" + state, "--initial-cluster=" + initialCluster(cluster...)}, m.flags)
+	command := exec.Command(words[0], words[1:]...)
 	command.Stdout, command.Stderr = log, log
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	check(command.Start())

@@ -6,9 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -24,9 +26,9 @@ import (
 
 const (
 	workers = 4
-	// The operations of all workers before the leader is killed, and of each worker after it.
-	before = 100
-	after  = 50
+	// The operations of each worker before the leader is killed, and after it.
+	before = 20
+	after  = 30
 
 	operationTimeout = 15 * time.Second
 	checkTimeout     = time.Minute
@@ -77,75 +79,101 @@ func TestALostIncrementIsNotLinearizable(t *testing.T) {
 
 func TestEachPackageKeepsItsHistoryLinearizableWhileALeaderIsKilled(t *testing.T) {
 	c := members.Start(t, 3)
+	workloads := map[string]*workload{}
 	for name, open := range packages {
-		t.Run(name, func(t *testing.T) {
-			history := drive(t, c, func() counter { return open(t, c.Endpoints(), "counter/"+name) })
-			result := porcupine.CheckOperationsTimeout(model, history, checkTimeout)
-			if result != porcupine.Ok {
-				t.Fatalf("%d operations: linearizable: %s", len(history), result)
-			}
-		})
+		workloads[name] = newWorkload(func() counter { return open(t, c.Endpoints(), "counter/"+name) })
+	}
+	drive(t, c, slices.Collect(maps.Values(workloads))...)
+	for name, w := range workloads {
+		if result := porcupine.CheckOperationsTimeout(model, w.history, checkTimeout); result != porcupine.Ok {
+			t.Errorf("%s: %d operations: linearizable: %s", name, len(w.history), result)
+		}
 	}
 }
 
-// drive lets workers use counters for the same key, and kills the leader in the middle.
-func drive(t *testing.T, c *members.Cluster, open func() counter) []porcupine.Operation {
-	var (
-		began   = time.Now()
-		done    atomic.Int64
-		killed  atomic.Bool
-		lock    sync.Mutex
-		history []porcupine.Operation
-		all     sync.WaitGroup
-	)
-	for id := range workers {
-		counter := open()
-		all.Go(func() {
-			for i, rest := 0, after; rest > 0 && t.Context().Err() == nil; i++ {
-				increments := i%2 == 0
-				op := porcupine.Operation{ClientId: id, Input: increments, Call: time.Since(began).Nanoseconds()}
-				ctx, cancel := context.WithTimeout(t.Context(), operationTimeout)
-				use := counter.read
-				if increments {
-					use = counter.add
-				}
-				value, err := use(ctx)
-				cancel()
-				op.Return = time.Since(began).Nanoseconds()
-				if err != nil && !increments {
-					continue // A read without a result has no effect.
-				}
-				if err != nil {
-					op.Return = math.MaxInt64
-				}
-				op.Output = output{value, err != nil}
-				lock.Lock()
-				history = append(history, op)
-				lock.Unlock()
-				done.Add(1)
-				if killed.Load() {
-					rest--
-				}
-			}
-		})
+// A workload has one counter for each worker, all for the same key, and records what they return.
+type workload struct {
+	counters []counter
+	began    time.Time
+	lock     sync.Mutex
+	history  []porcupine.Operation
+}
+
+func newWorkload(open func() counter) *workload {
+	w := &workload{began: time.Now()}
+	for range workers {
+		w.counters = append(w.counters, open())
 	}
-	for done.Load() < before {
-		time.Sleep(10 * time.Millisecond)
+	return w
+}
+
+// operate lets a worker read or increment its counter, and reports whether that is part of the history.
+func (w *workload) operate(t *testing.T, id int, increments bool) bool {
+	op := porcupine.Operation{ClientId: id, Input: increments, Call: time.Since(w.began).Nanoseconds()}
+	ctx, cancel := context.WithTimeout(t.Context(), operationTimeout)
+	defer cancel()
+	use := w.counters[id].read
+	if increments {
+		use = w.counters[id].add
 	}
+	value, err := use(ctx)
+	op.Return = time.Since(w.began).Nanoseconds()
+	if err != nil && !increments {
+		return false // A read without a result has no effect.
+	}
+	if err != nil {
+		op.Return = math.MaxInt64
+	}
+	op.Output = output{value, err != nil}
+	w.lock.Lock()
+	defer w.lock.Unlock()
+	w.history = append(w.history, op)
+	return true
+}
+
+// drive runs all workloads at once, so that they share one restart, and kills the leader in the middle. The fast ones
+// wait for the others before that, and all have operations in flight when it happens.
+func drive(t *testing.T, c *members.Cluster, workloads ...*workload) {
+	var warm, resumed, all sync.WaitGroup
+	var killed atomic.Bool
+	for _, w := range workloads {
+		warm.Add(workers)
+		resumed.Add(workers)
+		for id := range workers {
+			all.Go(func() {
+				i := 0
+				run := func(count int) {
+					for ; count > 0 && t.Context().Err() == nil; i++ {
+						if w.operate(t, id, i%2 == 0) {
+							count--
+						}
+					}
+				}
+				run(before)
+				warm.Done()
+				warm.Wait()
+				resumed.Done()
+				for !killed.Load() && t.Context().Err() == nil {
+					run(1)
+				}
+				run(after)
+			})
+		}
+	}
+	resumed.Wait()
 	leader := c.Leader(t)
 	leader.Kill()
 	killed.Store(true)
 	all.Wait()
 	leader.Start(t)
 	leader.AwaitServing(t)
-	return history
 }
 
 func TestAMirrorGetsEachRevisionOnceAndASnapshotIsOneOfThem(t *testing.T) {
 	const key = "counter/mirror"
 	c := members.Start(t, 3)
 	updates := startMirror(t, c, key)
-	drive(t, c, func() counter { return packages["client"](t, c.Endpoints(), key) })
+	drive(t, c, newWorkload(func() counter { return packages["client"](t, c.Endpoints(), key) }))
 
 	file := filepath.Join(c.Folder, "snapshot.db")
 	saved := make(chan error, 1)

@@ -86,7 +86,8 @@ metrics:
   dashboard: {enabled: true}
   prometheusRule: {enabled: true, rules: [{alert: NoLeader, expr: etcd_server_has_leader == 0}]}
 startFromSnapshot: {enabled: true, existingClaim: old, snapshotFilename: db}
-backups: {url: "s3://bucket/prefix", existingSecret: aws}
+backups: {url: "s3://bucket/prefix", existingSecret: aws, endpoint: "http://store:9000", recipient: age1a}
+recovery: {identitySecret: identity, restoreTo: 5, resetRootPassword: true}
 disasterRecovery: {enabled: true, pvc: {subPath: etcd}}
 pdb: {minAvailable: 51%}
 `
@@ -272,6 +273,14 @@ func TestWrongValuesAreRefusedWithAReason(t *testing.T) {
 		"{auth: {token: {type: jwt}}}":                  "auth.token.privateKey.existingSecret",
 		"{startFromSnapshot: {enabled: true}}":          "existingClaim",
 		"{startFromSnapshot: {url: 's3://old/sampo'}}":  "startFromSnapshot.enabled",
+		"{backups: {interval: 1h}}":                     "backups.url",
+		"{backups: {recipient: AGE-SECRET-KEY-1}}":      "recipient",
+		"{backups: {url: 's3://b', interval: 6}}":       "interval",
+		"{backups: {url: 's3://b', retention: two}}":    "retention",
+		"{backups: {url: 's3://b', keep: 0}}":           "keep",
+		"{recovery: {restoreTo: 5}}":                    "backups.url",
+		"{recovery: {restoreTo: 10m}}":                  "restoreTo",
+		"{recovery: {continueFrom: my-sampo-2}}":        "my-sampo-2@",
 	} {
 		if _, err := render(t, values); err == nil || !strings.Contains(err.Error(), reason) {
 			t.Errorf("%s: the reason is not %q: %v", values, reason, err)
@@ -328,6 +337,16 @@ func TestValuesHaveTheEffectThatTheyHaveInBitnamisChart(t *testing.T) {
 	}
 }
 
+func TestPrioritiesNameThePods(t *testing.T) {
+	set := statefulSet(t, "{leaderPriorities: [2, 1, 0], serveAsLearner: true, withdrawWhenImpaired: false}")
+	for name, value := range map[string]string{"ETCD_LEADER_PRIORITY": "my-sampo-0=2,my-sampo-1=1,my-sampo-2=0",
+		"ETCD_SERVE_AS_LEARNER": "true", "ETCD_WITHDRAW_WHEN_IMPAIRED": "false"} {
+		if !slices.Contains(set.Spec.Template.Spec.Containers[0].Env, core.EnvVar{Name: name, Value: value}) {
+			t.Errorf("%s is not %s", name, value)
+		}
+	}
+}
+
 func TestTheAlertsSelectThePodsOfTheRelease(t *testing.T) {
 	objects, err := render(t, everything)
 	if err != nil {
@@ -364,7 +383,6 @@ func TestAMemberStartsWithTheSettingsOfTheChart(t *testing.T) {
 			}
 		}
 	}
-	password, _ := os.ReadFile(filepath.Join(place, "etcd-root-password"))
 
 	here := strings.NewReplacer("$(POD_NAME)", "my-sampo-0", "/var/lib/etcd", place, "/secrets/root", place, "/secrets/peer", place)
 	process := exec.Command("../../../../ops/container/etcd")
@@ -403,7 +421,9 @@ func TestAMemberStartsWithTheSettingsOfTheChart(t *testing.T) {
 			t.Fatalf("the member does not ask for a user; its log:\n%s", written)
 		}
 	}
-	if output, err := sampo("put", "key", "value", "--user=root:"+string(password)); err != nil {
+	admin := exec.Command("../../../../ops/container/admin", "put", "key", "value", "--command-timeout=1m", "--dial-timeout=1m")
+	admin.Env = process.Env
+	if output, err := admin.CombinedOutput(); err != nil {
 		t.Errorf("root cannot write: %s", output)
 	}
 	if err := process.Process.Signal(syscall.SIGTERM); err != nil {

@@ -3,23 +3,18 @@
 package kubernetes
 
 import (
-	"os"
+	"context"
 	"testing"
+	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
 func TestOperations(t *testing.T) {
-	chart := os.Getenv("SAMPO_CHART")
-	if chart == "" {
-		t.Fatal("src/test/sh/kubernetes runs this test")
-	}
-	r := &release{t: t, chart: chart}
-	t.Cleanup(r.describeFailure)
+	r := newRelease(t, "SAMPO_CHART")
+	chart := r.chart
 	r.step("install", 3, func() { r.helm("install") })
-	r.step("delete the first pod", 3, func() { r.kubectl("delete", "pod", "sampo-0") })
-	r.step("scale to 1 by Helm", 1, func() { r.helm("upgrade", "replicaCount=1") })
-	r.step("scale to 3 by Helm", 3, func() { r.helm("upgrade", "replicaCount=3") })
 	r.step("lose the volume of the first pod", 3, func() {
 		r.kubectl("delete", "pvc", "data-sampo-0", "--wait=false")
 		r.kubectl("delete", "pod", "sampo-0")
@@ -27,23 +22,37 @@ func TestOperations(t *testing.T) {
 	if testing.Short() {
 		return
 	}
+	r.step("delete the first pod", 3, func() { r.kubectl("delete", "pod", "sampo-0") })
+	r.step("scale to 1 by Helm", 1, func() { r.helm("upgrade", "replicaCount=1") })
+	r.step("scale to 3 by Helm", 3, func() { r.helm("upgrade", "replicaCount=3") })
 	r.step("scale to 4 by kubectl, and upgrade", 4, func() {
 		r.kubectl("scale", "statefulset", "sampo", "--replicas=4")
-		r.helm("upgrade", "disasterRecovery.enabled=true")
+		r.helm("upgrade", "disasterRecovery.enabled=true", "leaderPriorities={0,2,1}", "serveAsLearner=true")
 	})
 	r.step("scale to 3 by kubectl", 3, func() { r.kubectl("scale", "statefulset", "sampo", "--replicas=3") })
+	require.EventuallyWithT(t, func(c *assert.CollectT) { requireLeads(r, c, 1) }, stepTimeout, time.Second)
 	r.step("uninstall and install", 3, func() {
 		r.uninstall()
 		r.helm("install", "disasterRecovery.enabled=true")
 	})
 	r.step("lose all volumes, and restore", 3, func() { restore(r) })
 
-	r.uninstall()
-	r.kubectl("delete", "pvc,secret", "--all")
-	r = &release{t: t, chart: os.Getenv("SAMPO_RELEASED_CHART")}
+	r.stopWriter()
+	r = newRelease(t, "SAMPO_RELEASED_CHART")
 	r.step("install the released chart", 3, func() { r.helm("install") })
 	r.chart = chart
 	r.step("upgrade from the released chart, and scale to 1 at once", 1, func() { r.helm("upgrade", "replicaCount=1") })
+}
+
+func requireLeads(r *release, c *assert.CollectT, pod int) {
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	defer cancel()
+	client, err := r.connect(ctx, podHost(pod), "root")
+	require.NoError(c, err)
+	defer client.Close()
+	status, err := client.Status(ctx, client.Endpoints()[0])
+	require.NoError(c, err)
+	require.Equal(c, status.Header.MemberId, status.Leader)
 }
 
 func restore(r *release) {

@@ -2,6 +2,7 @@ package kubernetes
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/base64"
 	"fmt"
 	"os"
@@ -27,12 +28,25 @@ type release struct {
 	t         *testing.T
 	chart     string
 	password  string
+	tls       *tls.Config // nil without TLS
 	clusterID uint64
 	stop      func()
 
 	lock         sync.Mutex
 	acknowledged []string
 	anonymous    int // writes that succeeded without a user
+}
+
+// newRelease removes what an earlier release has left. The variable names the chart.
+func newRelease(t *testing.T, variable string) *release {
+	r := &release{t: t, chart: os.Getenv(variable)}
+	require.NotEmpty(t, r.chart, "src/test/sh/kubernetes runs this test")
+	t.Cleanup(r.describeFailure)
+	if r.run("helm", "list", "--short") != "" {
+		r.uninstall()
+		r.kubectl("delete", "pvc,secret", "--all")
+	}
+	return r
 }
 
 func (r *release) run(program string, arguments ...string) string {
@@ -96,6 +110,7 @@ func (r *release) step(name string, pods int, action func()) {
 
 func (r *release) connect(ctx context.Context, host, user string) (*clientv3.Client, error) {
 	config := members.Config(host + ":2379")
+	config.TLS = r.tls
 	if config.Context = ctx; user != "" {
 		config.Username, config.Password = user, r.password
 	}

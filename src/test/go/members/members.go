@@ -1,4 +1,5 @@
-// Package members starts members as processes, for tests.
+// Package members starts members as processes, for the tests that need libraries for Go. They cannot call the fixture
+// in src/test/java/process/fixture, which lives in the JVM of a test. They run ops/bin/etcd, as users of Go do.
 package members
 
 import (
@@ -112,16 +113,33 @@ func (c *Cluster) Member(name string, peerPort, clientPort int, initialCluster s
 // DataDir returns the value of --data-dir.
 func (m *Member) DataDir() string { return filepath.Join(m.folder, m.Name) }
 
-// FreePorts returns ports that were free a moment ago.
+// The blocks of process.fixture.Ports. They are below the ports of outgoing connections, so that a port stays free
+// while its member is down.
+const firstBlock, blockSize, blocks = 10_000, 500, 40
+
+// The listeners at the first ports of the blocks that this process has reserved, and the last port that it has tried.
+var (
+	reservations []net.Listener
+	lastPort     = firstBlock - 1
+)
+
+// FreePorts returns ports that no other test gets.
 func FreePorts(t *testing.T, count int) []int {
 	var ports []int
-	for range count {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
+	for len(ports) < count {
+		if lastPort++; lastPort == firstBlock+blocks*blockSize {
+			t.Fatal("all blocks of ports are in use")
 		}
-		defer listener.Close()
-		ports = append(ports, listener.Addr().(*net.TCPAddr).Port)
+		listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", lastPort))
+		switch isFirst := lastPort%blockSize == 0; {
+		case isFirst && err != nil:
+			lastPort += blockSize - 1 // Another process has this block.
+		case isFirst:
+			reservations = append(reservations, listener)
+		case err == nil:
+			_ = listener.Close()
+			ports = append(ports, lastPort)
+		}
 	}
 	return ports
 }

@@ -34,16 +34,21 @@ var traffics = []struct {
 }
 
 // TestGuaranteesHoldUnderFaults is one run: a new cluster, and faults in a random order, each followed by writes.
+// With -short it has two of them.
 func TestGuaranteesHoldUnderFaults(t *testing.T) {
 	kind := traffics[0]
 	if *anyTraffic {
 		kind = traffics[rand.IntN(len(traffics))]
 	}
+	count := *faultsOfRun
+	if testing.Short() {
+		count = min(count, 2)
+	}
 	c := startCluster(t, 3)
 	var injected []string
 	recorded := record(t, kind.Traffic, c.Endpoints(), withCompactions, func() {
 		c.awaitWrites(t)
-		for _, i := range rand.Perm(len(faults))[:*faultsOfRun] {
+		for _, i := range rand.Perm(len(faults))[:count] {
 			t.Logf("fault: %s", faults[i].name)
 			injected = append(injected, faults[i].name)
 			faults[i].inject(t, c)

@@ -163,20 +163,48 @@ final class FollowerClientsTest {
     assertThat(member.applier()).isEmpty();
   }
 
+  /// On a slow link, every response comes after the retry.
   @Test
-  void asksAnewUnderAnotherNumberWhenNoAnswerComes() {
+  void aResponseStillServesAfterItsRequestWasRetried() {
     hearLeader(B, 1);
     member.tell(TestReads.read("x"));
-    var lost = question();
+    var slow = question();
+
+    member.fire(FollowerTimer.READ_RETRY_TIMEOUT);
+    member.fire(FollowerTimer.READ_RETRY_TIMEOUT);
+
+    assertThat(question()).isEqualTo(slow);
+    member.tell(new Raft.ReadIndexReply(B, 1, slow.readId(), 3));
+    assertThat(member.applier()).containsExactly(TestReads.servedAt(3, "x"));
+  }
+
+  @Test
+  void laterReadsDoNotWaitForASlowResponseAndAreNotServedByIt() {
+    hearLeader(B, 1);
+    member.tell(TestReads.read("x"));
+    var slow = question();
+    member.tell(TestReads.read("y"));
 
     member.fire(FollowerTimer.READ_RETRY_TIMEOUT);
 
-    var again = question();
-    assertThat(again.readId()).isNotEqualTo(lost.readId());
-    member.tell(new Raft.ReadIndexReply(B, 1, lost.readId(), 3));
-    assertThat(member.applier()).isEmpty();
-    member.tell(new Raft.ReadIndexReply(B, 1, again.readId(), 4));
-    assertThat(member.applier()).containsExactly(TestReads.servedAt(4, "x"));
+    var later = question();
+    member.tell(new Raft.ReadIndexReply(B, 1, slow.readId(), 3));
+    assertThat(member.applier()).containsExactly(TestReads.servedAt(3, "x"));
+    member.tell(new Raft.ReadIndexReply(B, 1, later.readId(), 4));
+    assertThat(member.applier()).containsExactly(TestReads.servedAt(4, "y"));
+  }
+
+  @Test
+  void aResponseServesTheReadsOfEarlierRequestsThatWereLost() {
+    hearLeader(B, 1);
+    member.tell(TestReads.read("x"));
+    question();
+    member.fire(FollowerTimer.READ_RETRY_TIMEOUT);
+    member.tell(TestReads.read("y"));
+
+    member.tell(new Raft.ReadIndexReply(B, 1, question().readId(), 4));
+
+    assertThat(member.applier()).containsExactly(TestReads.servedAt(4, "x", "y"));
   }
 
   @Test

@@ -3,9 +3,11 @@ package actors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +62,26 @@ final class JournalReaderTest {
       node.recovered();
       node.store.tell(new JournalStore.Read(missing, 1 << 20, node.journal.getRef()));
       assertThat(node.whyStopped()).contains("event " + missing + " is missing");
+    }
+  }
+
+  /// A member would replace its journal. Directories in the place of the logs make reads fail.
+  @Test
+  void aReadThatTheOperatingSystemFailsIsNoDamage() throws IOException {
+    var settings = Map.of("pekko.persistence.journal.leveldb.volume-bytes", "1 KiB");
+    try (var node = JournalNode.start(directory, 0, settings)) {
+      node.recovered();
+      for (int i = 1; i <= 4; i++) {
+        node.write(null, List.of(JournalNode.entry(i, 1, 2000)));
+      }
+      try (var files = Files.walk(directory)) {
+        for (Path log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
+          Files.delete(log);
+          Files.createDirectory(log);
+        }
+      }
+      node.store.tell(new JournalStore.Read(1, 1 << 20, node.journal.getRef()));
+      assertThat(node.whyStopped()).contains("the journal failed").doesNotContain("damaged");
     }
   }
 

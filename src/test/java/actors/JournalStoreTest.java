@@ -210,7 +210,7 @@ final class JournalStoreTest {
   void stopsAtOnceIfTheFilesCannotBeOpened() throws IOException {
     Files.createDirectories(directory.resolve("journal/0000000000000000001/LOCK"));
     try (var node = JournalNode.start(directory, 0)) {
-      assertThat(node.whyStopped()).contains("LOCK: Is a directory");
+      assertThat(node.whyStopped()).contains("0000000000000000001/LOCK: ");
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sampo.raft.MemberId;
+import sampo.raft.Progress;
 
 /// A leader holds entries back that do not fill a message while the peer owes an acknowledgement,
 /// so that they go in one message.
@@ -94,14 +95,42 @@ final class LeaderHoldsBackTest {
 
   // Each wait has its own timer.
   @Test
-  void whatComesAfterAWaitMayWaitAsLong() {
-    propose(2);
+  void whatComesAfterAWaitThatHasSavedMessagesMayWaitAsLong() {
+    propose(4);
     member.fire(LeaderTimer.HOLD_BACK_TIMEOUT);
     member.sent();
     propose(1);
 
     assertThat(appendedTo(B)).isEmpty();
     assertThat(member.timers()).containsKey(LeaderTimer.HOLD_BACK_TIMEOUT);
+  }
+
+  // On a long link the peer always owes an acknowledgement, so every proposal would wait.
+  @Test
+  void afterAWaitInVainNothingWaitsForSomeEntries() {
+    propose(2);
+    member.fire(LeaderTimer.HOLD_BACK_TIMEOUT);
+    member.sent();
+
+    propose(Replicator.UNHELD_ENTRIES + 1);
+
+    assertThat(appendedTo(B)).hasSize(Replicator.UNHELD_ENTRIES).containsOnly(1);
+    assertThat(member.timers()).containsKey(LeaderTimer.HOLD_BACK_TIMEOUT);
+  }
+
+  @Test
+  void entriesWaitOnceHalfOfTheWindowIsInUseEvenIfThatWasInVain() {
+    for (int i = 0; i < Progress.Replicating.MAX_IN_FLIGHT / 2; i++) {
+      propose(1);
+      if (member.timers().containsKey(LeaderTimer.HOLD_BACK_TIMEOUT)) {
+        member.fire(LeaderTimer.HOLD_BACK_TIMEOUT);
+      }
+    }
+    member.sent();
+
+    propose(1);
+
+    assertThat(appendedTo(B)).isEmpty();
   }
 
   // Clients of the peer may wait for the commit.

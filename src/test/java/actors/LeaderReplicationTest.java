@@ -7,12 +7,14 @@ import static actors.TestMember.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import actors.Raft.LeaderTimer;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
+import sampo.raft.Progress;
 
 /// A leader makes the logs of its peers equal to its own (§5.3).
 final class LeaderReplicationTest {
@@ -131,12 +133,15 @@ final class LeaderReplicationTest {
                     .isLessThanOrEqualTo(70));
   }
 
+  /// Otherwise writes on a long link would wait for a second round trip.
   @Test
-  void sendsOnBeforeItIsAnsweredButNotWithoutEnd() {
+  void sendsManySmallMessagesBeforeItIsAnsweredButNotWithoutEnd() {
     accept(5);
     member.sent();
-    propose(8);
-    assertThat(firstIndexes(appended())).containsExactly(6L, 7L, 8L, 9L);
+    propose(Progress.Replicating.MAX_IN_FLIGHT + 4);
+    assertThat(firstIndexes(appended()))
+        .hasSize(Progress.Replicating.MAX_IN_FLIGHT)
+        .startsWith(6L, 7L);
 
     accept(6);
     // the entries that waited go in one message
@@ -154,6 +159,26 @@ final class LeaderReplicationTest {
     member.fire(LeaderTimer.HEARTBEAT_TICK);
 
     assertThat(firstIndexes(appended())).containsExactly(5L);
+  }
+
+  /// On a slow link, heartbeats are answered long before a large probe has arrived.
+  @Test
+  void doesNotRepeatLargeEntriesWithEachProbe() {
+    var leader = TestMember.recovering(3, TestMember.SETTINGS.withMaxAppendBytes(512 << 10));
+    leader.tell(
+        new Raft.Recovered(
+            HardState.INITIAL, EntryId.ZERO, EntryId.ZERO, List.of(), List.of(), List.of(), 0));
+    leader.lead(1);
+    leader.tell(TestMember.propose(ByteString.copyFrom(new byte[9000])));
+    leader.sent();
+
+    leader.tell(new Raft.HeartbeatReply(B, 1, 0));
+    leader.fire(LeaderTimer.HEARTBEAT_TICK);
+
+    assertThat(leader.sentTo(B))
+        .filteredOn(Raft.AppendEntries.class::isInstance)
+        .singleElement()
+        .matches(probe -> ((Raft.AppendEntries) probe).entries().isEmpty());
   }
 
   @Test
@@ -304,14 +329,28 @@ final class LeaderReplicationTest {
   @Test
   void readsBackNoFasterThanThePeerAcknowledges() {
     var leader = forgetful(1);
-    for (long next = 2; next <= 9 && !leader.journal().isEmpty(); next++) {
-      leader.tell(new Raft.EntriesRead(entries(next, 1)));
+    var large = ByteString.copyFrom(new byte[2 * TestMember.SETTINGS.maxAppendBytes()]);
+    long next = 2;
+    for (; next <= 9 && !leader.journal().isEmpty(); next++) {
+      leader.tell(new Raft.EntriesRead(List.of(new Entry(next, 1, Entry.Kind.PROPOSAL, large))));
     }
-    assertThat(leader.sentTo(B)).hasSize(4);
+    assertThat(next).isEqualTo(4);
 
     leader.tell(new Raft.AppendEntriesAccepted(B, 3, 2));
 
-    assertThat(leader.journal()).containsExactly(new Journal.Read(6, 70));
+    assertThat(leader.journal()).containsExactly(new Journal.Read(4, 70));
+  }
+
+  @Test
+  void limitsTheBytesInFlight() {
+    accept(5);
+    member.sent();
+    for (int i = 0; i < 100; i++) {
+      member.tell(TestMember.propose(ByteString.copyFrom(new byte[60])));
+    }
+
+    long window = TestMember.SETTINGS.maxInFlightBytes();
+    assertThat(appended().size() * 60L).isBetween(window / 2, window + 60);
   }
 
   @Test

@@ -39,15 +39,16 @@ final class LeaseForwardingTest extends LeaseSteps {
   }
 
   @Test
-  void repeatsAnUnansweredQuestionAndIgnoresTheLateAnswer() {
+  void retriesAQuestionAndTakesTheLateResponseToItsFirstCopy() {
     follow(OTHER, 1);
     var renewal = renew(5);
     pass(0.7);
     assertThat(sent).hasSize(2);
-    tell(new Lessor.Answers(OTHER, 1, List.of(GONE)));
-    assertThat(renewal).isNotDone();
-    answer(new LeaseAnswer.Alive(10, 10));
+    var later = renew(6);
+    tell(new Lessor.Answers(OTHER, 1, List.of(new LeaseAnswer.Alive(10, 10))));
     assertThat(renewal).isCompletedWithValue(new LeaseAnswer.Alive(10, 10));
+    tell(new Lessor.Answers(OTHER, 1, List.of(GONE)));
+    assertThat(later).as("the response to the second copy is not for it").isNotDone();
   }
 
   @Test

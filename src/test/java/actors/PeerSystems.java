@@ -63,6 +63,11 @@ public final class PeerSystems implements AutoCloseable {
 
   /// Starts the actor system of a member.
   public <T> ActorSystem<T> start(long id, Behavior<T> guardian) {
+    return start(id, guardian, Map.of());
+  }
+
+  /// Starts the actor system of a member with other settings.
+  public <T> ActorSystem<T> start(long id, Behavior<T> guardian, Map<String, Object> settings) {
     var inboundFilter =
         new InboundFilter(
             cluster,
@@ -78,7 +83,9 @@ public final class PeerSystems implements AutoCloseable {
         ActorSystem.create(
             guardian,
             "sampo",
-            ActorSystemSetup.create(BootstrapSetup.create(config(address(id))))
+            ActorSystemSetup.create(
+                    BootstrapSetup.create(
+                        ConfigFactory.parseMap(settings).withFallback(config(address(id)))))
                 .withSetup(inboundFilter));
     started.add(system);
     return system;

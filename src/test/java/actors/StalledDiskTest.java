@@ -97,6 +97,47 @@ final class StalledDiskTest {
     assertThat(follower.role()).isEqualTo("pre-candidate");
   }
 
+  /// In an idle cluster, the log of a member that is down is as long as any.
+  @Test
+  void aHandoverPicksNoMemberThatDoesNotRespond() {
+    var leader = TestMember.establishedLeader(3, TERM, 1);
+    for (int tick = 0; tick < 4; tick++) {
+      leader.fire(LeaderTimer.HEARTBEAT_TICK);
+      leader.tell(new Raft.HeartbeatReply(C, TERM, 0));
+    }
+    leader.sent();
+    leader.tell(new Raft.TransferLeadership(null));
+
+    assertThat(leader.sentTo(C)).containsExactly(new Raft.TimeoutNow(SELF, TERM));
+  }
+
+  /// The stores of the others may stall too, and the leader then serves as soon as they work.
+  @Test
+  void aLeaderWhoseStoreStallsHandsOverOrStays() {
+    var leader = TestMember.establishedLeader(3, TERM, 1);
+    leader.tell(new Raft.DiskStall(DiskWriter.STORE, true));
+    leader.sent();
+    checkQuorum(leader, B, C);
+    assertThat(leader.sentTo(B)).containsExactly(new Raft.TimeoutNow(SELF, TERM));
+
+    leader.fire(LeaderTimer.TRANSFER_TIMEOUT);
+    leader.sent();
+    checkQuorum(leader, B, C);
+    assertThat(leader.role()).isEqualTo("leader");
+    assertThat(leader.sent()).isEmpty();
+  }
+
+  @Test
+  void aFollowerWhoseStoreStallsStandsOnlyWithoutALeader() {
+    var follower = TestMember.restarted(3, new HardState(TERM, null), 1);
+    follower.tell(new Raft.DiskStall(DiskWriter.STORE, true));
+    follower.tell(new Raft.TimeoutNow(B, TERM));
+    assertThat(follower.role()).isEqualTo("follower");
+
+    follower.fire(ElectionTimer.ELECTION_TIMEOUT);
+    assertThat(follower.role()).isEqualTo("pre-candidate");
+  }
+
   /// Its own vote waits for the disk, and further terms would only disturb the others.
   @Test
   void aCandidateStartsNoFurtherTermBeforeItsDiskWorksAgain() {

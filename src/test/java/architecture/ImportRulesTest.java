@@ -58,7 +58,7 @@ final class ImportRulesTest {
               "sampo.tools.copy",
               "sampo.tools.probe",
               "sampo.tools.proxy"),
-          List.of("sampo.node", "sampo.pekko"),
+          List.of("sampo.node", "sampo.pekko", "sampo.tools.client"),
           List.of("sampo.node.observe", "sampo.node.tasks"),
           List.of("sampo.node.components"),
           List.of("sampo.node.datadir"),
@@ -68,7 +68,7 @@ final class ImportRulesTest {
               "sampo.api.grpc",
               "sampo.client",
               "sampo.config.flags"),
-          List.of("sampo.api.grpc.port", "sampo.api.grpc.services"),
+          List.of("sampo.api.grpc.port"),
           List.of(
               "sampo.api.grpc.call",
               "sampo.api.http",
@@ -78,31 +78,31 @@ final class ImportRulesTest {
           List.of("sampo.api"),
           List.of("sampo.service.locks"),
           List.of("sampo.service"),
-          List.of("sampo.metrics", "sampo.service.request", "sampo.wire"),
+          List.of("sampo.monitoring.metrics", "sampo.service.request", "sampo.remoting.wire"),
           List.of("actors"),
           List.of("actors.exchange", "actors.snapshot"),
-          List.of("actors.peers", "actors.runtime"),
-          List.of("sampo.archive"),
-          List.of("sampo.state.backup"),
+          List.of("actors.peers", "actors.runtime", "sampo.backup.past"),
+          List.of("sampo.backup.archive"),
+          List.of("sampo.backup.file"),
           List.of("sampo.state.apply"),
           List.of("sampo.state.integrity", "sampo.state.lease", "sampo.state.watch"),
           List.of("sampo.state.mvcc", "sampo.state.auth", "sampo.raft.journal"),
-          List.of("sampo.insight", "sampo.memory", "sampo.state.mvcc.read"),
-          List.of("sampo.audit", "sampo.config"),
+          List.of("sampo.monitoring.insight", "sampo.memory", "sampo.state.mvcc.read"),
+          List.of("sampo.monitoring.audit", "sampo.config"),
           List.of("sampo.state.mvcc.index", "sampo.raft.proposal", "sampo.storage", "sampo.tls"),
           List.of("sampo.tools.verify.leases"),
           List.of("sampo.tools.verify.watches"),
           List.of("sampo.tools.verify"),
-          List.of("sampo.api.ask", "sampo.undo"),
-          List.of("sampo.history", "sampo.raft"),
-          List.of("sampo.destination", "sampo.net", "sampo.remoting"),
+          List.of("sampo.api.ask", "sampo.raft.impairment", "sampo.backup.undo"),
+          List.of("sampo.backup.history", "sampo.raft"),
+          List.of("sampo.backup.destination", "sampo.net", "sampo.remoting"),
           List.of(
-              "sampo.bolt",
+              "sampo.backup.bolt",
               "sampo.etcd",
               "sampo.fairness",
-              "sampo.protocol",
-              "sampo.text",
-              "sampo.threads"));
+              "sampo.util",
+              "sampo.util.text",
+              "sampo.util.threads"));
 
   /// The messages of etcd's API and of the log. Every package may import them.
   private static final List<String> GENERATED =
@@ -113,7 +113,8 @@ final class ImportRulesTest {
           "sampo.etcd.mvccpb",
           "sampo.etcd.v3electionpb",
           "sampo.etcd.v3lockpb",
-          "sampo.history.wire",
+          "sampo.backup.history.wire",
+          "sampo.monitoring.insight.wire",
           "sampo.raft.proposal.wire");
 
   /// Packages with public types that only some packages may import.
@@ -125,6 +126,7 @@ final class ImportRulesTest {
           "sampo.service.request",
               List.of("sampo.service..", "sampo.api..", "sampo.node..", "sampo.remoting.peerport"),
           "sampo.tools.bench", List.of("sampo.cli.."),
+          "sampo.tools.client", List.of("sampo.cli..", "sampo.tools.."),
           "sampo.tools.copy", List.of("sampo.cli.."),
           "sampo.tools.probe", List.of("sampo.cli.."),
           "sampo.tools.proxy", List.of("sampo.cli.."));
@@ -139,24 +141,27 @@ final class ImportRulesTest {
     "sampo.node..",
     "sampo.pekko..",
     "sampo.remoting..",
-    "sampo.wire"
+    "sampo.remoting.wire"
   };
 
   private static final String[] WITH_GRPC = {
+    "sampo.api",
     "sampo.api.gateway",
     "sampo.api.grpc..",
+    "sampo.api.pekko",
     "sampo.cli..",
     "sampo.client..",
     "sampo.net",
     "sampo.node..",
     "sampo.tools.bench",
+    "sampo.tools.client",
     "sampo.tools.copy",
     "sampo.tools.probe"
   };
 
   private static final String ROLE =
-      "actors\\.(Recovering|Follower|PreCandidate|Candidate|Leader|LeaderReads|Replicator|Role)"
-          + "(\\$.*)?";
+      "actors\\.(Recovering|Bootstrapping|Follower|PreCandidate|Candidate|Leader|Role"
+          + "|FollowerReads|LeaderReads|LeadershipTransfer|Replicator)(\\$.*)?";
 
   /// Static methods that read the clock or return random values.
   private static final String WORLD_CALLS =
@@ -212,13 +217,18 @@ final class ImportRulesTest {
   @Test
   void classesAreRead() {
     assertThat(OURS.contain("sampo.raft.Entry")).isTrue();
+    assertThat(ROLES).containsAll(OURS.get("actors.Role").getAllSubclasses());
     assertThat(ROLES.contain("actors.Leader")).isTrue();
     assertThat(IMPORTS).containsKey(new Import("actors", "sampo.raft"));
   }
 
   @Test
   void everyPackageIsInOneLayer() {
-    var packages = OURS.stream().map(JavaClass::getPackageName).collect(Collectors.toSet());
+    var packages =
+        OURS.stream()
+            .filter(type -> !type.getSimpleName().equals("package-info"))
+            .map(JavaClass::getPackageName)
+            .collect(Collectors.toSet());
     assertThat(LAYERS.stream().flatMap(List::stream)).containsExactlyInAnyOrderElementsOf(packages);
   }
 
@@ -301,6 +311,18 @@ final class ImportRulesTest {
                 .or(nameMatching("java\\.time\\.(Clock|InstantSource)")))
         .orShould()
         .accessTargetWhere(target(fullNameMatching(WORLD_CALLS)))
+        .check(ROLES);
+  }
+
+  @Test
+  void rolesDoNotLog() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("org.slf4j..", "java.util.logging..")
+        .orShould()
+        .accessTargetWhere(
+            target(fullNameMatching(".*\\.(getLog\\(\\)|System\\.(out|err|getLogger.*))")))
         .check(ROLES);
   }
 

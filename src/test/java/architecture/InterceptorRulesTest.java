@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import sampo.api.Interceptor;
 import sampo.api.MemberServices;
+import sampo.api.Rpcs;
+import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.service.request.Caller;
@@ -47,15 +49,14 @@ final class InterceptorRulesTest {
     assertThat(bypasses(TRANSPORTS)).containsExactly("MemberHealth.read: range");
   }
 
-  /// The methods that `ServiceBuilder` was given run in these two classes, and nowhere else.
+  /// The methods in the rows of `Rpcs` run in these classes, and nowhere else.
   @Test
   void everyCallOfGrpcHasATrace() {
-    assertThat(users("UnaryCall$Handler", "call")).containsExactly("UnaryCall");
-    assertThat(users("StreamCall$Handler", "open")).containsExactly("StreamCall");
+    assertThat(users("Interceptor$Method", "call")).containsExactly("Interceptor", "UnaryCall");
+    assertThat(users("Rpc$Opener", "open")).containsExactly("StreamCall");
     assertThat(users("StreamTraces", "received")).containsExactly("StreamCall");
-    assertThat(users("CallTraces", "begin")).containsExactly("StreamTraces", "UnaryCall");
-    assertThat(users("Interceptor", "begin")).containsExactly("CallTraces", "Interceptor");
-    assertThat(users("Interceptor$Method", "call")).containsExactly("Interceptor");
+    assertThat(users("ServedMethod", "trace")).containsExactly("StreamTraces", "UnaryCall");
+    assertThat(users("Interceptor", "begin")).containsExactly("Interceptor", "ServedMethod");
     assertThat(users("Insight", "begin")).containsExactly("Interceptor");
   }
 
@@ -79,7 +80,8 @@ final class InterceptorRulesTest {
     }
 
     void besideTheInterceptor(MemberServices services, PutRequest put, Caller caller) {
-      var _ = services.interceptor().call("Put", put, caller, true, services.kv()::put);
+      var _ =
+          services.interceptor().call(KVGrpc.getPutMethod(), put, caller, true, services.kv()::put);
       var _ = services.kv().put(put, caller);
     }
   }
@@ -127,8 +129,9 @@ final class InterceptorRulesTest {
   }
 
   private static boolean intercepts(JavaCodeUnit method) {
-    return method.getMethodCallsFromSelf().stream()
-        .anyMatch(call -> is(call, "Interceptor", "call") || is(call, "ServiceBuilder", "build"));
+    return method.getOwner().isEquivalentTo(Rpcs.class)
+        || method.getMethodCallsFromSelf().stream()
+            .anyMatch(call -> is(call, "Interceptor", "call"));
   }
 
   private static boolean is(JavaAccess<?> access, String owner, String method) {

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// `docs/compatibility.md` promises all public classes of some packages. So a class that is public
-/// only because another package of Sampo or a library needs it belongs elsewhere.
+/// `docs/reference/compatibility.md` promises all public classes of some packages. So a class that
+/// is public only because another package of Sampo or a library needs it belongs elsewhere.
 final class PromisedClassesTest {
 
   private static final Pattern PACKAGE = Pattern.compile("`(sampo(?:\\.\\w+)+)\\.\\*`");
@@ -24,7 +24,7 @@ final class PromisedClassesTest {
 
   private static List<String> promisedPackages() throws IOException {
     return PACKAGE
-        .matcher(Files.readString(Path.of("docs", "compatibility.md")))
+        .matcher(Files.readString(Path.of("docs", "reference", "compatibility.md")))
         .results()
         .map(found -> found.group(1))
         .filter(name -> !name.startsWith("sampo.etcd."))

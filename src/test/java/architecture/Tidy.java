@@ -1,19 +1,25 @@
 package architecture;
 
 import com.sun.source.tree.ClassTree;
-import com.sun.source.tree.IdentifierTree;
+import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MemberReferenceTree;
 import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.SwitchExpressionTree;
+import com.sun.source.tree.SwitchTree;
 import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
 import com.sun.source.util.TreeScanner;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Rules for the style of a source file. Each rule returns its violations as `path:line: what`.
 final class Tidy {
@@ -42,7 +48,35 @@ final class Tidy {
   private static final Pattern CLAUSE_AS_SUBJECT =
       Pattern.compile("^\\s*//+ (- )?(Who|Whoever|Those|What|Whatever|Since when) .*");
 
+  private static final Pattern COMPARISON =
+      Pattern.compile("contains|startsWith|endsWith|equals|equalsIgnoreCase|matches|indexOf");
+
+  /// Fixed words: a literal, a constant, or the text of an error of etcd.
+  private static final Pattern WORDS = Pattern.compile("\"|\\b[A-Z][A-Z_]{2,}\\b|\\.text\\(\\)");
+
+  /// The calls that return the text of a failure.
+  private static final String FAILURE_TEXT =
+      "\\bget(Message|LocalizedMessage|Description|Reason|CancelReason|Problem)\\(\\)"
+          + "|\\b(Reasons\\.of\\w*|ExitCodes\\.reason)\\(";
+
+  /// A part of a sentence, or the name of an exception.
+  private static final Pattern PROSE = Pattern.compile("[a-z]{2}:? \\S|[a-z]Exception");
+
+  /// A number with separators or leading zeros in a format that gets no locale.
+  private static final Pattern LOCAL_NUMBER =
+      Pattern.compile(
+          "%([-0-9]*(,[0-9.]*[df]|\\.[0-9]+f)|0[0-9]+d)[^\"\\n]*\"(\\s*\\+ \"[^\\n]*\")*\\)?"
+              + "\\s*\\.formatted\\(");
+
   private Tidy() {}
+
+  static List<String> numbersInTheDefaultLocale(Source source) {
+    return LOCAL_NUMBER
+        .matcher(source.text())
+        .results()
+        .map(found -> source.path() + ":" + source.lineOf(found.start()) + ": use Locale.ROOT")
+        .toList();
+  }
 
   static List<String> clausesAsSubjects(Source source) {
     return lines(
@@ -105,12 +139,13 @@ final class Tidy {
         });
   }
 
-  /// Finds calls of `Thread.sleep` and `TimeUnit.sleep`.
+  /// Finds calls of `Thread.sleep` and `TimeUnit.sleep`, waits for a condition that is always true,
+  /// and `parkNanos` in a class of tests. A fixture may pace its load with that.
   static List<String> sleeps(Source source) {
     return scan(
         source,
         (tree, found) -> {
-          if (isSleep(tree)) {
+          if (isSleep(tree) || isDisguisedSleep(source, tree)) {
             found.accept(tree, "sleeps; await a condition");
           }
         });
@@ -118,13 +153,88 @@ final class Tidy {
 
   private static boolean isSleep(Tree tree) {
     return switch (tree) {
-      case MethodInvocationTree call ->
-          switch (call.getMethodSelect()) {
-            case MemberSelectTree select -> select.getIdentifier().contentEquals("sleep");
-            case IdentifierTree name -> name.getName().contentEquals("sleep");
-            default -> false;
-          };
+      case MethodInvocationTree call -> nameOf(call).equals("sleep");
       case MemberReferenceTree reference -> reference.getName().contentEquals("sleep");
+      default -> false;
+    };
+  }
+
+  private static boolean isDisguisedSleep(Source source, Tree tree) {
+    return tree instanceof MethodInvocationTree call
+        && switch (nameOf(call)) {
+          case "until" -> call.getArguments().toString().matches("\\(\\) ?-> ?true");
+          case "parkNanos" -> source.path().toString().endsWith("Test.java");
+          default -> false;
+        };
+  }
+
+  private static String nameOf(MethodInvocationTree call) {
+    return call.getMethodSelect() instanceof MemberSelectTree select
+        ? select.getIdentifier().toString()
+        : call.getMethodSelect().toString();
+  }
+
+  /// Finds comparisons of the text of a failure with fixed words, also through a variable. A text
+  /// can take other ways, so it also finds comparisons of anything with a part of a sentence.
+  static List<String> decisionsFromProse(Source source) {
+    var texts = new ArrayList<>(List.of(FAILURE_TEXT));
+    var sentences = new HashSet<String>();
+    Predicate<Tree> hasText =
+        tree -> Pattern.compile(String.join("|", texts)).matcher(tree.toString()).find();
+    boolean readsTexts = Pattern.compile(FAILURE_TEXT).matcher(source.text()).find();
+    return scan(
+        source,
+        (tree, found) -> {
+          if (tree instanceof MethodTree) {
+            texts.subList(1, texts.size()).clear();
+          } else if (tree instanceof VariableTree constant && isProse(constant.getInitializer())) {
+            sentences.add(constant.getName().toString());
+          } else if (readsTexts
+              && tree instanceof VariableTree variable
+              && isText(variable, hasText)) {
+            texts.add("(?<![\\w.])" + variable.getName() + "\\b(?!\\()");
+          } else if (comparesWithProse(tree, sentences)
+              || (readsTexts && comparesWithWords(tree, hasText))) {
+            found.accept(tree, "decides by the text of a failure; use its type or its code");
+          }
+        });
+  }
+
+  private static boolean isProse(Tree tree) {
+    return tree instanceof LiteralTree literal
+        && literal.getValue() instanceof String text
+        && PROSE.matcher(text).find();
+  }
+
+  /// Equality with a constant of the same file does not depend on its words.
+  ///
+  /// @param sentences the names of the variables that hold prose
+  private static boolean comparesWithProse(Tree tree, Set<String> sentences) {
+    return tree instanceof MethodInvocationTree call
+        && call.getMethodSelect() instanceof MemberSelectTree select
+        && COMPARISON.matcher(select.getIdentifier()).matches()
+        && Stream.concat(Stream.of(select.getExpression()), call.getArguments().stream())
+            .anyMatch(
+                each ->
+                    isProse(each)
+                        || (sentences.contains(each.toString()) && !nameOf(call).equals("equals")));
+  }
+
+  private static boolean isText(VariableTree variable, Predicate<Tree> hasText) {
+    var type = variable.getType();
+    return (type == null || type.toString().equals("String"))
+        && variable.getInitializer() != null
+        && hasText.test(variable.getInitializer());
+  }
+
+  private static boolean comparesWithWords(Tree tree, Predicate<Tree> hasText) {
+    return switch (tree) {
+      case MethodInvocationTree call ->
+          COMPARISON.matcher(nameOf(call)).matches()
+              && WORDS.matcher(call.toString()).find()
+              && hasText.test(call);
+      case SwitchTree choice -> hasText.test(choice.getExpression());
+      case SwitchExpressionTree choice -> hasText.test(choice.getExpression());
       default -> false;
     };
   }

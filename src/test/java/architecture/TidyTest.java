@@ -20,8 +20,21 @@ final class TidyTest {
   private static final Path MAIN = Path.of("src", "main", "java");
   private static final Path TEST = Path.of("src", "test", "java");
 
-  /// The paths of tests that may sleep. None needs to, because a test can await a condition.
-  private static final Set<Path> MAY_SLEEP = Set.of();
+  /// The tests that may sleep: one paces its requests, and nothing tells the other when remoting
+  /// has closed a connection. Neither fails if its pause is too short.
+  private static final Set<Path> MAY_SLEEP =
+      Set.of(
+          TEST.resolve("attack/DiskTest.java"), TEST.resolve("sampo/client/SampoClientTest.java"));
+
+  /// The classes that turn the texts of libraries and of the operating system into types.
+  private static final Set<String> READERS_OF_FOREIGN_TEXTS =
+      Set.of(
+          "GrpcErrors",
+          "SystemError",
+          "IoFailure",
+          "HandshakeFailure",
+          "YamlProblems",
+          "ProcessMetrics");
 
   private static List<Source> main = List.of();
   private static List<Source> test = List.of();
@@ -60,6 +73,26 @@ final class TidyTest {
   @Test
   void sentencesHaveNounsAsSubjects() {
     assertThat(everywhere(Tidy::clausesAsSubjects)).isEmpty();
+  }
+
+  /// A text changes with its release and with the locale.
+  @Test
+  void nothingDecidesByTheTextOfAFailure() {
+    assertThat(
+            main.stream()
+                .filter(
+                    source ->
+                        READERS_OF_FOREIGN_TEXTS.stream()
+                            .noneMatch(name -> source.path().endsWith(name + ".java")))
+                .flatMap(source -> Tidy.decisionsFromProse(source).stream()))
+        .isEmpty();
+  }
+
+  /// The texts are English, where "2.000 ms" is a thousand times less than in German.
+  @Test
+  void numbersDoNotFollowTheLocale() {
+    assertThat(main.stream().flatMap(source -> Tidy.numbersInTheDefaultLocale(source).stream()))
+        .isEmpty();
   }
 
   @Test
@@ -169,6 +202,49 @@ final class TidyTest {
       String body = "Thread.sleep(1); TimeUnit.DAYS.sleep(1); sleep(1); run(Thread::sleep);";
       assertThat(Tidy.sleeps(source("class A { void f() { " + body + " } }"))).hasSize(4);
       assertThat(Tidy.sleeps(source("class A { void f() { asleep(); } }"))).isEmpty();
+    }
+
+    @Test
+    void sleepsInDisguise() {
+      String text = "class A { void f() { await().until(() -> true); LockSupport.parkNanos(1); } }";
+      assertThat(Tidy.sleeps(source(text))).hasSize(1);
+      assertThat(Tidy.sleeps(Source.parse(Path.of("ATest.java"), text))).hasSize(2);
+    }
+
+    @Test
+    void decisionsByTheTextOfAFailure() {
+      String text =
+          """
+          class A {
+            boolean f(Exception e) { return e.getMessage().contains("full"); }
+            boolean g(Status s) { var why = "" + s.getDescription(); return FULL.equals(why); }
+            int h(Exception e) { return switch (e.getMessage()) { default -> 0; }; }
+            boolean isNew(Exception e) { return e.getMessage().equals(last); }
+            boolean other(String why) { return why.contains("full"); }
+          }
+          """;
+      assertThat(Tidy.decisionsFromProse(source(text)))
+          .map(found -> found.split(":", -1)[1])
+          .containsExactly("2", "3", "4");
+    }
+
+    @Test
+    void decisionsByWordsOfAnyOrigin() {
+      String text =
+          """
+          class A {
+            static final String BEFORE = " desc = ";
+            boolean f(String why) { return why.matches(".*no name matching.*"); }
+            int g(String reason) { return reason.indexOf(BEFORE); }
+            boolean h(String all) { return all.contains("NotSslRecordException"); }
+            boolean i(Exception e) { return Reasons.ofRootCause(e).contains("alert"); }
+            boolean j(YamlError e) { return e.getProblem().contains("(TAB)"); }
+            boolean syntax(String line) { return line.startsWith("GET /health"); }
+          }
+          """;
+      assertThat(Tidy.decisionsFromProse(source(text)))
+          .map(found -> found.split(":", -1)[1])
+          .containsExactly("3", "4", "5", "6", "7");
     }
 
     private static Source source(String text) {

@@ -21,7 +21,7 @@ import sampo.api.grpc.RawHttp2;
 import sampo.api.http.TestHttpClient;
 
 /// A request or a connection costs a member no more than its bytes, and the other clients are
-/// served meanwhile.
+/// served meanwhile. Only this class finds a small request that keeps a real member busy.
 @Tag("process")
 @Tag("slow")
 final class CostlyRequestsTest {

@@ -32,7 +32,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A careless operator and a faulty disk change the files of a member. It serves nothing that was
-/// not written, does not take part with data that are not its own, and says what to do.
+/// not written, does not take part with data that are not its own, and says what to do. Only this
+/// class finds a foreign or changed file that a process accepts.
 @Tag("process")
 @Tag("slow")
 final class DataDirectoryTest {
@@ -100,13 +101,12 @@ final class DataDirectoryTest {
   /// on.
   private static void assertFoundAndRepaired(Member victim) {
     Awaitility.await("a new store")
-        .atMost(Member.TIMEOUT)
         .until(() -> victim.log().stream().anyMatch(line -> line.contains("store.damaged")));
     put("meanwhile", "written");
     victim.awaitServing();
     assertThat(get(victim, "account")).isEqualTo(DIGITS);
     assertThat(get(victim, "meanwhile")).isEqualTo("written");
-    Awaitility.await("the end of the alarm").atMost(Member.TIMEOUT).until(() -> alarms().isEmpty());
+    Awaitility.await("the end of the alarm").until(() -> alarms().isEmpty());
   }
 
   /// Checks that a member that must not repair itself has ended, and that the printed advice helps.
@@ -126,7 +126,7 @@ final class DataDirectoryTest {
     victim.awaitServing();
     assertThat(get(victim, "account")).isEqualTo(DIGITS);
     assertThat(get(victim, "meanwhile")).isEqualTo("written");
-    Awaitility.await("the end of the alarm").atMost(Member.TIMEOUT).until(() -> alarms().isEmpty());
+    Awaitility.await("the end of the alarm").until(() -> alarms().isEmpty());
   }
 
   @Test
@@ -182,6 +182,7 @@ final class DataDirectoryTest {
   }
 
   @Test
+  @Tag("long")
   void aSnapshotRestoredOverOneMemberOfALiveClusterIsRefused() throws IOException {
     put("before", "1");
     Path saved = cluster.folder().resolve("saved");

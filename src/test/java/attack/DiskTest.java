@@ -14,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +35,6 @@ import process.fixture.Bytes;
 import process.fixture.Folders;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
-import process.fixture.Ports;
 import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
@@ -45,7 +43,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.storage.DiskReserve;
 
 /// Another program fills the disk of a member. The member refuses writes and says why, answers
-/// reads, loses nothing, and goes on by itself once there is space.
+/// reads, loses nothing, and goes on by itself once there is space. Only this class finds a write
+/// that fails badly on a real full file system.
 @Tag("process")
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -54,7 +53,6 @@ final class DiskTest {
   private static final String SIZE = "420m";
   private static final int VALUE_BYTES = 64 << 10;
   private static final long FULL_BYTES = 1 << 20;
-  private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   private final AtomicInteger keys = new AtomicInteger();
   private Path folder = Path.of("");
@@ -84,9 +82,7 @@ final class DiskTest {
   }
 
   private Member member(String name) {
-    var bare = new MemberFlags(name, disk.resolve(name), Ports.free(), Ports.free(), "", List.of());
-    return new Member(
-        Program.SAMPO, bare.inCluster(name + "=" + bare.peerUrl()), folder.resolve(name + ".log"));
+    return new Member(Program.SAMPO, MemberFlags.alone(disk, name), folder.resolve(name + ".log"));
   }
 
   private Member member() {
@@ -126,7 +122,7 @@ final class DiskTest {
   private Throwable putUntilRefused() {
     while (true) {
       var put = request(keys.get());
-      Throwable refusal = catchThrowable(() -> member().kv(DEADLINE).put(put));
+      Throwable refusal = catchThrowable(() -> member().kv(Member.TIMEOUT).put(put));
       if (refusal != null) {
         return refusal;
       }
@@ -144,7 +140,7 @@ final class DiskTest {
     for (int i = 0; i < keys.get(); i++) {
       PutRequest written = request(i);
       var read = RangeRequest.newBuilder().setKey(written.getKey()).build();
-      assertThat(member().kv(DEADLINE).range(read).getKvsList())
+      assertThat(member().kv(Member.TIMEOUT).range(read).getKvsList())
           .singleElement()
           .satisfies(pair -> assertThat(pair.getValue()).isEqualTo(written.getValue()));
     }
@@ -152,9 +148,8 @@ final class DiskTest {
 
   private void awaitWritable() {
     Awaitility.await("a write succeeds")
-        .atMost(Member.TIMEOUT)
         .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-        .until(() -> member().kv(DEADLINE).put(request(0)).hasHeader());
+        .until(() -> member().kv(Member.TIMEOUT).put(request(0)).hasHeader());
   }
 
   @Test
@@ -167,7 +162,7 @@ final class DiskTest {
     assertAllKept();
     assertThat(member().log()).anyMatch(line -> line.contains("is almost full"));
     var deletion = DeleteRangeRequest.newBuilder().setKey(Bytes.of("none")).build();
-    assertThat(member().kv(DEADLINE).deleteRange(deletion).getDeleted()).isZero();
+    assertThat(member().kv(Member.TIMEOUT).deleteRange(deletion).getDeleted()).isZero();
     Files.delete(foreign);
     awaitWritable();
     assertThat(member().processId()).isEqualTo(life);
@@ -185,7 +180,7 @@ final class DiskTest {
     var deletion = DeleteRangeRequest.newBuilder().setKey(Bytes.of("none")).build();
     try {
       for (int i = 0; i < 20; i++) {
-        assertThat(member().kv(DEADLINE).deleteRange(deletion).hasHeader()).isTrue();
+        assertThat(member().kv(Member.TIMEOUT).deleteRange(deletion).hasHeader()).isTrue();
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
       }
     } finally {
@@ -216,14 +211,14 @@ final class DiskTest {
 
   @Test
   void aMemberStartsOnAFullDiskAndGoesOnOnceThereIsSpace() throws IOException {
-    member().kv(DEADLINE).put(request(0));
+    member().kv(Member.TIMEOUT).put(request(0));
     keys.compareAndSet(0, 1);
     member().kill();
     Path foreign = fill();
     member().start();
     member().awaitServing();
     assertAllKept();
-    assertNoSpace(catchThrowable(() -> member().kv(DEADLINE).put(request(0))));
+    assertNoSpace(catchThrowable(() -> member().kv(Member.TIMEOUT).put(request(0))));
     Files.delete(foreign);
     awaitWritable();
   }
@@ -252,6 +247,7 @@ final class DiskTest {
   }
 
   @Test
+  @Tag("long")
   void aMemberThatMayNotUseItsFilesSaysWhy() throws IOException {
     member().kill();
     Path data = member().flags().dataDir().resolve("member");
@@ -298,12 +294,12 @@ final class DiskTest {
 
   @Test
   void whereTheNativeLibraryCannotBeLoadedLevelDbInJavaReadsTheSameFiles() {
-    var _ = member().kv(DEADLINE).put(request(0));
+    var _ = member().kv(Member.TIMEOUT).put(request(0));
     keys.compareAndSet(0, 1);
     restartWith("noexec");
     assertThat(member().log()).filteredOn(line -> line.contains("LevelDB in Java is")).hasSize(1);
     assertAllKept();
-    var _ = member().kv(DEADLINE).put(request(0));
+    var _ = member().kv(Member.TIMEOUT).put(request(0));
     restartWith("exec");
     assertAllKept();
   }

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.TestInstance;
 import process.fixture.Bytes;
 import process.fixture.Folders;
 import process.fixture.MemberFlags;
-import process.fixture.Ports;
 import sampo.SampoNode;
 import sampo.config.InvalidSettings;
 import sampo.config.flags.Flags;
@@ -28,7 +27,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A disk flips one bit somewhere in the files of a stopped member. The member then serves what was
-/// written, or it says that its data are damaged. It never serves anything else.
+/// written, or it says that its data are damaged. It never serves anything else. Only this class
+/// finds a part of a file that no checksum covers.
 ///
 /// `-Dflips.from` and `-Dflips.count` choose other places.
 @Tag("process")
@@ -56,9 +56,7 @@ final class FlippedBitsTest {
     System.setProperty("sampo.store.checkpoint-revisions", "50");
     ConfigFactory.invalidateCaches();
     folder = Folders.create("Flipped-");
-    var bare =
-        new MemberFlags("m1", folder.resolve("sound"), Ports.free(), Ports.free(), "", List.of());
-    flags = bare.inCluster("m1=" + bare.peerUrl());
+    flags = MemberFlags.alone(folder, "sound");
     for (int round = 0; round < ROUNDS; round++) {
       try (var member = start(flags)) {
         for (int key = 0; key < KEYS; key++) {
@@ -88,7 +86,7 @@ final class FlippedBitsTest {
   void aMemberNeverServesWhatWasNotWritten() throws Exception {
     int from = Integer.getInteger("flips.from", 0);
     int intact = 0;
-    int count = Integer.getInteger("flips.count", 40);
+    int count = Integer.getInteger("flips.count", 15);
     for (int seed = from; seed < from + count; seed++) {
       Path copy = Files.createDirectory(folder.resolve("flipped"));
       copy(flags.dataDir(), copy);

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.ArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +24,8 @@ import sampo.api.http.TestHttpClient;
 import sampo.etcd.etcdserverpb.PutRequest;
 
 /// Clients make a member hold as much memory as they can. It refuses them, lives on, and serves
-/// others again while they stay.
+/// others again while they stay. Only this class finds memory that a client holds outside of the
+/// member's budget.
 @Tag("process")
 @Tag("slow")
 final class HoardTest {
@@ -44,8 +44,7 @@ final class HoardTest {
             .setKey(Hoard.KEY)
             .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
             .build();
-    assertThat(member.kv(Duration.ofSeconds(10)).put(request).getHeader().getRevision())
-        .isPositive();
+    assertThat(member.kv(Member.TIMEOUT).put(request).getHeader().getRevision()).isPositive();
   }
 
   /// A transaction of some hundred thousand empty conditions needs fifty times its bytes once it is
@@ -111,7 +110,6 @@ final class HoardTest {
       assertThat(health.statusCode()).as("%s", health.body()).isEqualTo(200);
     }
     Awaitility.await()
-        .atMost(Member.TIMEOUT)
         .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
         .untilAsserted(this::put);
     for (var connection : connections) {

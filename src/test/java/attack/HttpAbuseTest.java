@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +22,8 @@ import process.fixture.Member;
 import sampo.api.http.TestHttpClient;
 import sampo.etcd.etcdserverpb.PutRequest;
 
-/// Known misuses of HTTP/1.1 harm nobody but the client that tries them.
+/// Known misuses of HTTP/1.1 harm nobody but the client that tries them. Only this class finds a
+/// misuse that ends or blocks a real member.
 @Tag("process")
 @Tag("slow")
 final class HttpAbuseTest {
@@ -127,39 +127,29 @@ final class HttpAbuseTest {
     }
   }
 
-  /// Bodies that stay unfinished take no more memory than there is.
+  /// Unfinished bodies that exceed the heap wait in their sockets, or are rejected.
   @Test
-  void unfinishedBodiesAreRefused() throws Exception {
+  void unfinishedBodiesTakeBoundedMemory() throws Exception {
     var begin = "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2000000\r\n\r\n";
     byte[] half = new byte[1_000_000];
     List<Socket> sockets = new ArrayList<>();
-    int refused = 0;
     for (int i = 0; i < 200; i++) {
-      var socket = connect();
-      socket.getOutputStream().write(begin.getBytes(US_ASCII));
+      sockets.add(connect());
       try {
-        socket.getOutputStream().write(half);
-      } catch (SocketException closed) {
-        refused++;
+        sockets.getLast().getOutputStream().write(begin.getBytes(US_ASCII));
+        sockets.getLast().getOutputStream().write(half);
+      } catch (SocketException rejected) {
+        // It holds no memory then.
       }
-      sockets.add(socket);
     }
     assertHealthy();
     for (var socket : sockets) {
-      refused += isRefused(socket) ? 1 : 0;
       socket.close();
     }
-    assertThat(refused).isPositive();
-  }
 
-  private static boolean isRefused(Socket socket) throws IOException {
-    try {
-      socket.setSoTimeout(1);
-      return socket.getInputStream().read() >= 0;
-    } catch (SocketTimeoutException _) {
-      return false;
-    } catch (SocketException closed) {
-      return true;
-    }
+    // The memory of those bodies is returned.
+    var large = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("after"));
+    var _ = member.kv(Member.TIMEOUT).put(large.setValue(ByteString.copyFrom(half)).build());
+    assertThat(member.logLines("OutOf")).isEmpty();
   }
 }

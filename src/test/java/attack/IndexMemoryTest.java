@@ -23,9 +23,10 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// Each revision takes some bytes of the heap, however small it is. Writes are refused before the
-/// heap is full, and a compaction makes room again.
+/// heap is full, and a compaction makes room again. [OversizedIndexTest] reaches the same limit
+/// with fewer writes.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 final class IndexMemoryTest {
 
   private static final int KEYS = 128;
@@ -89,7 +90,6 @@ final class IndexMemoryTest {
         CompactionRequest.newBuilder().setRevision(state.getHeader().getRevision()).build();
     assertThat(member.kv(Member.TIMEOUT).compact(compaction).hasHeader()).isTrue();
     Awaitility.await("the alarm ends by itself")
-        .atMost(Member.TIMEOUT)
         .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
         .until(() -> FailingCalls.put(member.channel(), "after").hasHeader());
   }

@@ -20,11 +20,12 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A member was away while the others wrote more than they keep in memory, in values of very
 /// different sizes. The leader reads its journal for it, and nobody takes the journal for damaged.
+/// `actors.JournalReaderTest` has the reading alone.
 ///
 /// Remoting has a thread of its own here, as on a machine with many CPUs.
 @Tag("process")
-@Tag("slow")
-@Timeout(180)
+@Tag("long")
+@Timeout(300)
 final class LaggingMemberTest {
 
   private static final int WRITES = 1_000;

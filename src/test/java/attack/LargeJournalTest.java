@@ -19,8 +19,9 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// The journal of a member is larger than its heap, and its store has to be built again from the
 /// whole journal, which is not compacted here. The start needs no more memory than usual.
+/// `process.UpgradeTest` rebuilds a small store.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 @Timeout(300)
 final class LargeJournalTest {
 

@@ -23,9 +23,10 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// One small request deletes as many keys as fit into the heap of a member. The member applies it,
-/// and starts again afterwards.
+/// and starts again afterwards. `sampo.state.apply.ApplyCostTest` has the memory of such an entry
+/// alone.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 final class ManyKeysTest {
 
   private static final int KEYS = Integer.getInteger("attack.keys", 100_000);

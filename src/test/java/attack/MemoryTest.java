@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -107,7 +106,7 @@ final class MemoryTest {
                         member.flags().clientPort(), "etcdserverpb.KV/Put", VALUE_BYTES, 16_000))
             .toList();
     for (int i = 0; i < 3; i++) {
-      var done = member.kv(Duration.ofSeconds(60)).put(put("beside", VALUE_BYTES));
+      var done = member.kv(Member.TIMEOUT).put(put("beside", VALUE_BYTES));
       assertThat(done.getHeader().getRevision()).isPositive();
     }
     assertThat(unfinished.getFirst().status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);

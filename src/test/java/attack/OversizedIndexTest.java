@@ -20,7 +20,6 @@ import process.fixture.Bytes;
 import process.fixture.FailingCalls;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
-import process.fixture.Ports;
 import process.fixture.Program;
 import sampo.SampoNode;
 import sampo.cli.Commands;
@@ -34,7 +33,8 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// A store moves to members whose heaps are too small for its index. All commands on the way say
-/// how much memory it needs, and the operator can get out by deleting keys.
+/// how much memory it needs, and the operator can get out by deleting keys. Only this class finds a
+/// member that runs out of a real heap while it builds its index.
 @Tag("process")
 @Tag("slow")
 final class OversizedIndexTest {
@@ -56,9 +56,7 @@ final class OversizedIndexTest {
   }
 
   private MemberFlags flags(String name) {
-    var flags =
-        new MemberFlags(name, directory.resolve(name), Ports.free(), Ports.free(), "", List.of());
-    return flags.inCluster(name + "=" + flags.peerUrl());
+    return MemberFlags.alone(directory, name);
   }
 
   private Member start(MemberFlags flags) {
@@ -142,7 +140,6 @@ final class OversizedIndexTest {
     deleteAndCompact(member, KEYS / 2);
     deleteAndCompact(member, KEYS);
     Awaitility.await("the alarm ends automatically")
-        .atMost(Member.TIMEOUT)
         .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
         .until(() -> FailingCalls.put(member.channel(), "after").hasHeader());
   }

@@ -18,10 +18,10 @@ import process.fixture.Member;
 import process.fixture.Scrape;
 
 /// Connections to the peer port that take memory and file descriptors, and never become those of a
-/// member.
+/// member. Only this class finds connections that keep a restarted member out.
 @Tag("process")
 @Tag("slow")
-@Timeout(120)
+@Timeout(300)
 final class PeerConnectionsTest {
 
   private static final int MAX = 40;
@@ -45,7 +45,6 @@ final class PeerConnectionsTest {
 
   private static void awaitEnded(Member member, int connections) {
     Awaitility.await("%s has ended %d connections".formatted(member, connections))
-        .atMost(Member.TIMEOUT)
         .until(
             () ->
                 Scrape.of(member).values("sampo_peer_refused_messages_total").entrySet().stream()
@@ -81,7 +80,7 @@ final class PeerConnectionsTest {
   void aFrameThatIsLargerThanAnyMessageEndsItsConnection() throws IOException {
     Member target = cluster.awaitLeader();
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), target.flags().peerPort())) {
-      socket.setSoTimeout(20_000);
+      socket.setSoTimeout((int) Member.TIMEOUT.toMillis());
       socket.getOutputStream().write(beginOfFrame(Integer.MAX_VALUE, 0));
       assertThat(read(socket)).as("the end of the connection").isNegative();
     }

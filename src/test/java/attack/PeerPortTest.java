@@ -10,7 +10,6 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -50,12 +49,11 @@ import sampo.raft.MemberId;
 /// message of a non-member that reaches an actor.
 @Tag("process")
 @Tag("slow")
-@Timeout(120)
+@Timeout(300)
 final class PeerPortTest {
 
   @RegisterExtension static final process.fixture.Cluster cluster = process.fixture.Cluster.of(3);
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final MemberId NOBODY = new MemberId(0xbad);
 
   /// Some of the actors of a member, and paths that lead to none.
@@ -92,7 +90,7 @@ final class PeerPortTest {
     for (Member member : cluster.members()) {
       assertThat(member.isRunning()).as("%s runs", member).isTrue();
       var put = PutRequest.newBuilder().setKey(Bytes.of("after")).setValue(Bytes.of("it"));
-      assertThat(member.kv(TIMEOUT).put(put.build()).getHeader().getRevision()).isPositive();
+      assertThat(member.kv(Member.TIMEOUT).put(put.build()).getHeader().getRevision()).isPositive();
       assertThat(member.log()).as("the log of %s", member).hasSizeLessThan(400);
     }
   }
@@ -109,7 +107,6 @@ final class PeerPortTest {
 
   private static void awaitRefused(Member member, double least) {
     Awaitility.await("%s has refused %f messages".formatted(member, least))
-        .atMost(TIMEOUT)
         .until(() -> refused(member) >= least);
   }
 

@@ -13,7 +13,6 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
@@ -36,10 +35,11 @@ import sampo.raft.EntryId;
 import sampo.raft.MemberId;
 import sampo.tls.SharedSecret;
 
-/// The peer port of members that share a secret.
+/// The peer port of members that share a secret. Only this class finds a process that takes part
+/// without the secret.
 @Tag("process")
 @Tag("slow")
-@Timeout(60)
+@Timeout(300)
 final class PeerSecretTest {
 
   private static final String FILE = "sampo.client.peer-secret-file";
@@ -105,15 +105,12 @@ final class PeerSecretTest {
     try (var stranger = new Stranger(tls(OF_APPLICATIONS))) {
       double before = endedConnections(victim);
       forgeTerm(stranger, victim, term);
-      Awaitility.await("the connection is ended")
-          .atMost(Member.TIMEOUT)
-          .until(() -> endedConnections(victim) > before);
+      Awaitility.await("the connection is ended").until(() -> endedConnections(victim) > before);
       assertThat(victim.status().getRaftTerm()).isLessThan(term);
     }
     try (var stranger = new Stranger(tls(SECRET))) {
       forgeTerm(stranger, victim, term);
       Awaitility.await("the term of the forged message")
-          .atMost(Member.TIMEOUT)
           .until(() -> victim.status().getRaftTerm() >= term);
     }
   }
@@ -126,16 +123,12 @@ final class PeerSecretTest {
     try (var stranger = new Stranger(tls(OF_APPLICATIONS))) {
       double before = endedConnections(victim);
       stranger.actor(victim, JoinRequests.PATH).tell(join, stranger.self());
-      Awaitility.await("the connection is ended")
-          .atMost(Member.TIMEOUT)
-          .until(() -> endedConnections(victim) > before);
+      Awaitility.await("the connection is ended").until(() -> endedConnections(victim) > before);
       assertThat(members(victim)).hasSize(3);
     }
     try (var stranger = new Stranger(tls(SECRET))) {
       stranger.actor(victim, JoinRequests.PATH).tell(join, stranger.self());
-      Awaitility.await("the new member")
-          .atMost(Member.TIMEOUT)
-          .until(() -> members(victim).size() == 4);
+      Awaitility.await("the new member").until(() -> members(victim).size() == 4);
     }
   }
 
@@ -194,7 +187,7 @@ final class PeerSecretTest {
                 .getSocketFactory()
                 .createSocket(
                     InetAddress.getLoopbackAddress(), cluster.member(0).flags().peerPort())) {
-      socket.setSoTimeout((int) Duration.ofSeconds(20).toMillis());
+      socket.setSoTimeout((int) Member.TIMEOUT.toMillis());
       assertThatThrownBy(
               () -> {
                 socket.startHandshake();

@@ -37,7 +37,7 @@ final class Stranger implements AutoCloseable {
                 "pekko.loggers",
                 List.of("org.apache.pekko.event.slf4j.Slf4jLogger"),
                 "pekko.actor.serializers.sampo-raft",
-                "sampo.wire.RaftSerializer",
+                "sampo.remoting.wire.RaftSerializer",
                 "pekko.actor.serialization-bindings",
                 Map.of(
                     "\"actors.peers.PeerMessage\"",
@@ -76,6 +76,10 @@ final class Stranger implements AutoCloseable {
   @Override
   public void close() {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
+    system
+        .getWhenTerminated()
+        .toCompletableFuture()
+        .orTimeout(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .join();
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,9 +17,10 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// One member takes requests of 8 MiB, the others of 1.5 MiB. A write that a leader takes reaches
 /// all members, and a write that it does not take fails at once. Other writes never stop.
+/// `process.BadRequestTest` has the limit of one member.
 @Tag("process")
-@Tag("slow")
-@Timeout(120)
+@Tag("long")
+@Timeout(300)
 final class UnequalLimitsTest {
 
   private static final int LARGE = 5_000_000;
@@ -35,7 +35,7 @@ final class UnequalLimitsTest {
   private static void put(Member through, String key, int bytes) {
     var value = ByteString.copyFrom(new byte[bytes]);
     var put = PutRequest.newBuilder().setKey(Bytes.of(key)).setValue(value).build();
-    assertThat(through.kv(Duration.ofSeconds(20)).put(put).hasHeader()).isTrue();
+    assertThat(through.kv(Member.TIMEOUT).put(put).hasHeader()).isTrue();
   }
 
   private static int sizeOf(Member at, String key) {

@@ -11,8 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import sampo.config.SampoVersion;
 
 /// The samples use the same versions of Sampo, its libraries and its Maven plugins as this build.
 final class SampleVersionsTest {
@@ -24,7 +26,10 @@ final class SampleVersionsTest {
 
   private static final Pattern PROPERTY = Pattern.compile("<([\\w.]+)>([^<]*)</\\1>");
 
-  private static final String BUILD = read(Path.of("pom.xml"));
+  /// The poms of the build. The first one has the properties.
+  private static final String BUILD =
+      read(Path.of("pom.xml"))
+          + poms("modules").map(SampleVersionsTest::read).collect(Collectors.joining());
 
   /// The properties of the build.
   private static final Map<String, String> PROPERTIES =
@@ -67,13 +72,19 @@ final class SampleVersionsTest {
                     resolved.apply(found.group(3))));
   }
 
-  static Stream<Path> samples() throws IOException {
-    try (Stream<Path> folders = Files.list(Path.of("samples"))) {
+  static Stream<Path> samples() {
+    return poms("samples");
+  }
+
+  private static Stream<Path> poms(String directory) {
+    try (Stream<Path> folders = Files.list(Path.of(directory))) {
       return folders
           .map(folder -> folder.resolve("pom.xml"))
           .filter(Files::exists)
           .toList()
           .stream();
+    } catch (IOException missing) {
+      throw new AssertionError(missing);
     }
   }
 
@@ -83,9 +94,20 @@ final class SampleVersionsTest {
     String group = artifact.substring(0, artifact.indexOf(':'));
     return switch (group) {
       case "org.apache.pekko" -> PROPERTIES.get("pekko.version");
-      case "sampo" -> VERSIONS.get("sampo:sampo");
+      case "sampo" -> VERSIONS.get("sampo:sampo-parent");
       default -> VERSIONS.get(artifact);
     };
+  }
+
+  /// With another version, Maven would take the parent from the local repository.
+  @Test
+  void theModulesHaveTheVersionOfTheirParent() {
+    assertThat(
+            artifacts(BUILD, UnaryOperator.identity())
+                .filter(artifact -> artifact.getKey().equals("sampo:sampo-parent"))
+                .map(Map.Entry::getValue))
+        .hasSizeGreaterThan(1)
+        .containsOnly(SampoVersion.CURRENT);
   }
 
   @ParameterizedTest

@@ -27,6 +27,13 @@ record Archive(Path folder) {
     }
   }
 
+  /// The files of a release and of the later ones.
+  static List<Archive> since(int release) throws IOException {
+    return all().stream()
+        .filter(each -> Integer.parseInt(each.folder.getFileName().toString()) >= release)
+        .toList();
+  }
+
   /// Packs a folder.
   void pack(String name, Path source) throws IOException {
     Path file = folder.resolve(name + ".zip");

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import io.grpc.Channel;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +25,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import process.fixture.AgeKey;
 import process.fixture.Backups;
 import process.fixture.Folders;
 import process.fixture.Member;
@@ -87,8 +94,8 @@ final class KeepRelease {
   }
 
   /// A member that is a cluster of its own.
-  private Member alone(String name) {
-    var flags = flags("m1", name);
+  private Member alone(String name, String... more) {
+    var flags = flags("m1", name).with(more);
     return start(
         flags.inCluster("m1=" + PEER_URL).with("--initial-advertise-peer-urls=" + PEER_URL));
   }
@@ -98,7 +105,7 @@ final class KeepRelease {
   }
 
   private Member start(MemberFlags flags) {
-    var member = new Member(Program.SAMPO, flags, folder.resolve(flags.dataDir() + ".log"));
+    var member = new Member(Program.SAMPO, flags, folder.resolve(members.size() + ".log"));
     members.add(member);
     member.start();
     return member;
@@ -141,6 +148,14 @@ final class KeepRelease {
   @Test
   void keepTheNames() throws IOException {
     archive.describe("names", List.copyOf(Names.ofThisBuild()));
+  }
+
+  @Test
+  void keepTheSettings() throws IOException {
+    try (var jar = FileSystems.newFileSystem(Path.of(System.getProperty("process.classpath")))) {
+      var settings = Files.readString(jar.getPath("application.conf"));
+      Files.writeString(archive.folder().resolve("application.conf"), settings);
+    }
   }
 
   @Test
@@ -295,6 +310,88 @@ final class KeepRelease {
               var grant = AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(role);
               assertThat(auth.userGrantRole(grant.build()).hasHeader()).isTrue();
             });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"archive", "encrypted-archive"})
+  void keepAMemberWithItsContinuousArchive(String name) throws Exception {
+    var kept = new KeptHistory(Files.createDirectories(folder.resolve(name)));
+    if (name.startsWith("encrypted")) {
+      Files.writeString(kept.recipient(), AgeKey.generate(kept.identity()).recipient());
+    }
+    var member = alone(name + "/m1", kept.flags());
+    member.awaitServing();
+    awaitArchived(member, kept, 1);
+    writeKeys(member);
+    addUsers(member);
+    Instant time = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
+    Files.writeString(kept.time(), time.toString());
+    Awaitility.await().until(() -> Instant.now().isAfter(time.plusMillis(1)));
+    changeKeys(member);
+    succeed(member, List.of("user", "add", KeptHistory.ADMIN));
+    succeed(member, List.of("user", "grant-role", "admin", "root"));
+    enableAuth(member.channel());
+    succeed(member, kept.expand(List.of("put", "app/d", "of a user", "ROOT")));
+    awaitArchived(member, kept, KeptHistory.LAST_REVISION);
+    member.terminate();
+    member.awaitExit();
+    archive.pack(name, kept.directory());
+
+    var reader = alone(name + "/m1");
+    var _ = awaitContents(reader);
+    archive.describe(name + "-outputs", kept.outputs(words -> succeed(reader, words)));
+    succeed(reader, kept.restore(folder.resolve("newest")));
+    archive.describe(name, awaitContents(alone("newest")));
+    succeed(reader, kept.restore(folder.resolve("then"), "--to", "TIME"));
+    archive.describe(name + "-at-time", awaitContents(alone("then")));
+  }
+
+  private static Commands.Output succeed(Member member, List<String> words) {
+    var all = new ArrayList<>(words);
+    all.addAll(List.of("--dial-timeout=60s", "--command-timeout=60s"));
+    var output = command(member, all);
+    assertThat(output.exitCode()).as("%s: %s", words, output).isZero();
+    return output;
+  }
+
+  private static void awaitArchived(Member member, KeptHistory kept, long revision)
+      throws IOException {
+    var status = kept.expand(List.of("snapshot", "status", "SAVED"));
+    Awaitility.await()
+        .atMost(Member.TIMEOUT)
+        .until(() -> command(member, status).out().contains("(revision " + revision + ")"));
+  }
+
+  /// [Member#awaitServing] does not log in.
+  private static List<String> awaitContents(Member member) {
+    return Awaitility.await()
+        .atMost(Member.TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> Contents.of(member.channel()), lines -> lines.getLast().contains(" m1 at "));
+  }
+
+  /// The jar of the release lacks Pekko Persistence, which therefore follows it on the class path.
+  /// Pekko Discovery is left out, because its version is another one than that of Pekko.
+  @Test
+  void keepTheValuesOfTheDurableStateStore() throws IOException {
+    var member = alone("states");
+    member.awaitServing();
+    var words = Program.SAMPO.application(DurableStates.class);
+    int path = words.indexOf("-cp") + 1;
+    var libraries =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> entry.endsWith(".jar") && !entry.contains("pekko-discovery"));
+    words.set(
+        path,
+        String.join(
+            File.pathSeparator, Stream.concat(Stream.of(words.get(path)), libraries).toList()));
+    words.add(String.valueOf(member.flags().clientPort()));
+    words.add(archive.folder().resolve("states.txt").toString());
+    var written = Processes.run(Map.of(), "", words);
+    assertThat(written.exitCode()).as("%s", written).isZero();
+    member.terminate();
+    member.awaitExit();
+    archive.pack("states", member.flags().dataDir());
   }
 
   /// The description has the peer URL, and the writes that the member has acknowledged. The client

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import sampo.cli.Commands;
 
@@ -95,15 +96,24 @@ final class Outputs {
   private Outputs() {}
 
   static List<String> of(Program program) throws Exception {
+    return of(program, COMMANDS, Outputs::comparable);
+  }
+
+  /// The rows of other commands, one a line.
+  ///
+  /// @param comparable takes a command or the path of a value in JSON, and a line or that value;
+  ///   returns the part of it that is the same in each run
+  static List<String> of(Program program, String commands, BinaryOperator<String> comparable)
+      throws Exception {
     var rows = new ArrayList<String>();
-    for (var command : COMMANDS.lines().toList()) {
+    for (var command : commands.lines().toList()) {
       var result = program.run(List.of(command.split(" ")));
       rows.add(command + " | exit code " + result.exitCode());
       for (var line : result.out().lines().toList()) {
         if (line.startsWith("{") || line.startsWith("[")) {
-          addJson(command + " | ", JsonParser.parseString(line), rows);
+          addJson(command + " | ", JsonParser.parseString(line), comparable, rows);
         } else {
-          rows.add(command + " | " + comparable(command, line));
+          rows.add(command + " | " + comparable.apply(command, line));
         }
       }
     }
@@ -111,6 +121,9 @@ final class Outputs {
   }
 
   private static String comparable(String command, String line) {
+    if (command.matches(".*(\\.header\\..*|[rR]evision|raft_term|\\.members.*\\.name)")) {
+      return "N";
+    }
     var stable =
         line.replaceAll("(127\\.0\\.0\\.1|localhost):\\d+", "ADDRESS")
             .replace("-SNAPSHOT", "")
@@ -124,16 +137,15 @@ final class Outputs {
     return isMeasured ? MEASURED.matcher(stable).replaceAll("N") : stable;
   }
 
-  private static void addJson(String path, JsonElement value, List<String> rows) {
+  private static void addJson(
+      String path, JsonElement value, BinaryOperator<String> comparable, List<String> rows) {
     switch (value) {
       case JsonObject object ->
-          object.asMap().forEach((name, each) -> addJson(path + "." + name, each, rows));
-      case JsonArray array -> array.forEach(each -> addJson(path + "[]", each, rows));
-      default -> {
-        boolean isCounted =
-            path.matches(".*(\\.header\\..*|[rR]evision|raft_term|\\.members.*\\.name)");
-        rows.add(path + " = " + (isCounted ? "N" : comparable(path, value.toString())));
-      }
+          object
+              .asMap()
+              .forEach((name, each) -> addJson(path + "." + name, each, comparable, rows));
+      case JsonArray array -> array.forEach(each -> addJson(path + "[]", each, comparable, rows));
+      default -> rows.add(path + " = " + comparable.apply(path, value.toString()));
     }
   }
 }

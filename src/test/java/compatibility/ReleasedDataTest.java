@@ -2,20 +2,27 @@ package compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import sampo.SampoNode;
@@ -33,6 +40,16 @@ final class ReleasedDataTest {
 
   static List<Archive> releases() throws IOException {
     return Archive.all();
+  }
+
+  static List<Archive> releasesWithStates() throws IOException {
+    return Archive.since(3);
+  }
+
+  static Stream<Arguments> continuousArchives() throws IOException {
+    return Archive.since(3).stream()
+        .flatMap(
+            each -> Stream.of(arguments(each, "archive"), arguments(each, "encrypted-archive")));
   }
 
   @AfterEach
@@ -101,6 +118,89 @@ final class ReleasedDataTest {
               return Contents.of(member);
             });
     assertThat(contents).isEqualTo(release.description("backup"));
+  }
+
+  private KeptHistory unpackHistory(Archive release, String name) throws IOException {
+    release.unpack(name, folder);
+    return new KeptHistory(folder);
+  }
+
+  private static String run(List<String> words) {
+    return Commands.run(words.toArray(String[]::new));
+  }
+
+  /// The contents of a member that starts from the archive.
+  private List<String> restored(KeptHistory kept, String... to) throws Exception {
+    var data = Files.createTempDirectory(folder, "restored");
+    var flags =
+        new MemberFlags("m1", data, Ports.free(), Ports.free(), "", List.of())
+            .inCluster("m1=" + KeepRelease.PEER_URL)
+            .with("--initial-advertise-peer-urls=" + KeepRelease.PEER_URL);
+    assertThat(run(kept.restore(flags.dataDir(), to))).isNotBlank();
+    try (var _ = start(flags)) {
+      return ask(flags, Contents::of);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("continuousArchives")
+  void anArchiveIsRestoredWholeAndToATime(Archive release, String name) throws Exception {
+    var kept = unpackHistory(release, name);
+    assertThat(restored(kept)).isEqualTo(release.description(name));
+    assertThat(restored(kept, "--to", "TIME")).isEqualTo(release.description(name + "-at-time"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("continuousArchives")
+  void revisionsKeepTheirTimesAndUsers(Archive release, String name) throws Exception {
+    var kept = unpackHistory(release, name);
+    var flags = flags("m1", KeepRelease.PEER_URL);
+    var _ = start(flags);
+    Outputs.Program program =
+        words ->
+            words.getFirst().equals("snapshot")
+                ? new Commands.Output(0, run(words))
+                : Commands.output("127.0.0.1:" + flags.clientPort(), words);
+    assertThat(kept.outputs(program)).containsSubsequence(release.description(name + "-outputs"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("continuousArchives")
+  void anUpgradedMemberContinuesItsArchiveWithoutAGap(Archive release, String name)
+      throws Exception {
+    var kept = unpackHistory(release, name);
+    var flags = flags("m1", KeepRelease.PEER_URL).with(kept.flags());
+    var _ = start(flags);
+    var put = kept.expand(List.of("put", "app/e", "after the upgrade", "ROOT"));
+    assertThat(Commands.output("127.0.0.1:" + flags.clientPort(), put).exitCode()).isZero();
+    var status = kept.expand(List.of("snapshot", "status", "SAVED"));
+    var oneSpan = "restorable: \\S+ \\(revision 1\\) to \\S+ \\(revision %d\\)";
+    Awaitility.await()
+        .atMost(Member.TIMEOUT)
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(
+            () ->
+                assertThat(run(status))
+                    .containsPattern(oneSpan.formatted(KeptHistory.LAST_REVISION + 1)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithStates")
+  void durableStatesAreReadAndContinued(Archive release) throws Exception {
+    var flags = flags("m1", KeepRelease.PEER_URL);
+    release.unpack("states", flags.dataDir());
+    var _ = start(flags);
+    try (var states = new DurableStates(flags.clientPort())) {
+      assertThat(states.describe()).isEqualTo(release.description("states"));
+      assertThatThrownBy(() -> states.upsert("Cart|updated", 10, "stale", ""))
+          .hasMessageContaining("revision");
+      states.upsert("Cart|updated", 11, "next", "");
+      states.upsert("Cart|deleted", 3, "again", "");
+      assertThat(states.describe())
+          .contains(
+              "Cart|updated: revision 11, Optional[next]",
+              "Cart|deleted: revision 3, Optional[again]");
+    }
   }
 
   @ParameterizedTest

@@ -206,7 +206,8 @@ enum Difference {
 
   /// etcd computes a hash during each compaction, of the revisions since the one before, and
   /// returns the last ten. Sampo returns such a hash if it was asked for before the compaction, and
-  /// else that of the revisions that the compaction has left.
+  /// else that of the revisions that the compaction has left. If it was asked for before two
+  /// compactions, it begins earlier than etcd's.
   HASH_DURING_COMPACTION {
     @Override
     boolean explains(Step step, Answer etcd, Answer sampo) {
@@ -216,7 +217,8 @@ enum Difference {
           && hash.getCompactRevision() < request.getRevision()
           && (Answer.of(EtcdError.COMPACTED).equals(sampo)
               || (sampo instanceof Answer.Response(HashKVResponse ours)
-                  && ours.getCompactRevision() == request.getRevision()));
+                  && (ours.getCompactRevision() == request.getRevision()
+                      || ours.getCompactRevision() < hash.getCompactRevision())));
     }
   },
 

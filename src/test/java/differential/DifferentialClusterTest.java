@@ -9,11 +9,11 @@ import process.fixture.EtcdCluster;
 
 /// Three Sampo members that get requests in turn give the same answers as one etcd. Each member
 /// must have all writes that any member has acknowledged. Only this class finds a follower whose
-/// response differs from the leader's.
+/// response differs from the leader's. [DifferentialTest] has one member.
 ///
 /// `-Ddifferential.cluster.requests` sets the number of requests.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 final class DifferentialClusterTest {
 
   private static final int REQUESTS = Integer.getInteger("differential.cluster.requests", 1_500);

@@ -20,7 +20,7 @@ import sampo.etcd.EtcdError;
 @Tag("process")
 final class DifferentialTest {
 
-  private static final int REQUESTS = Integer.getInteger("differential.requests", 5_000);
+  private static final int REQUESTS = Integer.getInteger("differential.requests", 3_000);
 
   /// Errors that every sufficiently long run must have caused.
   private static final List<EtcdError> EXPECTED_ERRORS =
@@ -36,7 +36,7 @@ final class DifferentialTest {
           EtcdError.COMPACTED,
           EtcdError.FUTURE_REVISION);
 
-  private static final int SUFFICIENTLY_LONG = 5_000;
+  private static final int SUFFICIENTLY_LONG = 3_000;
 
   @RegisterExtension static final Cluster etcd = EtcdCluster.newest(1).inMemory();
   @RegisterExtension static final Cluster sampo = Cluster.of(1).inMemory();

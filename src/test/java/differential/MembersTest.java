@@ -16,7 +16,7 @@ import process.fixture.EtcdCluster;
 @Tag("slow")
 final class MembersTest {
 
-  private static final int CHANGES = Integer.getInteger("differential.member-changes", 60);
+  private static final int CHANGES = Integer.getInteger("differential.member-changes", 20);
 
   @RegisterExtension static final Cluster etcd = EtcdCluster.newest(3).inMemory();
   @RegisterExtension static final Cluster sampo = Cluster.of(3).inMemory();

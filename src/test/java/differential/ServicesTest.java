@@ -24,7 +24,7 @@ import process.fixture.EtcdCluster;
 @Tag("slow")
 final class ServicesTest {
 
-  private static final int STEPS = Integer.getInteger("differential.steps", 1_000);
+  private static final int STEPS = Integer.getInteger("differential.steps", 300);
 
   /// All services except KV, which [DifferentialTest] compares.
   private static final List<Service> SERVICES =

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import sampo.state.backup.BackupFile;
-import sampo.state.backup.BackupFile.Digest;
+import sampo.backup.file.BackupFile;
+import sampo.backup.file.BackupFile.Digest;
 import sampo.storage.MemoryBackend;
 
 /// Backups that an operator restores. A damaged one is refused with an [IOException].

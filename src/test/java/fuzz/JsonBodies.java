@@ -41,7 +41,8 @@ final class JsonBodies implements Target.Reader {
     }
     var path = PATHS.get((input[0] & 0xff) % PATHS.size());
     var body = Arrays.copyOfRange(input, 1, input.length);
-    var request = new Request(HttpMethod.POST, path, Map.of(), new DefaultHttpHeaders(), body);
+    var request =
+        new Request(HttpMethod.POST, path, Map.of(), new DefaultHttpHeaders(), body, null);
     var response = gateway.answer(request).toCompletableFuture().get(20, TimeUnit.SECONDS);
     Failures.refuseUnforeseen(response.body().toString(StandardCharsets.UTF_8), input);
   }

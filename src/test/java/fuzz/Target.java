@@ -1,7 +1,7 @@
 package fuzz;
 
 import java.util.function.Supplier;
-import sampo.archive.Segments;
+import sampo.backup.archive.Segments;
 
 /// A decoder that reads the input of clients or peers.
 enum Target {

@@ -34,7 +34,8 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
 
-/// A cluster whose members are killed is restored from its archive, with the hash that it had.
+/// A cluster whose members are killed is restored from its archive, with the hash that it had. Only
+/// this class finds an archive that is incomplete because its writer was killed.
 @Tag("process")
 @Tag("slow")
 final class ArchiveTest {
@@ -61,7 +62,6 @@ final class ArchiveTest {
       // A put can time out during an election.
       revision =
           Awaitility.await()
-              .atMost(Member.TIMEOUT)
               .pollDelay(Duration.ZERO)
               .ignoreExceptions()
               .until(() -> at.kv(Member.TIMEOUT).put(request), PutResponse::hasHeader)
@@ -86,7 +86,6 @@ final class ArchiveTest {
 
   private static void awaitStatus(String... expected) {
     Awaitility.await()
-        .atMost(Member.TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () ->
@@ -114,9 +113,7 @@ final class ArchiveTest {
     long revision = put(leader, 25, lease);
     HashKVResponse wanted = hash(leader);
     Instant time = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
-    Awaitility.await()
-        .atMost(Member.TIMEOUT)
-        .until(() -> Instant.now().isAfter(time.plusMillis(1)));
+    Awaitility.await().until(() -> Instant.now().isAfter(time.plusMillis(1)));
 
     var all =
         DeleteRangeRequest.newBuilder().setKey(KeyRange.ZERO_BYTE).setRangeEnd(KeyRange.ZERO_BYTE);

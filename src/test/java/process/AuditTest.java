@@ -35,7 +35,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// The audit log of a member says who has logged in, and who did what to which key, also if it was
-/// rejected, whichever transport the client uses.
+/// rejected, whichever transport the client uses. Only this class finds a transport that bypasses
+/// the log in a real member.
 @Tag("process")
 @Tag("slow")
 final class AuditTest {
@@ -171,7 +172,6 @@ final class AuditTest {
   private List<String> next(int count) {
     var all =
         Awaitility.await("all requests are recorded")
-            .atMost(Member.TIMEOUT)
             .ignoreExceptionsInstanceOf(JsonParseException.class) // an incomplete last line
             .until(AuditTest::lines, lines -> lines.size() >= checked + count);
     var added = all.subList(checked, all.size());

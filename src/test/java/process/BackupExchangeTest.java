@@ -21,15 +21,16 @@ import process.fixture.Folders;
 import process.fixture.Member;
 import process.fixture.Processes;
 import process.fixture.Program;
+import sampo.backup.file.BackupFile;
+import sampo.backup.file.BackupFile.Digest;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.state.backup.BackupFile;
-import sampo.state.backup.BackupFile.Digest;
 
 /// A real etcd starts from a backup of Sampo, and goes on with its compactions and writes. Its own
-/// backup can be restored into Sampo.
+/// backup can be restored into Sampo. Only this class finds a backup that a running etcd cannot
+/// use.
 @Tag("process")
 @Tag("slow")
 final class BackupExchangeTest {

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -23,10 +24,12 @@ import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import process.fixture.Program;
+import process.fixture.Scrape;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 
-/// A member ends when its disk is broken, because it is unknown then what the disk holds.
+/// A member ends when its disk is broken, because it is unknown then what the disk holds. Only this
+/// class finds an error or a stall of a real file system that a member ignores.
 @Tag("process")
 @Tag("slow")
 final class BrokenDiskTest {
@@ -42,14 +45,11 @@ final class BrokenDiskTest {
 
   private Member start(FaultyDisk disk) throws IOException {
     logs = Folders.create("BrokenDisk-");
-    var bare =
-        new MemberFlags(
-            "m1",
-            disk.folder().resolve("data"),
-            Ports.free(),
-            Ports.free(),
-            "",
-            List.of("-Dsampo.journal.write-timeout=2s"));
+    return start(disk.folder().resolve("data"), List.of("-Dsampo.journal.write-timeout=2s"));
+  }
+
+  private Member start(Path data, List<String> settings) {
+    var bare = new MemberFlags("m1", data, Ports.free(), Ports.free(), "", settings);
     var member =
         new Member(Program.SAMPO, bare.inCluster("m1=" + bare.peerUrl()), logs.resolve("m1.log"));
     started = member;
@@ -76,7 +76,6 @@ final class BrokenDiskTest {
     Member member = start(stalling);
     try (var _ = stalling.stall()) {
       Awaitility.await("the client port is closed")
-          .atMost(Member.TIMEOUT)
           .untilAsserted(
               () -> {
                 put(member);
@@ -91,12 +90,43 @@ final class BrokenDiskTest {
     assertThat(member.awaitExit()).isEqualTo(1);
   }
 
+  /// Only the store is on the disk that stalls.
+  @Test
+  void aStallOfTheStoreIsReportedAndEnds() throws Exception {
+    logs = Folders.create("BrokenDisk-");
+    Member member = start(logs.resolve("data"), List.of());
+    member.terminate();
+    member.awaitExit();
+    Path store = logs.resolve("data/member/store");
+    Path moved = Files.createDirectory(stalling.folder().resolve("store"));
+    try (var files = Files.list(store)) {
+      for (Path file : files.toList()) {
+        Files.move(file, moved.resolve(file.getFileName()));
+      }
+    }
+    Files.delete(store);
+    Files.createSymbolicLink(store, moved);
+    member.start();
+    member.awaitServing();
+    try (var _ = stalling.stall()) {
+      put(member);
+      awaitLine(member, "a write to the store is not complete");
+      assertThat(Scrape.of(member).values("sampo_disk_"))
+          .containsEntry("sampo_disk_stalled{}", 1.0);
+    }
+    awaitLine(member, "the write to the store is complete");
+  }
+
+  private static void awaitLine(Member member, String text) {
+    Awaitility.await(text)
+        .untilAsserted(() -> assertThat(member.log()).anyMatch(line -> line.contains(text)));
+  }
+
   @Test
   void aDiskThatFailsASyncStopsTheMember() throws IOException {
     Member member = start(failing);
     failing.fail();
     Awaitility.await("a write fails")
-        .atMost(Member.TIMEOUT)
         .until(
             () -> {
               put(member);

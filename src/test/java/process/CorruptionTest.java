@@ -14,7 +14,8 @@ import process.fixture.Processes;
 import process.fixture.Program;
 
 /// A member whose stored data were changed on disk is detected by the other members, and repaired
-/// as docs/operations.md describes.
+/// as docs/operations.md describes. Only this class finds a check of hashes that misses a changed
+/// store, or accuses a sound one.
 @Tag("process")
 @Tag("slow")
 final class CorruptionTest {
@@ -37,6 +38,7 @@ final class CorruptionTest {
   }
 
   @Test
+  @Tag("long")
   void aLeaderWithOtherDataThanTheOthersReplacesItsStore() {
     damaged.put("of the leader", "sound");
     Member victim = cluster.awaitLeader();

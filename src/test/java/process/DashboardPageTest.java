@@ -37,8 +37,6 @@ import process.fixture.Bytes;
 import process.fixture.Cluster;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
-import process.fixture.Ports;
-import process.fixture.Program;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.KVGrpc;
@@ -48,7 +46,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// The web page in a real browser, while members fail and others write. Only this class finds
-/// faults that need a browser: markup in keys, edits, logins and small screens.
+/// faults that need a browser: markup in keys, edits, logins and small screens. Each view has a
+/// test in `ops/test --all`; rarer states of a view have the tag `long`.
 @Tag("process")
 @Tag("slow")
 final class DashboardPageTest {
@@ -87,6 +86,20 @@ final class DashboardPageTest {
     browser.awaitMatch("[data-name=Resident]", "\\d MiB$");
   }
 
+  /// CVE-2026-22028, which preact has from 10.26.5 to 10.28.1.
+  @Test
+  void jsonIsNotRenderedAsAnElement() {
+    open(cluster.awaitLeader(), "");
+    var script =
+        """
+        const place = document.createElement("div");
+        const json = JSON.parse('{"type": "img", "props": {}, "constructor": null, "__v": 1}');
+        preact.render(preact.h("p", null, json), place);
+        return place.innerHTML
+        """;
+    assertThat(browser.run(script)).isEqualTo("<p></p>");
+  }
+
   @Test
   void theTicksOfChartsAreRound() {
     open(cluster.awaitLeader(), "");
@@ -111,6 +124,7 @@ final class DashboardPageTest {
 
   /// Each view is loaded after the failure, so that only the members can remember the history.
   @Test
+  @Tag("long")
   void aMemberThatIsDownIsNamedAndKeepsItsHistory() {
     open(cluster.member(0), "cluster");
     browser.awaitText("If one more member fails, the cluster goes on.");
@@ -136,7 +150,8 @@ final class DashboardPageTest {
             "figure[aria-label='" + chart + "']", leader.name() + " \\d+ MiB at .*\\d:\\d\\d");
       }
       browser.awaitMatch(
-          "[aria-label=Findings]", "warning\tcluster\\sOne more loss stops the cluster");
+          "[aria-label=Findings]",
+          "warning\t" + leader.name() + "\\s.*One more loss stops the cluster");
     } finally {
       cluster.heal();
     }
@@ -144,6 +159,7 @@ final class DashboardPageTest {
   }
 
   @Test
+  @Tag("long")
   void rootLogsInWithoutAQuorumAndIsToldThatThePageMayBeStale() {
     Member alone = cluster.awaitFollower();
     var others = cluster.members().stream().filter(member -> member != alone).toList();
@@ -196,6 +212,7 @@ final class DashboardPageTest {
   }
 
   @Test
+  @Tag("long")
   void aClientThatWaitsForASaturatedResourceIsListed() {
     Member member = cluster.member(1);
     try (var users = new PageData.Users(cluster)) {
@@ -262,6 +279,7 @@ final class DashboardPageTest {
   /// A search of values scans 1,000 keys, and these are more. They have no values, and so take a
   /// larger share of the index than of the quota.
   @Test
+  @Tag("long")
   void aKeyIsFoundBeyondTheScanAndTheIndexIsTheNearerLimit() {
     Member member = cluster.awaitLeader();
     fill(member, "~index/", 5000);
@@ -380,6 +398,9 @@ final class DashboardPageTest {
     browser.awaitText("29 keys, ");
     browser.click("Restore …");
     browser.awaitText("29 keys to restore\n1 key changed since, not touched\norders/17");
+    browser.awaitText("Take back a revision");
+    browser.find("input[name=values]").click();
+    browser.awaitText("then: order 17\nnow: newer");
     put(member, Bytes.of("orders/18"), "after the preview");
     browser.click("Write 29 keys");
     browser.awaitText("28 keys restored");
@@ -395,9 +416,7 @@ final class DashboardPageTest {
     put(member, key, "first");
     // The time of a write is known to a second.
     Instant between = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
-    Awaitility.await()
-        .atMost(Member.TIMEOUT)
-        .until(() -> Instant.now().isAfter(between.plusSeconds(1)));
+    Awaitility.await().until(() -> Instant.now().isAfter(between.plusSeconds(1)));
     put(member, key, "second");
     var zone = ZoneId.of("Asia/Kathmandu");
     browser.useZone(zone);
@@ -422,16 +441,8 @@ final class DashboardPageTest {
     open(cluster.awaitLeader(), "health");
     browser.awaitText("No member saves backups");
     Path saved = cluster.folder().resolve("saved");
-    var flags =
-        new MemberFlags(
-            "saver", cluster.folder().resolve("saver"), Ports.free(), Ports.free(), "", List.of());
-    try (var member =
-        new Member(
-            Program.underTest(),
-            flags
-                .inCluster("saver=" + flags.peerUrl())
-                .with("--backup-dir=" + saved, "--backup-continuous"),
-            cluster.folder().resolve("saver.log"))) {
+    var flags = MemberFlags.alone(cluster.folder(), "saver");
+    try (var member = new Member(flags.with("--backup-dir=" + saved, "--backup-continuous"))) {
       member.start();
       member.awaitServing();
       long revision = put(member, Bytes.of("archived"), "");
@@ -465,6 +476,7 @@ final class DashboardPageTest {
 
   /// The others write a form feed, a U+0085 and no last line end, which tools for patches change.
   @Test
+  @Tag("long")
   void anEditAndAMergeKeepTheByteOrderMarkAndTheLineEnds() {
     Member member = cluster.awaitLeader();
     var key = Bytes.of("windows");
@@ -482,6 +494,7 @@ final class DashboardPageTest {
   }
 
   @Test
+  @Tag("long")
   void bytesThatSomebodyElseWritesMeanwhileDoNotBecomeTheirBase64() {
     Member member = cluster.awaitLeader();
     var key = Bytes.of("becomes binary");

@@ -22,7 +22,10 @@ import process.fixture.BoltRows;
 import process.fixture.Cluster;
 import process.fixture.EtcdCluster;
 import process.fixture.Member;
-import sampo.bolt.Samples;
+import sampo.backup.bolt.Samples;
+import sampo.backup.file.BackupFile;
+import sampo.backup.file.BackupFile.Digest;
+import sampo.backup.file.EtcdBackup;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
@@ -45,9 +48,6 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.state.apply.AuthMachine;
 import sampo.state.auth.AuthStore;
-import sampo.state.backup.BackupFile;
-import sampo.state.backup.BackupFile.Digest;
-import sampo.state.backup.EtcdBackup;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.RandomStore;
@@ -57,7 +57,7 @@ import sampo.storage.MemoryBackend;
 
 /// The databases and snapshots of a real etcd, after random requests, have the same rows for Sampo
 /// as for bbolt, and become a store with the same content. bbolt reads files of Sampo as they were
-/// written.
+/// written. Only this class finds a page of bbolt that Sampo reads or writes wrongly.
 ///
 /// `-Ddatabases.seeds=N` repeats each test with more seeds.
 @Tag("process")

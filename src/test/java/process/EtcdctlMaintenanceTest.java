@@ -18,9 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import process.fixture.Cluster;
 import process.fixture.Etcdctl;
 import process.fixture.Member;
-import sampo.state.backup.BackupFile;
+import sampo.backup.file.BackupFile;
 
-/// The maintenance commands of etcdctl: snapshots, alarms, hashes and leadership.
+/// The maintenance commands of etcdctl: snapshots, alarms, hashes and leadership. Only this class
+/// finds a response about maintenance that etcdctl cannot use.
 @Tag("process")
 @Tag("slow")
 final class EtcdctlMaintenanceTest {

@@ -26,8 +26,9 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// `etcdctl make-mirror` between two Sampo clusters gives the same result as between two etcd
 /// clusters. Only this class finds pages and watches that do not fit together for `make-mirror`.
+/// `src/test/go/clients` runs the same library with one key.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 final class EtcdctlMirrorTest {
 
   @RegisterExtension static final Cluster etcd = EtcdCluster.of(1);
@@ -112,7 +113,6 @@ final class EtcdctlMirrorTest {
 
   /// make-mirror prints the number of mirrored keys every 30 seconds.
   @Test
-  @Tag("long")
   void printsTheNumberOfMirroredKeys() {
     Mirroring mirroring =
         new Mirroring("count/", "counted/", List.of("--prefix=count/", "--dest-prefix=counted/"));
@@ -188,9 +188,7 @@ final class EtcdctlMirrorTest {
   }
 
   private static void awaitKey(Cluster cluster, String key) {
-    await(key)
-        .atMost(Member.TIMEOUT)
-        .until(() -> !new Etcdctl(cluster.endpoints()).lines("get", key).isEmpty());
+    await(key).until(() -> !new Etcdctl(cluster.endpoints()).lines("get", key).isEmpty());
   }
 
   /// Key, value and version of all keys with a prefix, which ends in a slash.

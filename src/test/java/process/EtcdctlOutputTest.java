@@ -19,13 +19,14 @@ import process.fixture.EtcdCluster;
 import process.fixture.Etcdctl;
 import process.fixture.Processes;
 
-/// Each command of etcdctl has the same output and exit code with Sampo as with etcd.
+/// Each command of etcdctl has the same output and exit code with Sampo as with etcd. [EtcdctlTest]
+/// has the common commands.
 ///
 /// Other classes test `check perf`, which takes minutes ([EtcdctlPerfTest]), and `make-mirror`,
 /// which needs two clusters ([EtcdctlMirrorTest]). `downgrade` is missing, because it needs a later
 /// etcdctl.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 final class EtcdctlOutputTest {
 
   @RegisterExtension static final Cluster etcd = EtcdCluster.of(1);
@@ -121,6 +122,7 @@ final class EtcdctlOutputTest {
               .replaceAll("\"(cluster_id|member_id|ID|leader|id)\":\\d+", "\"$1\":0")
               .replaceAll("\"(raft_term|raftTerm|raftIndex|dbSize\\w*)\":\\d+", "\"$1\":0")
               .replaceAll("\"(" + CLUSTER_FIELDS + ")\" : \\d+", "\"$1\" : 0")
+              .replaceAll("\"ttl\":\\d+", "\"ttl\":0")
               .replaceAll("127\\.0\\.0\\.1:\\d+", "HOST")
               .replaceAll("\\d+(\\.\\d+)?(ns|µs|Âµs|ms|s)\\b", "TIME")
               .replaceAll("-?\\d+(\\.\\d+)? [kM]?B\\b", "SIZE")

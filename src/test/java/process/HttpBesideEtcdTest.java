@@ -40,7 +40,8 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 
 /// Compares the HTTP side of Sampo with that of a real etcd 3.4: the JSON of the gateway, and the
-/// names, types, labels and bucket bounds of metrics.
+/// names, types, labels and bucket bounds of metrics. Only this class finds JSON or a metric that
+/// differs from etcd's.
 @Tag("process")
 @Tag("slow")
 final class HttpBesideEtcdTest {
@@ -98,8 +99,8 @@ final class HttpBesideEtcdTest {
   /// Fields of the header that differ between clusters.
   private static final Set<String> CLUSTER_FIELDS = Set.of("cluster_id", "member_id", "raft_term");
 
-  /// Prefixes of metrics that etcd 3.4 exports and etcd 3.7, which docs/metrics.md describes, does
-  /// not.
+  /// Prefixes of metrics that etcd 3.4 exports and etcd 3.7, which docs/reference/metrics.md
+  /// describes, does not.
   private static final Map<String, String> REMOVED_FROM_ETCD =
       Map.of(
           "etcd_grpc_proxy_", "no proxy, as in etcd since 3.5",
@@ -153,7 +154,6 @@ final class HttpBesideEtcdTest {
     failStreams(sampo.member(0));
     // etcd counts a failure only if it sees that before the end of the stream, which is a race.
     Awaitility.await("etcd has counted a failure of each stream")
-        .atMost(Member.TIMEOUT)
         .until(
             () -> {
               failStreams(etcd.member(0));
@@ -223,7 +223,6 @@ final class HttpBesideEtcdTest {
         var ours = leaseAndWatch(sampo.member(0))) {
       assertThat(ours.events(3)).hasSameSizeAs(theirs.events(3));
       Awaitility.await()
-          .atMost(Member.TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(Scrape.of(sampo.member(0)).values(LEASES_AND_WATCHERS))
@@ -234,7 +233,6 @@ final class HttpBesideEtcdTest {
   @Test
   void maintenanceAndFailedStreamsAreCountedTheSame() {
     Awaitility.await()
-        .atMost(Member.TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(Scrape.of(sampo.member(0)).values(MAINTENANCE_AND_FAILED_STREAMS))

@@ -8,7 +8,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -37,7 +36,7 @@ final class HttpTest {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create(member.flags().clientUrl() + path))
               .method(method, HttpRequest.BodyPublishers.noBody())
-              .timeout(Duration.ofSeconds(20))
+              .timeout(Member.TIMEOUT)
               .build();
       return http.send(request, HttpResponse.BodyHandlers.ofString());
     }
@@ -178,7 +177,7 @@ final class HttpTest {
     var request =
         HttpRequest.newBuilder(url)
             .POST(HttpRequest.BodyPublishers.ofString("{\"name\":\"ZWxlY3Rpb24=\"}"))
-            .timeout(Duration.ofSeconds(20))
+            .timeout(Member.TIMEOUT)
             .build();
     try (HttpClient http = HttpClient.newHttpClient();
         var lines = http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {

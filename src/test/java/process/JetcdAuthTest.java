@@ -16,7 +16,7 @@ import process.fixture.Cluster;
 import process.fixture.Jetcd;
 
 /// Users and roles with jetcd. The test has its own cluster, because other tests cannot use a
-/// cluster while auth is enabled.
+/// cluster while auth is enabled. Only this class finds a login that jetcd cannot use.
 @Tag("process")
 @Tag("slow")
 final class JetcdAuthTest {

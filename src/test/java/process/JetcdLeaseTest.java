@@ -22,7 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Cluster;
 import process.fixture.Jetcd;
 import process.fixture.JetcdClient;
-import process.fixture.Member;
 
 /// Leases with jetcd, kept alive across the death of a leader.
 @Tag("process")
@@ -68,9 +67,7 @@ final class JetcdLeaseTest {
     ByteSequence key = bytes("jetcd-lease/expired");
     put(key, await(leases().grant(SHORT_TTL_SECONDS)).getID());
     assertThat(count(key)).isEqualTo(1);
-    Awaitility.await("the key is deleted with its lease")
-        .atMost(Member.TIMEOUT)
-        .until(() -> count(key) == 0);
+    Awaitility.await("the key is deleted with its lease").until(() -> count(key) == 0);
   }
 
   @Test
@@ -85,7 +82,7 @@ final class JetcdLeaseTest {
   /// The lease must live longer than its time to live although the leader, which alone tracked the
   /// remaining time, is killed.
   @Test
-  @Tag("slow")
+  @Tag("long")
   void areKeptAliveWhenTheLeaderIsKilled() throws Exception {
     ByteSequence key = bytes("jetcd-lease/failover");
     long lease = await(leases().grant(5)).getID();
@@ -102,13 +99,11 @@ final class JetcdLeaseTest {
       }
     }
     Awaitility.await("the key is deleted when its lease is no longer kept alive")
-        .atMost(Member.TIMEOUT)
         .until(() -> count(key) == 0);
   }
 
   private static void awaitRenewals(AtomicInteger renewals, int count) {
     Awaitility.await(count + " renewals")
-        .atMost(Member.TIMEOUT)
         .pollInterval(Duration.ofMillis(50))
         .until(() -> renewals.get() >= count);
   }

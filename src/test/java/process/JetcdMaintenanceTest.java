@@ -20,7 +20,8 @@ import process.fixture.Cluster;
 import process.fixture.JetcdClient;
 import process.fixture.Member;
 
-/// The maintenance and cluster services with jetcd.
+/// The maintenance and cluster services with jetcd. Only this class finds a response about them
+/// that jetcd cannot use.
 @Tag("process")
 @Tag("slow")
 final class JetcdMaintenanceTest {
@@ -41,9 +42,7 @@ final class JetcdMaintenanceTest {
     cluster.awaitLeader();
     assertThat(await(jetcd.get().getClusterClient().listMember()).getMembers()).hasSize(3);
     assertThat(await(maintenance().listAlarms()).getAlarms()).isEmpty();
-    Awaitility.await("the members have the same hash")
-        .atMost(Member.TIMEOUT)
-        .until(() -> hashes().size() == 1);
+    Awaitility.await("the members have the same hash").until(() -> hashes().size() == 1);
     for (Member member : cluster.members()) {
       assertThat(status(member).getDbSize()).isPositive();
     }

@@ -24,7 +24,8 @@ import process.fixture.Cluster;
 import process.fixture.JetcdClient;
 import process.fixture.Member;
 
-/// Locks and elections with jetcd.
+/// Locks and elections with jetcd. Only this class finds a response about them that jetcd cannot
+/// use.
 @Tag("process")
 @Tag("slow")
 final class JetcdSessionsTest {
@@ -40,7 +41,6 @@ final class JetcdSessionsTest {
     var prefix = GetOption.builder().isPrefix(true).withCountOnly(true).build();
     ByteSequence keys = bytes(name + "/");
     Awaitility.await(count + " clients wait for " + name)
-        .atMost(Member.TIMEOUT)
         .until(() -> await(jetcd.get().getKVClient().get(keys, prefix)).getCount() == count);
   }
 

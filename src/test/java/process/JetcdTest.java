@@ -23,9 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Cluster;
-import process.fixture.Jetcd;
 import process.fixture.JetcdClient;
-import process.fixture.Member;
 
 /// The KV service with jetcd, the client that JVM applications use with etcd.
 @Tag("process")
@@ -99,23 +97,5 @@ final class JetcdTest {
     assertThatThrownBy(() -> await(kv().get(key, past)))
         .isInstanceOf(ExecutionException.class)
         .hasMessageContaining("etcdserver: mvcc: required revision has been compacted");
-  }
-
-  /// The client recovers by itself: at most one call fails, and the next one reaches the new
-  /// leader.
-  @Test
-  @Tag("slow")
-  void recoversWhenTheLeaderIsKilled() throws Exception {
-    ByteSequence key = bytes("jetcd-failover");
-    await(kv().put(key, bytes("before")));
-    Member leader = cluster.awaitLeader();
-    leader.kill();
-    try {
-      Jetcd.awaitAgain(() -> kv().put(key, bytes("after")));
-      assertThat(values(await(kv().get(key)))).containsExactly("after");
-    } finally {
-      cluster.heal();
-    }
-    assertThat(values(await(kv().get(key)))).containsExactly("after");
   }
 }

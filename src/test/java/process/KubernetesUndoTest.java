@@ -16,7 +16,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import process.fixture.Cluster;
 import process.fixture.ControlPlane;
-import process.fixture.Member;
 import process.fixture.Processes;
 import process.fixture.Program;
 
@@ -45,17 +44,17 @@ final class KubernetesUndoTest {
       kubernetes.send("POST", OTHER_MAPS, map("other", "before"));
       var events = kubernetes.watch(MAPS);
       Instant before = Instant.now().plusSeconds(1).truncatedTo(SECONDS);
-      await().atMost(Member.TIMEOUT).until(() -> Instant.now().isAfter(before.plusSeconds(1)));
+      await().until(() -> Instant.now().isAfter(before.plusSeconds(1)));
 
       kubernetes.send("DELETE", NAMESPACE, "{}");
-      await().atMost(Member.TIMEOUT).until(() -> !kubernetes.has(NAMESPACE));
-      await().atMost(Member.TIMEOUT).until(() -> events.size() == 2 * COUNT);
+      await().until(() -> !kubernetes.has(NAMESPACE));
+      await().until(() -> events.size() == 2 * COUNT);
       assertThat(objects(events.subList(COUNT, 2 * COUNT), "DELETED")).hasSize(COUNT);
       kubernetes.send("PUT", OTHER_MAPS + "/other", map("other", "after"));
 
       undo(before);
 
-      await().atMost(Member.TIMEOUT).until(() -> events.size() == 3 * COUNT);
+      await().until(() -> events.size() == 3 * COUNT);
       var returned = objects(events.subList(2 * COUNT, 3 * COUNT), "ADDED");
       assertThat(returned.stream().map(KubernetesUndoTest::withoutVersion))
           .containsExactlyInAnyOrderElementsOf(

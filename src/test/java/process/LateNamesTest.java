@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import process.fixture.Folders;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
-import process.fixture.Ports;
 import process.fixture.Program;
 
-/// Orchestrators start members before DNS knows their names, which may have underscores.
+/// Orchestrators start members before DNS knows their names, which may have underscores. Only this
+/// class finds a failed lookup that a member caches, or a name that remoting rejects.
 @Tag("process")
 @Tag("slow")
 final class LateNamesTest {
@@ -41,7 +41,7 @@ final class LateNamesTest {
   @Test
   void membersWhoseNamesAreNotKnownYetBeginTheirClusterLater() throws IOException {
     Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
-    var flags = IntStream.rangeClosed(1, 3).mapToObj(i -> flags("m" + i, hosts)).toList();
+    var flags = IntStream.rangeClosed(1, 2).mapToObj(i -> flags("m" + i, hosts)).toList();
     var cluster =
         flags.stream().map(each -> each.name() + "=" + url(each)).collect(Collectors.joining(","));
     members =
@@ -52,18 +52,16 @@ final class LateNamesTest {
     members.forEach(Member::start);
     for (Member member : members) {
       Awaitility.await(member + " answers")
-          .atMost(Member.TIMEOUT)
           .ignoreExceptions()
           .until(() -> member.status().getLeader() == 0);
     }
-    Files.writeString(hosts, "127.0.0.1 localhost stack_m1 stack_m2 stack_m3\n");
+    Files.writeString(hosts, "127.0.0.1 localhost stack_m1 stack_m2\n");
     members.forEach(Member::awaitServing);
     assertThat(members).allMatch(member -> member.status().getLeader() != 0);
   }
 
   private MemberFlags flags(String name, Path hosts) {
-    var flags =
-        new MemberFlags(name, folder.resolve(name), Ports.free(), Ports.free(), "", List.of());
+    var flags = MemberFlags.alone(folder, name);
     return flags.with(
         "--initial-advertise-peer-urls=" + url(flags), "-Djdk.net.hosts.file=" + hosts);
   }

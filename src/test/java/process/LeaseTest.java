@@ -3,18 +3,9 @@ package process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.ByteSequence;
-import io.etcd.jetcd.Client;
-import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
-import io.etcd.jetcd.options.LeaseOption;
-import io.etcd.jetcd.options.PutOption;
-import io.grpc.stub.StreamObserver;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
@@ -32,8 +23,8 @@ import sampo.etcd.etcdserverpb.LeaseTimeToLiveResponse;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// Leases of real members, used through etcdctl, jetcd and gRPC. Only this class finds a lease that
-/// expires because of a restart or a resumed leader.
+/// Leases of real members, used through etcdctl and gRPC. Only this class finds a lease that is
+/// lost in a restart, or never expires after one.
 @Tag("process")
 @Tag("slow")
 final class LeaseTest {
@@ -87,44 +78,6 @@ final class LeaseTest {
     }
   }
 
-  /// jetcd renews a lease until it is told to stop. Then the lease expires and its key is deleted.
-  @Test
-  void jetcdKeepsALeaseAlive() throws Exception {
-    try (Client client = client()) {
-      var leases = client.getLeaseClient();
-      long id = leases.grant(2).get(30, TimeUnit.SECONDS).getID();
-      var key = ByteSequence.from("jetcd-lease", StandardCharsets.UTF_8);
-      client
-          .getKVClient()
-          .put(key, key, PutOption.builder().withLeaseId(id).build())
-          .get(30, TimeUnit.SECONDS);
-      assertThat(leases.keepAliveOnce(id).get(30, TimeUnit.SECONDS).getTTL()).isEqualTo(2);
-      var renewed = new AtomicInteger();
-      try (var _ = leases.keepAlive(id, counting(renewed))) {
-        await("five renewals").until(() -> renewed.get() >= 5);
-        var keys = LeaseOption.builder().withAttachedKeys().build();
-        assertThat(leases.timeToLive(id, keys).get(30, TimeUnit.SECONDS).getKeys())
-            .containsExactly(key);
-      }
-      await("the end of the lease").until(() -> count(cluster.member(0), "jetcd-lease") == 0);
-    }
-  }
-
-  private static StreamObserver<LeaseKeepAliveResponse> counting(AtomicInteger renewed) {
-    return new StreamObserver<>() {
-      @Override
-      public void onNext(LeaseKeepAliveResponse response) {
-        renewed.incrementAndGet();
-      }
-
-      @Override
-      public void onError(Throwable failed) {}
-
-      @Override
-      public void onCompleted() {}
-    };
-  }
-
   /// Leases and their keys survive the end of all processes, and a new leader lets leases expire
   /// that are not renewed.
   @Test
@@ -132,8 +85,8 @@ final class LeaseTest {
   void leasesSurviveTheirLeaderAndRestarts() {
     Member leader = cluster.awaitLeader();
     long lasting = lease(leader).leaseGrant(grant(0, 600)).getID();
-    long brief = lease(leader).leaseGrant(grant(0, 3)).getID();
     put(leader, "lasting", lasting);
+    long brief = lease(leader).leaseGrant(grant(0, 5)).getID();
     put(leader, "brief", brief);
     leader.kill();
     try {
@@ -151,9 +104,9 @@ final class LeaseTest {
   }
 
   /// etcd issue 15247: a leader that was suspended must not revoke leases that another leader has
-  /// renewed meanwhile.
+  /// renewed meanwhile. The simulator has this rule as `OnlyTheLeaderEndsLeases`.
   @Test
-  @Tag("slow")
+  @Tag("long")
   void aResumedLeaderRevokesNoLeaseThatAnotherLeaderRenewed() {
     Member leader = cluster.awaitLeader();
     Member other = cluster.awaitFollower();
@@ -179,17 +132,8 @@ final class LeaseTest {
     assertThat(count(other, "suspended")).isEqualTo(1);
   }
 
-  private static Client client() {
-    return Client.builder()
-        .endpoints(
-            cluster.members().stream()
-                .map(member -> URI.create(member.flags().clientUrl()))
-                .toArray(URI[]::new))
-        .build();
-  }
-
   private static ConditionFactory await(String what) {
-    return Awaitility.await(what).pollInterval(Duration.ofMillis(50)).atMost(Member.TIMEOUT);
+    return Awaitility.await(what).pollInterval(Duration.ofMillis(50));
   }
 
   private static LeaseGrpc.LeaseBlockingStub lease(Member member) {

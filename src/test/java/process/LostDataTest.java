@@ -1,11 +1,8 @@
 package process;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +14,6 @@ import process.fixture.DamagedMembers;
 import process.fixture.Folders;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
-import process.fixture.Ports;
 import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.etcd.etcdserverpb.MemberAddRequest;
@@ -26,12 +22,11 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A member that has lost its data must not vote as if it were new. It takes the data of the
-/// others, or an operator does what docs/operations.md describes.
+/// others, or an operator does what docs/operations.md describes. Only this class finds a real data
+/// directory or journal whose loss a member does not notice.
 @Tag("process")
 @Tag("slow")
 final class LostDataTest {
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @RegisterExtension static final Cluster cluster = Cluster.of(3);
 
@@ -42,7 +37,7 @@ final class LostDataTest {
   private static void put(Member member, String key) {
     var _ =
         member
-            .kv(TIMEOUT)
+            .kv(Member.TIMEOUT)
             .put(PutRequest.newBuilder().setKey(Bytes.of(key)).setValue(Bytes.of("1")).build());
   }
 
@@ -65,7 +60,7 @@ final class LostDataTest {
     put(victim, "after");
     for (String key : new String[] {"before", "meanwhile", "after"}) {
       var read = RangeRequest.newBuilder().setKey(Bytes.of(key)).setSerializable(true).build();
-      assertThat(victim.kv(TIMEOUT).range(read).getCount()).as(key).isEqualTo(1);
+      assertThat(victim.kv(Member.TIMEOUT).range(read).getCount()).as(key).isEqualTo(1);
     }
     cluster.moveLeadership(victim);
   }
@@ -86,6 +81,7 @@ final class LostDataTest {
 
   /// The way of etcd, which docs/operations.md describes.
   @Test
+  @Tag("long")
   void anEmptiedMemberThatMayNotRejoinIsReplacedByHand() throws IOException {
     Member leader = cluster.awaitLeader();
     Member victim = cluster.awaitFollower();
@@ -114,7 +110,7 @@ final class LostDataTest {
     put(back, "after");
     for (String key : new String[] {"before", "meanwhile", "after"}) {
       var read = RangeRequest.newBuilder().setKey(Bytes.of(key)).setSerializable(true).build();
-      assertThat(back.kv(TIMEOUT).range(read).getCount()).as(key).isEqualTo(1);
+      assertThat(back.kv(Member.TIMEOUT).range(read).getCount()).as(key).isEqualTo(1);
     }
     back.terminate();
     assertThat(back.awaitExit()).isZero();
@@ -123,32 +119,10 @@ final class LostDataTest {
   }
 
   @Test
+  @Tag("long")
   void theFirstStartOfAClusterNeedsNoMoreThanAQuorum() throws IOException {
-    var flags =
-        Stream.of("n1", "n2", "n3")
-            .map(
-                name ->
-                    new MemberFlags(
-                        name,
-                        cluster.folder().resolve(name),
-                        Ports.free(),
-                        Ports.free(),
-                        "",
-                        List.of()))
-            .toList();
-    String all =
-        flags.stream()
-            .map(memberFlags -> memberFlags.name() + "=" + memberFlags.peerUrl())
-            .collect(joining(","));
-    var members =
-        flags.stream()
-            .map(
-                memberFlags ->
-                    new Member(
-                        Program.SAMPO,
-                        memberFlags.inCluster(all),
-                        cluster.folder().resolve(memberFlags.name() + ".log")))
-            .toList();
+    var flags = Stream.of("n1", "n2", "n3").map(name -> MemberFlags.alone(cluster.folder(), name));
+    var members = MemberFlags.together(flags.toList()).stream().map(Member::new).toList();
     try {
       members.get(0).start();
       members.get(1).start();

@@ -3,7 +3,6 @@ package process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -21,12 +20,11 @@ import process.fixture.Program;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// A member that began its cluster alone loses its data after others have joined.
+/// A member that began its cluster alone loses its data after others have joined. [LostDataTest]
+/// has the members that know their peers.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 final class LostFirstMemberTest {
-
-  private static final Duration CALL = Duration.ofSeconds(30);
 
   @RegisterExtension static final Cluster cluster = Cluster.of(1);
 
@@ -51,7 +49,6 @@ final class LostFirstMemberTest {
     started.add(member);
     member.start();
     Awaitility.await(member.name() + " votes")
-        .atMost(Member.TIMEOUT)
         .ignoreExceptions()
         .until(() -> member.status().getLeader() != 0 && !member.status().getIsLearner());
     return member;
@@ -62,7 +59,7 @@ final class LostFirstMemberTest {
   @Test
   void itDoesNotServeAnEmptyClusterBesideTheOthers() throws IOException {
     Member first = cluster.member(0);
-    var _ = first.kv(CALL).put(PutRequest.newBuilder().setKey(Bytes.of("k")).build());
+    var _ = first.kv(Member.TIMEOUT).put(PutRequest.newBuilder().setKey(Bytes.of("k")).build());
     var others = "m1=" + first.flags().peerUrl();
     Member second = join("m2", others);
     join("m3", others);
@@ -77,6 +74,6 @@ final class LostFirstMemberTest {
     var today = others + ",m2=" + second.flags().peerUrl();
     Member back = start(first.flags().inCluster(today).with("--initial-cluster-state=existing"));
     var read = RangeRequest.newBuilder().setKey(Bytes.of("k")).build();
-    assertThat(back.kv(CALL).range(read).getCount()).isOne();
+    assertThat(back.kv(Member.TIMEOUT).range(read).getCount()).isOne();
   }
 }

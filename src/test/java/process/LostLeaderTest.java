@@ -13,7 +13,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A put that a follower forwards to a dead leader takes effect exactly once, as soon as there is a
-/// new leader.
+/// new leader. Only this class finds a forwarded put that is lost with a real connection.
 @Tag("process")
 @Tag("slow")
 final class LostLeaderTest {

@@ -2,7 +2,6 @@ package process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -23,11 +22,10 @@ import sampo.etcd.etcdserverpb.MemberUpdateRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// Members that come and go while a cluster of real processes serves clients.
+/// Members that come and go while a cluster of real processes serves clients. Only this class finds
+/// a process that cannot join or move, or runs on after its removal.
 @Tag("process")
 final class MembershipTest {
-
-  private static final Duration CALL = Duration.ofSeconds(30);
 
   @RegisterExtension static final Cluster cluster = Cluster.of(1);
 
@@ -42,9 +40,7 @@ final class MembershipTest {
   /// Adds a member as an operator does: first to the cluster, then its process. Writes succeed in
   /// between, although the new member does not run yet.
   private Member add(String name, Member by, String others) {
-    var flags =
-        new MemberFlags(
-            name, cluster.folder().resolve(name), Ports.free(), Ports.free(), "", List.of());
+    var flags = MemberFlags.alone(cluster.folder(), name);
     var _ =
         by.cluster().memberAdd(MemberAddRequest.newBuilder().addPeerURLs(flags.peerUrl()).build());
     put(by);
@@ -59,12 +55,10 @@ final class MembershipTest {
     member.start();
     if (Program.underTest() == Program.SAMPO) {
       Awaitility.await(name + " says that it is ready")
-          .atMost(Member.TIMEOUT)
           .until(() -> member.log().stream().anyMatch(line -> line.contains("is ready to serve")));
       assertThat(member.status().getIsLearner()).as("a learner refuses most requests").isFalse();
     }
     Awaitility.await(name + " votes")
-        .atMost(Member.TIMEOUT)
         .ignoreExceptions()
         .until(() -> member.status().getLeader() != 0 && !member.status().getIsLearner());
     return member;
@@ -75,7 +69,9 @@ final class MembershipTest {
   }
 
   private void put(Member by) {
-    var _ = by.kv(CALL).put(PutRequest.newBuilder().setKey(Bytes.of("k" + written++)).build());
+    var _ =
+        by.kv(Member.TIMEOUT)
+            .put(PutRequest.newBuilder().setKey(Bytes.of("k" + written++)).build());
   }
 
   private static long id(Member member) {
@@ -92,7 +88,7 @@ final class MembershipTest {
             .setKey(Bytes.of("k"))
             .setRangeEnd(Bytes.of("l"))
             .setCountOnly(true);
-    assertThat(member.kv(CALL).range(all.build()).getCount()).isEqualTo(written);
+    assertThat(member.kv(Member.TIMEOUT).range(all.build()).getCount()).isEqualTo(written);
   }
 
   @Test

@@ -26,7 +26,8 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.MemberPromoteRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 
-/// docs/metrics.md lists exactly the metrics that running members export.
+/// docs/reference/metrics.md lists exactly the metrics that running members export. Only this class
+/// finds a metric that is undocumented or gone.
 @Tag("process")
 @Tag("slow")
 final class MetricsDocumentTest {
@@ -46,6 +47,12 @@ final class MetricsDocumentTest {
           "sampo_backup_age_seconds",
           "sampo_backup_interval_seconds",
           "sampo_backup_bytes",
+          "sampo_backup_restorable",
+          "sampo_backup_restorable_age_seconds",
+          "sampo_backup_deletion_failing",
+          "sampo_backup_deletion_failures_total",
+          "sampo_backup_second_writer",
+          "sampo_backup_stranded_keys",
           "sampo_archive_lag_seconds",
           "sampo_archive_revision",
           "sampo_archive_gap_open",
@@ -86,7 +93,6 @@ final class MetricsDocumentTest {
         .hasSizeGreaterThan(15)
         .doesNotContainAnyElementsOf(document.shown());
     Awaitility.await()
-        .atMost(Member.TIMEOUT)
         .untilAsserted(
             () -> {
               var shown = shown();

@@ -216,7 +216,7 @@ final class PageData {
     /// Retries, because an election may follow an outage, and a response may be lost in it.
     @Override
     public void close() {
-      Awaitility.await().atMost(Member.TIMEOUT).pollDelay(Duration.ZERO).until(this::disable);
+      Awaitility.await().pollDelay(Duration.ZERO).until(this::disable);
       awaitEverywhere(false);
     }
 

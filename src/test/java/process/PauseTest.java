@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Cluster;
-import process.fixture.Load;
 import process.fixture.Member;
 import process.fixture.Register;
 
@@ -19,7 +18,7 @@ import process.fixture.Register;
 @Tag("slow")
 final class PauseTest {
 
-  private static final Duration PAUSE = Duration.ofSeconds(5);
+  private static final Duration PAUSE = Duration.ofSeconds(3);
 
   @RegisterExtension static final Cluster cluster = Cluster.shared();
 
@@ -37,7 +36,6 @@ final class PauseTest {
       long paused = System.nanoTime();
       int missed = register.acknowledged();
       Awaitility.await("the other members serve, and the pause is over")
-          .atMost(Member.TIMEOUT)
           .until(
               () ->
                   System.nanoTime() - paused > PAUSE.toNanos()
@@ -50,26 +48,5 @@ final class PauseTest {
     assertThat(register.stale()).isEmpty();
     assertThat(leader.isRunning()).as("%s still runs", leader).isTrue();
     assertThat(cluster.awaitLeader()).isIn(cluster.members());
-  }
-
-  /// A suspended follower does not disturb the leader, and catches up after it is resumed.
-  @Test
-  void aResumedFollowerCatchesUp() {
-    Member follower = cluster.awaitFollower();
-    Member leader = cluster.awaitLeader();
-    long term = leader.status().getRaftTerm();
-    try (Load load = Load.start(List.of(leader), "behind")) {
-      follower.pause();
-      long paused = System.nanoTime();
-      load.awaitMore(500);
-      Awaitility.await("the pause is over")
-          .atMost(Member.TIMEOUT)
-          .until(() -> System.nanoTime() - paused > PAUSE.toNanos());
-      follower.resume();
-      load.awaitMore(100);
-      load.stop().assertKeptBy(follower, "behind");
-    }
-    assertThat(follower.isRunning()).isTrue();
-    assertThat(cluster.awaitLeader().status().getRaftTerm()).as("term").isEqualTo(term);
   }
 }

@@ -12,9 +12,9 @@ import process.fixture.Member;
 import process.fixture.Scrape;
 
 /// The metric behind etcd's alert `etcdMembersDown`: the leader counts failed sends to a member
-/// that is down, and none to others.
+/// that is down, and none to others. `src/test/go/alerts` has the alert.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 final class PeerFailureMetricsTest {
 
   private static final String FAILURES = "etcd_network_peer_sent_failures_total";
@@ -32,7 +32,6 @@ final class PeerFailureMetricsTest {
     down.kill();
     try {
       Awaitility.await()
-          .atMost(Member.TIMEOUT)
           .until(
               () -> Scrape.of(leader).values(FAILURES).get(to),
               failures -> failures > before.get(to) + 3);

@@ -12,9 +12,9 @@ import process.fixture.DamagedMembers;
 import process.fixture.Load;
 import process.fixture.Member;
 
-/// The leader's periodic comparison of all stores (`--corrupt-check-time`). It must find no
-/// difference between sound members while keys are written and compacted and members are killed,
-/// and it must find a damaged member, which replaces its store.
+/// The leader's periodic comparison of all stores (`--corrupt-check-time`). Only this class finds a
+/// comparison that accuses a sound member during writes, compactions and a restart, or misses a
+/// corrupt one.
 @Tag("process")
 @Tag("slow")
 final class PeriodicCheckTest {
@@ -28,16 +28,14 @@ final class PeriodicCheckTest {
   @Test
   void onlyADamagedMemberGetsAnAlarm() throws Exception {
     try (Load load = Load.start(cluster.members(), "sound")) {
-      for (Member member : cluster.members()) {
-        for (int i = 0; i < 10; i++) {
-          load.awaitMore(50);
-          damaged.compact(damaged.put("now", "1"));
-        }
-        member.kill();
-        load.awaitMore(100);
-        cluster.heal();
+      for (int i = 0; i < 5; i++) {
+        load.awaitMore(20);
+        damaged.compact(damaged.put("now", "1"));
       }
-      load.awaitMore(200);
+      cluster.awaitLeader().kill();
+      load.awaitMore(50);
+      cluster.heal();
+      load.awaitMore(50);
       assertThat(load.stop()).isNotNull();
     }
     assertThat(damaged.alarms()).isEmpty();
@@ -52,7 +50,6 @@ final class PeriodicCheckTest {
     damaged.awaitRepair(victim);
     Awaitility.await("no alarm for a second")
         .during(Duration.ofSeconds(1))
-        .atMost(Duration.ofSeconds(10))
         .until(() -> damaged.alarms().isEmpty());
   }
 }

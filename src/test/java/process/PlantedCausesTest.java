@@ -12,7 +12,7 @@ import process.fixture.Member;
 import process.fixture.TroubledMember;
 
 /// The web page names the causes of trouble that this test plants. [StalledDiskTest] plants a slow
-/// disk.
+/// disk. Only this class finds a cause that a member knows and the page does not show.
 @Tag("process")
 @Tag("slow")
 final class PlantedCausesTest {
@@ -32,14 +32,13 @@ final class PlantedCausesTest {
   }
 
   @Test
-  void theHealthViewNamesEachCause() {
+  void theFirstViewHasTheCriticalFindingsAndTheHealthViewAll() {
+    browser.open("http://" + member.endpoint() + "/");
+    browser.awaitText("m1: The certificate for clients ends in");
+    assertThat(browser.text()).doesNotContain("nobody takes over");
     browser.open("http://" + member.endpoint() + "/#health");
-    browser.awaitText("The certificate for clients ends in");
-    member.readAgainAndAgain();
-    browser.awaitText("If it reads the same keys again and again, let it watch them.");
-    try (var watcher = member.watchWithoutReading()) {
-      awaitText("its client does not read, or too slowly", () -> watcher.miss(member));
-    }
+    browser.awaitText("nobody takes over");
+    browser.awaitText("has not run long enough for a forecast");
     assertThat(browser.complaints()).isEmpty();
   }
 

@@ -23,7 +23,6 @@ import process.fixture.AgeKey;
 import process.fixture.Bytes;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
-import process.fixture.Ports;
 import process.fixture.Processes;
 import process.fixture.Program;
 import process.fixture.S3Server;
@@ -33,7 +32,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A member archives to a real S3 server, encrypted, and the commands recover from there. The
-/// processes get their credentials from the variables that docs/remote-backups.md names.
+/// processes get their credentials from the variables that docs/guides/remote-backups.md names.
+/// Only this class finds credentials, keys or classes of the SDK that a real process lacks.
 @Tag("process")
 @Tag("slow")
 final class RemoteBackupsTest {
@@ -71,17 +71,14 @@ final class RemoteBackupsTest {
 
   /// Returns the revision before the loss.
   private long loseAndUndo(Member member, Path bucket) {
-    await().atMost(Member.TIMEOUT).ignoreExceptions().until(() -> backup(bucket) != null);
+    await().ignoreExceptions().until(() -> backup(bucket) != null);
     put(member, "app/a", SECRET);
     long past = put(member, "app/b", SECRET);
     var kv = member.kv(Member.TIMEOUT);
     var all = DeleteRangeRequest.newBuilder().setKey(Bytes.of("app/"));
     kv.deleteRange(all.setRangeEnd(Bytes.of("app0")).build());
     long newest = put(member, "app/b", "newer");
-    await()
-        .atMost(Member.TIMEOUT)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(() -> archivedRevision(member) >= newest);
+    await().pollInterval(Duration.ofSeconds(1)).until(() -> archivedRevision(member) >= newest);
     kv.compact(CompactionRequest.newBuilder().setRevision(newest).build());
     // Without --from, the command learns the location from the member.
     succeeds(
@@ -141,13 +138,7 @@ final class RemoteBackupsTest {
   }
 
   private Member start(String name, String... more) {
-    var flags =
-        new MemberFlags(name, directory.resolve(name), Ports.free(), Ports.free(), "", List.of());
-    var member =
-        new Member(
-            Program.underTest(),
-            flags.inCluster(name + "=" + flags.peerUrl()).with(more),
-            directory.resolve(name + ".log"));
+    var member = new Member(MemberFlags.alone(directory, name).with(more));
     var variables = environment.entrySet().stream().map(Object::toString);
     member.start(Stream.concat(Stream.of("env"), variables).toArray(String[]::new));
     member.awaitServing();

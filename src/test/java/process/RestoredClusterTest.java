@@ -18,9 +18,10 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// The log of a cluster that began with a backup does not contain the content of the backup. A
-/// member that has lost it takes the store of another member.
+/// member that has lost it takes the store of another member. `src/test/sh/disasters` has the
+/// restores without later losses.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 final class RestoredClusterTest {
 
   @RegisterExtension static final Cluster cluster = Cluster.of(3);
@@ -44,7 +45,7 @@ final class RestoredClusterTest {
     cluster.heal();
   }
 
-  /// The way that docs/operations.md describes for the loss of most journals.
+  /// The way that docs/guides/disasters.md describes for the loss of most journals.
   @Test
   void theStoreOfAMemberWithoutALeaderCanBeSavedAndRestored() throws IOException {
     put("applied everywhere");
@@ -55,7 +56,6 @@ final class RestoredClusterTest {
     cluster.members().forEach(Member::start);
     Path saved = cluster.folder().resolve("saved without a leader");
     Awaitility.await("a member serves its store")
-        .atMost(Member.TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(() -> Backups.save(cluster.member(0), saved));
     assertThat(cluster.member(0).status().getLeader()).isZero();

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +23,11 @@ import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// A member with a root password serves nobody until authentication is on.
+/// A member with a root password serves nobody until authentication is on. Only this class finds a
+/// moment of the startup in which its port is open to everybody.
 @Tag("process")
 @Tag("slow")
 final class RootPasswordTest {
-
-  private static final Duration CALL = Duration.ofSeconds(30);
 
   private final List<Integer> peerPorts = List.of(Ports.free(), Ports.free());
   private final List<Member> members = new ArrayList<>();
@@ -58,20 +56,27 @@ final class RootPasswordTest {
     String monitoring = "http://127.0.0.1:" + Ports.free();
     var first = start(0, "pa$$ word\n", "--listen-metrics-urls=" + monitoring);
     Awaitility.await("the ports are open, without a quorum")
-        .atMost(Member.TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(() -> URI.create(monitoring + "/livez").toURL().openStream().close());
     var read = RangeRequest.newBuilder().setKey(Bytes.of("k")).setSerializable(true).build();
-    assertThatThrownBy(() -> first.kv(CALL).range(read)).hasMessageContaining("UNAVAILABLE");
+    assertThatThrownBy(() -> first.kv(Member.TIMEOUT).range(read))
+        .hasMessageContaining("UNAVAILABLE");
 
     start(1, "pa$$ word");
     for (Member member : members) {
       Awaitility.await(member.name() + " is ready")
-          .atMost(Member.TIMEOUT)
           .until(() -> member.log().stream().anyMatch(line -> line.contains("is ready to serve")));
       assertThat(put(member)).contains("user name is empty");
       assertThat(put(member, "--user=root:pa$$ word")).contains("OK");
     }
+
+    // The password is lost. Only the setting replaces it.
+    first.kill();
+    Path file = Files.writeString(directory.resolve("new.password"), "\uFEFFnew\r\n");
+    first.start("env", "SAMPO_ROOT_PASSWORD_FILE=" + file, "SAMPO_RESET_ROOT_PASSWORD=true");
+    Awaitility.await("the reset")
+        .until(() -> first.log().stream().anyMatch(line -> line.contains("root was reset")));
+    assertThat(put(members.getLast(), "--user=root:new")).contains("OK");
   }
 
   private static String put(Member member, String... flags) {

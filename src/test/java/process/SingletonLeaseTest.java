@@ -17,9 +17,9 @@ import torture.Sandbox;
 
 /// A Pekko cluster of three processes, with the split-brain resolver and a singleton under leases
 /// of Sampo. Only this class finds two owners of a singleton in a real Pekko cluster that is
-/// partitioned.
+/// partitioned. `sampo.pekko.EtcdLeaseTest` has the rules of the lease alone.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 final class SingletonLeaseTest {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);

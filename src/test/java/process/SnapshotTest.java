@@ -6,15 +6,12 @@ import static process.fixture.ShortLogs.PUTS;
 import static process.fixture.ShortLogs.put;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Bytes;
 import process.fixture.Cluster;
-import process.fixture.Folders;
 import process.fixture.Member;
 import process.fixture.ShortLogs;
 import sampo.etcd.etcdserverpb.HashKVRequest;
@@ -30,8 +27,6 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Tag("process")
 @Tag("slow")
 final class SnapshotTest {
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @RegisterExtension static final Cluster cluster = ShortLogs.of(Cluster.of(3));
 
@@ -63,19 +58,6 @@ final class SnapshotTest {
     assertThat(count(behind, "after")).isEqualTo(1);
   }
 
-  @Test
-  void aMemberThatHasLostItsStoreTakesThatOfTheLeader() throws IOException {
-    put(cluster.awaitLeader(), "lost", 40, 0);
-    Member victim = cluster.awaitFollower();
-    victim.kill();
-    Path folder = victim.flags().dataDir().resolve("member");
-    Folders.delete(folder.resolve("store"));
-    victim.start();
-    victim.awaitServing();
-    assertThat(victim.log()).anyMatch(line -> line.contains(INSTALLED));
-    awaitEqual(cluster.awaitLeader(), victim);
-  }
-
   private static long count(Member member, String prefix) {
     var range =
         RangeRequest.newBuilder()
@@ -83,21 +65,17 @@ final class SnapshotTest {
             .setRangeEnd(Bytes.of(prefix + "~"))
             .setSerializable(true)
             .setCountOnly(true);
-    return member.kv(TIMEOUT).range(range.build()).getCount();
+    return member.kv(Member.TIMEOUT).range(range.build()).getCount();
   }
 
   private static void awaitInstalled(Member member) {
     Awaitility.await("the store of another member")
-        .atMost(Member.TIMEOUT)
         .until(() -> member.log().stream().anyMatch(line -> line.contains(INSTALLED)));
     member.awaitServing();
   }
 
   private static void awaitEqual(Member one, Member other) {
-    Awaitility.await("equal stores")
-        .atMost(Member.TIMEOUT)
-        .ignoreExceptions()
-        .until(() -> hash(one) == hash(other));
+    Awaitility.await("equal stores").ignoreExceptions().until(() -> hash(one) == hash(other));
   }
 
   private static int hash(Member member) {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Cluster;
 import process.fixture.Member;
+import sampo.backup.history.wire.HistoryGrpc;
 import sampo.client.ClientSettings;
 import sampo.client.SampoClient;
 import sampo.etcd.etcdserverpb.AuthGrpc;
@@ -50,10 +51,10 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.v3electionpb.ElectionGrpc;
 import sampo.etcd.v3lockpb.LockGrpc;
-import sampo.history.wire.HistoryGrpc;
 
 /// Holds a member that has missed a write, and runs without the others, against the table of
-/// `docs/guarantees.md`. It must respond to the requests that may be stale, and to no others.
+/// `docs/reference/guarantees.md`. It must respond to the requests that may be stale, and to no
+/// others.
 @Tag("process")
 @Timeout(300)
 final class StaleResponsesTest {
@@ -119,7 +120,7 @@ final class StaleResponsesTest {
   /// Whether the response to each request of the table may be stale.
   private static Map<String, Boolean> table() throws IOException {
     var table = new TreeMap<String, Boolean>();
-    for (var line : Files.readAllLines(Path.of("docs/guarantees.md"))) {
+    for (var line : Files.readAllLines(Path.of("docs/reference/guarantees.md"))) {
       var cells = line.replace("`", "").split(" ?\\| ?", -1);
       if (cells.length > 2 && cells[2].matches("yes|no")) {
         Stream.of(cells[1].split(", ")).forEach(name -> table.put(name, cells[2].equals("yes")));
@@ -165,7 +166,6 @@ final class StaleResponsesTest {
     late.awaitExit();
     var others = cluster.members().stream().filter(member -> member != late).toList();
     Awaitility.await()
-        .atMost(Member.TIMEOUT)
         .ignoreExceptions()
         .until(
             () ->
@@ -178,7 +178,6 @@ final class StaleResponsesTest {
     late.start();
     var read = RangeRequest.newBuilder().setKey(put.getKey()).setSerializable(true).build();
     Awaitility.await()
-        .atMost(Member.TIMEOUT)
         .ignoreExceptions()
         .until(
             () -> {
@@ -275,7 +274,6 @@ final class StaleResponsesTest {
         SampoClient.create(system, ClientSettings.of(config).withContactPoints(contact))) {
       var stale = TextFormat.parse(IS_OLD + STALE_READ, TxnRequest.class);
       Awaitility.await()
-          .atMost(Member.TIMEOUT)
           .ignoreExceptions()
           .until(() -> client.txn(stale).toCompletableFuture().get().getSucceeded());
       assertThat(client.txn(TextFormat.parse(IS_OLD, TxnRequest.class)))

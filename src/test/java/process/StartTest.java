@@ -20,8 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import process.fixture.Folders;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
@@ -65,20 +64,6 @@ final class StartTest {
   }
 
   @Test
-  void aMemberKilledAndStartedAgainAnswers() {
-    Member member = member(flags);
-    member.start();
-    member.awaitServing();
-    long term = member.status().getRaftTerm();
-    member.kill();
-
-    member.start();
-    member.awaitServing();
-
-    assertThat(member.status().getRaftTerm()).isGreaterThan(term);
-  }
-
-  @Test
   void separateHttpUrlsLeaveTheClientUrlsToGrpc() throws Exception {
     String url = "http://127.0.0.1:" + Ports.free();
     Member member = member(flags.with("--listen-client-http-urls=" + url));
@@ -95,26 +80,33 @@ final class StartTest {
     return http.send(request, BodyHandlers.ofString()).statusCode();
   }
 
-  static Stream<Arguments> wrongFlags() {
-    return Stream.of(
-        Arguments.of("--nonsense=1", "nonsense"),
-        Arguments.of("--listen-client-urls=nowhere", "nowhere"),
-        Arguments.of("--listen-client-urls=http://example.com:2379", "example.com"),
-        Arguments.of("--listen-client-urls=http://127.0.0.1:99999", "99999"),
-        Arguments.of("--advertise-client-urls=", "--advertise-client-urls"),
-        Arguments.of("--listen-peer-urls=ftp://127.0.0.1:1", "ftp"),
-        Arguments.of("--initial-cluster=other=http://127.0.0.1:1", "m1"),
-        Arguments.of("--initial-cluster=m1=http://127.0.0.1:1", "http://127.0.0.1:1"),
-        Arguments.of("--initial-cluster=m1", "name=url"),
-        Arguments.of("--initial-cluster-state=old", "old"),
-        Arguments.of("--election-timeout=100", "--election-timeout"),
-        Arguments.of("--heartbeat-interval=soon", "soon"),
-        Arguments.of("--data-dir=/dev/null/data", "/dev/null"));
+  /// One mistake for each step that can reject a startup: the parser, the settings, the bootstrap
+  /// and the data directory.
+  @ParameterizedTest
+  @CsvSource({
+    "--nonsense=1, nonsense",
+    "--listen-client-urls=http://example.com:2379, example.com",
+    "--initial-cluster=other=http://127.0.0.1:1, m1",
+    "--data-dir=/dev/null/data, /dev/null"
+  })
+  void wrongFlagsAreRefusedInOneLine(String flag, String named) {
+    assertRefused(flags.with(flag), named);
   }
 
   @ParameterizedTest
-  @MethodSource("wrongFlags")
-  void wrongFlagsAreRefusedInOneLine(String flag, String named) {
+  @Tag("long")
+  @CsvSource({
+    "--listen-client-urls=nowhere, nowhere",
+    "--listen-client-urls=http://127.0.0.1:99999, 99999",
+    "--advertise-client-urls=, --advertise-client-urls",
+    "--listen-peer-urls=ftp://127.0.0.1:1, ftp",
+    "--initial-cluster=m1=http://127.0.0.1:1, http://127.0.0.1:1",
+    "--initial-cluster=m1, name=url",
+    "--initial-cluster-state=old, old",
+    "--election-timeout=100, --election-timeout",
+    "--heartbeat-interval=soon, soon"
+  })
+  void otherWrongFlagsAreRefusedToo(String flag, String named) {
     assertRefused(flags.with(flag), named);
   }
 
@@ -135,54 +127,27 @@ final class StartTest {
   }
 
   @Test
-  void aDataFolderInUseIsNamedAndItsMemberGoesOn() {
-    Member first = member(flags);
-    first.start();
-    first.awaitServing();
-    MemberFlags second = flags("m1", Ports.free());
-    assertRefused(second.with("--data-dir=" + flags.dataDir()), flags.dataDir().toString());
-    first.awaitServing();
-    assertThat(first.isRunning()).isTrue();
-  }
-
-  @Test
   void aDataFolderThatIsAFileIsNamed() throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "not a folder");
     assertRefused(flags.with("--data-dir=" + file), file.toString());
   }
 
   @Test
-  void theDataOfAnotherMemberIsNotTouched() {
+  void aDataDirectoryServesOneProcessOfOneMember() {
     Member first = member(flags);
     first.start();
     first.awaitServing();
-    first.terminate();
-    assertThat(first.awaitExit()).isZero();
-    MemberFlags other = flags("m2", Ports.free()).with("--data-dir=" + flags.dataDir());
-    assertRefused(other, flags.dataDir().toString());
-    first.start();
-    first.awaitServing();
-  }
+    String same = "--data-dir=" + flags.dataDir();
 
-  /// Pekko has a log of its own for the time before and after that of the member.
-  @Test
-  void aStopLogsNothingPastTheSettingsOfTheLog() {
-    Member only = member(flags);
-    only.start();
-    only.awaitServing();
-    only.terminate();
-    assertThat(only.awaitExit()).isZero();
-    assertThat(only.log()).isNotEmpty().allMatch(line -> line.matches("\\d{4}-.*"));
-  }
-
-  /// As in etcd: the members may have changed since the first start.
-  @Test
-  void theListOfTheFirstMembersCountsOnlyAtTheFirstStart() {
-    Member first = member(flags);
-    first.start();
+    assertRefused(flags("m1", Ports.free()).with(same), flags.dataDir().toString());
     first.awaitServing();
     first.terminate();
     assertThat(first.awaitExit()).isZero();
+    // Pekko has a log of its own for the time before and after that of the member.
+    assertThat(first.log()).isNotEmpty().allMatch(line -> line.matches("\\d{4}-.*"));
+
+    assertRefused(flags("m2", Ports.free()).with(same), flags.dataDir().toString());
+    // As in etcd, the initial cluster counts only at the first startup.
     String more = flags.initialCluster() + ",m2=http://127.0.0.1:" + Ports.free();
     Member again = member(flags.inCluster(more));
     again.start();

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,6 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 @Tag("slow")
 final class StatefulSetTest {
 
-  private static final Duration CALL = Duration.ofSeconds(30);
   private static final int FIRST_PODS = 3;
 
   private final int peerPort = Ports.free();
@@ -119,7 +117,6 @@ final class StatefulSetTest {
 
   private static void awaitVote(Member member) {
     Awaitility.await(member.name() + " votes")
-        .atMost(Member.TIMEOUT)
         .ignoreExceptions()
         .until(() -> member.status().getLeader() != 0 && !member.status().getIsLearner());
   }
@@ -140,7 +137,7 @@ final class StatefulSetTest {
     var third = pod(2);
     publish(0, 3);
     first.awaitServing();
-    var _ = first.kv(CALL).put(PutRequest.newBuilder().setKey(Bytes.of("k")).build());
+    var _ = first.kv(Member.TIMEOUT).put(PutRequest.newBuilder().setKey(Bytes.of("k")).build());
 
     kubernetes.scaleTo(5);
     var fourth = pod(3);
@@ -171,7 +168,7 @@ final class StatefulSetTest {
     awaitVote(third);
     assertThat(
             fourth
-                .kv(CALL)
+                .kv(Member.TIMEOUT)
                 .range(RangeRequest.newBuilder().setKey(Bytes.of("k")).build())
                 .getCount())
         .isOne();
@@ -179,18 +176,17 @@ final class StatefulSetTest {
 
   private static void awaitLine(Member member, String text) {
     Awaitility.await(member.name() + " logs " + text)
-        .atMost(Member.TIMEOUT)
         .until(() -> member.log().stream().anyMatch(line -> line.contains(text)));
   }
 
   private static RangeResponse read(Member member, String key) {
-    return member.kv(CALL).range(RangeRequest.newBuilder().setKey(Bytes.of(key)).build());
+    return member.kv(Member.TIMEOUT).range(RangeRequest.newBuilder().setKey(Bytes.of(key)).build());
   }
 
   private Path backupOfALostCluster() throws IOException {
     var lost = pod(0, 1);
     lost.awaitServing();
-    var _ = lost.kv(CALL).put(PutRequest.newBuilder().setKey(Bytes.of("before")).build());
+    var _ = lost.kv(Member.TIMEOUT).put(PutRequest.newBuilder().setKey(Bytes.of("before")).build());
     Path file = folder.resolve("backup.db");
     var save = new ArrayList<>(Program.client());
     save.addAll(List.of("snapshot", "save", file.toString(), "--dial-timeout=30s"));
@@ -201,7 +197,9 @@ final class StatefulSetTest {
     return file;
   }
 
+  /// `sampo.cli.server.RecoveryTest` has this rule without Kubernetes.
   @Test
+  @Tag("long")
   void podsWithoutDataBootstrapNoClusterWhileAnotherPodIsSilent() throws IOException {
     String waits = "bootstraps no cluster while";
     publish(0, 3);
@@ -210,7 +208,7 @@ final class StatefulSetTest {
     var first = pod(0, 1, backup);
     first.awaitServing();
     assertThat(read(first, "before").getCount()).isOne();
-    var _ = first.kv(CALL).put(PutRequest.newBuilder().setKey(Bytes.of("after")).build());
+    var _ = first.kv(Member.TIMEOUT).put(PutRequest.newBuilder().setKey(Bytes.of("after")).build());
     long cluster = read(first, "after").getHeader().getClusterId();
 
     // The new pods are a majority of the initial members that their flags name.

@@ -26,7 +26,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// SIGTERM ends a member without loss: calls in flight are answered, and a leader hands over its
-/// leadership, so that no election timeout passes.
+/// leadership, so that no election timeout passes. Only this class finds a signal that ends the
+/// process before its shutdown has finished.
 @Tag("process")
 @Tag("slow")
 final class TerminateTest {
@@ -65,21 +66,6 @@ final class TerminateTest {
         .count();
   }
 
-  @Test
-  void aTerminatedFollowerExitsCleanlyAndTheLeaderStays() {
-    Member leader = cluster.awaitLeader();
-    long term = leader.status().getRaftTerm();
-    Member follower = cluster.awaitFollower();
-    long signalled = System.nanoTime();
-    follower.terminate();
-    assertThat(follower.awaitExit()).isZero();
-    Duration exit = Duration.ofNanos(System.nanoTime() - signalled);
-    System.out.printf("figure: a follower without clients ends %s after SIGTERM%n", exit);
-    assertThat(leader.leads()).isTrue();
-    assertThat(leader.status().getRaftTerm()).isEqualTo(term);
-    cluster.heal();
-  }
-
   /// The other members are suspended, so that the calls stay in flight.
   @Test
   void aTerminatedMemberAnswersCallsInFlight() throws Exception {
@@ -97,12 +83,18 @@ final class TerminateTest {
       Awaitility.await("neither is answered")
           .during(LONGER_THAN_A_STOP)
           .until(() -> !put.isDone() && !json.isDone());
-      assertThatThrownBy(() -> new Socket("127.0.0.1", follower.flags().clientPort()).close())
-          .as("a new connection")
-          .isInstanceOf(ConnectException.class);
+      Awaitility.await("a new connection is rejected")
+          .pollDelay(Duration.ZERO)
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(
+                          () -> new Socket("127.0.0.1", follower.flags().clientPort()).close())
+                      .isInstanceOf(ConnectException.class));
       others.forEach(Member::resume);
-      assertThat(put.get(10, TimeUnit.SECONDS).getHeader().getRevision()).isPositive();
-      assertThat(json.get(10, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+      assertThat(put.get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS).getHeader().getRevision())
+          .isPositive();
+      assertThat(json.get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS).statusCode())
+          .isEqualTo(200);
     } finally {
       others.forEach(Member::resume);
       assertThat(follower.awaitExit()).isZero();

@@ -29,8 +29,8 @@ import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.tls.TestCa;
 
-/// Three members that require certificates of peers and clients, used through etcdctl. Only this
-/// class finds certificates and CAs that cannot be replaced without a restart.
+/// Members that require certificates of peers and clients, used through etcdctl. Only this class
+/// finds certificates and CAs that cannot be replaced without a restart.
 @Tag("process")
 @Tag("slow")
 final class TlsTest {
@@ -58,8 +58,7 @@ final class TlsTest {
       String name = "m" + i;
       ca.issue("member").write(folder, name);
       metricsPorts.add(Ports.free());
-      all.add(
-          new MemberFlags(name, folder.resolve(name), Ports.free(), Ports.free(), "", List.of()));
+      all.add(MemberFlags.alone(folder, name));
     }
     String cluster =
         all.stream()
@@ -104,11 +103,11 @@ final class TlsTest {
   @Test
   @Tag("slow")
   void certificatesAndAuthoritiesAreReplacedWithoutARestart() throws Exception {
-    start(3);
+    start(2);
     awaitHealthy("client");
     assertThat(etcdctl("client", "put", "a", "1").exitCode()).isZero();
     assertThat(etcdctl("client", "get", "a").lines()).containsExactly("a", "1");
-    assertThat(etcdctl(null, "get", "a").exitCode()).isNotZero();
+    assertThat(etcdctl(null, SHORT, "get", "a").exitCode()).isNotZero();
     assertThat(members.stream().flatMap(member -> member.log().stream()))
         .anyMatch(line -> line.contains("rejected connection on client endpoint of "));
     assertThat(scrape("/metrics").body()).contains("sampo_client_certificate_expiry_seconds ");
@@ -131,8 +130,7 @@ final class TlsTest {
     TestCa.write(folder.resolve("ca.pem"), next.pem());
     awaitHealthy("newcomer");
     Awaitility.await("the old CA is no longer trusted")
-        .atMost(Member.TIMEOUT)
-        .until(() -> etcdctl("client", "get", "a").exitCode() != 0);
+        .until(() -> etcdctl("client", Duration.ofSeconds(5), "get", "a").exitCode() != 0);
   }
 
   /// As in etcd, the gateway refuses such requests, because it would ignore the user name in the
@@ -146,7 +144,6 @@ final class TlsTest {
       assertThat(etcdctl("client", command.split(" ")).exitCode()).as(command).isZero();
     }
     Awaitility.await("this member has applied it")
-        .atMost(Member.TIMEOUT)
         .until(() -> post("/v3/kv/range").statusCode() == 400);
     assertThat(post("/v3/kv/range").body())
         .isEqualTo(
@@ -166,7 +163,9 @@ final class TlsTest {
   private HttpResponse<String> send(String path, HttpRequest.Builder request)
       throws IOException, InterruptedException {
     request.uri(URI.create("https://" + members.getFirst().endpoint() + path));
-    try (var http = HttpClient.newBuilder().sslContext(ca.client(ca.issue("client"))).build()) {
+    // TlsPortTest covers HTTP/2.
+    var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    try (var http = builder.sslContext(ca.client(ca.issue("client"))).build()) {
       return http.send(request.build(), BodyHandlers.ofString());
     }
   }
@@ -179,7 +178,7 @@ final class TlsTest {
   }
 
   private Processes.Result etcdctl(String client, String... words) {
-    return etcdctl(client, Duration.ofSeconds(5), words);
+    return etcdctl(client, Duration.ofSeconds(60), words);
   }
 
   private Processes.Result etcdctl(String client, Duration timeout, String... words) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import process.fixture.Folders;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
-import process.fixture.Ports;
 import process.fixture.Processes;
 import process.fixture.Program;
 
@@ -39,12 +37,10 @@ final class UnixSocketTest {
   }
 
   private Member member(String name) {
-    var bare =
-        new MemberFlags(name, folder.resolve(name), Ports.free(), Ports.free(), "", List.of());
+    var bare = MemberFlags.alone(folder, name);
     return new Member(
         Program.SAMPO,
-        bare.inCluster(name + "=" + bare.peerUrl())
-            .with("--listen-client-urls=" + socket + "," + bare.clientUrl()),
+        bare.with("--listen-client-urls=" + socket + "," + bare.clientUrl()),
         folder.resolve(name + ".log"));
   }
 

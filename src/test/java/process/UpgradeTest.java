@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,10 +25,11 @@ import sampo.config.SampoVersion;
 /// build, and back again. Clients of one program send requests to members of the other. Only this
 /// class finds a message, store or client that a release does not understand, or the reverse.
 ///
-/// The first run builds the releases, each of which takes as long as `mvn package`.
+/// The first run of a user builds the releases, each of which takes as long as `mvn package`. All
+/// but the last one have the tag `long`, so that a new release does not lengthen `ops/test --all`.
 ///
 /// If this build writes a format that a release cannot read, the way back ends here, and
-/// docs/compatibility.md says so.
+/// docs/reference/compatibility.md says so.
 @Tag("process")
 @Tag("slow")
 final class UpgradeTest {
@@ -37,53 +37,66 @@ final class UpgradeTest {
   private static final int SOME_PUTS = 100;
 
   @Nested
-  final class FromTheLastRelease {
+  final class WithTheLastRelease {
+    @RegisterExtension
+    static final Cluster cluster = ShortLogs.of(Cluster.ofRelease(Program.SAMPO_0_3_0, 3));
+
+    @Test
+    void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
+      upgradeAndGoBackWithTransfers(cluster, Program.SAMPO_0_3_0, "m2 and m3: 0.3.0");
+    }
+  }
+
+  /// Members up to 0.2.0 transfer rows instead of files, and do not report their version.
+  @Nested
+  @Tag("long")
+  final class WithTheSecondRelease {
     @RegisterExtension
     static final Cluster cluster = ShortLogs.of(Cluster.ofRelease(Program.SAMPO_0_2_0, 3));
 
     @Test
     void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
-      ShortLogs.put(cluster.member(0), "large", ShortLogs.FIRST_PUTS, 0);
-      ShortLogs.awaitTruncation(cluster.member(0));
-      underLoad(
-          cluster,
-          load -> {
-            upgrade(cluster, Program.SAMPO_0_2_0, "m2 and m3: 0.2.0", load);
-            long fromRelease = transfers();
-            assertThat(fromRelease).isPositive();
-            assertThat(doctor(Program.SAMPO_0_2_0, cluster.members().getFirst()))
-                .contains("Members asked: 3.");
-            goBack(cluster, Program.SAMPO_0_2_0, load);
-            assertThat(transfers()).isGreaterThan(fromRelease);
-          });
-    }
-
-    private static long transfers() {
-      return cluster.member(0).log().stream()
-          .filter(line -> line.contains(ShortLogs.INSTALLED))
-          .count();
-    }
-  }
-
-  @Nested
-  final class FromTheFirstRelease {
-    @RegisterExtension static final Cluster cluster = Cluster.ofRelease(Program.SAMPO_0_1_0, 3);
-
-    @Test
-    void aClusterIsUpgradedAndLosesNothing() {
-      underLoad(cluster, load -> upgrade(cluster, Program.SAMPO_0_1_0, "m3: 0.1.0", load));
+      upgradeAndGoBackWithTransfers(cluster, Program.SAMPO_0_2_0, "m2 and m3: 0.2.0");
     }
   }
 
   @Nested
   @Tag("long")
-  final class BackToTheFirstRelease {
-    @RegisterExtension static final Cluster cluster = Cluster.of(3);
+  final class WithTheFirstRelease {
+    @RegisterExtension static final Cluster cluster = Cluster.ofRelease(Program.SAMPO_0_1_0, 3);
 
     @Test
-    void aClusterGoesBackAndLosesNothing() {
-      underLoad(cluster, load -> goBack(cluster, Program.SAMPO_0_1_0, load));
+    void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
+      underLoad(
+          cluster,
+          load -> {
+            upgrade(cluster, Program.SAMPO_0_1_0, "m3: 0.1.0", load);
+            goBack(cluster, Program.SAMPO_0_1_0, load);
+          });
     }
+  }
+
+  /// The logs are short, so that a member of each program takes the store of one of the other.
+  private static void upgradeAndGoBackWithTransfers(
+      Cluster cluster, Program release, String named) {
+    ShortLogs.put(cluster.member(0), "large", ShortLogs.PUTS, 0);
+    ShortLogs.awaitTruncation(cluster.member(0));
+    underLoad(
+        cluster,
+        load -> {
+          upgrade(cluster, release, named, load);
+          long fromRelease = transfers(cluster);
+          assertThat(fromRelease).isPositive();
+          assertThat(doctor(release, cluster.members().getFirst())).contains("Members asked: 3.");
+          goBack(cluster, release, load);
+          assertThat(transfers(cluster)).isGreaterThan(fromRelease);
+        });
+  }
+
+  private static long transfers(Cluster cluster) {
+    return cluster.member(0).log().stream()
+        .filter(line -> line.contains(ShortLogs.INSTALLED))
+        .count();
   }
 
   private static void underLoad(Cluster cluster, Consumer<Load> steps) {
@@ -112,7 +125,6 @@ final class UpgradeTest {
   }
 
   private static void goBack(Cluster cluster, Program release, Load load) {
-    release.missing().ifPresent(Assumptions::abort);
     cluster.members().forEach(member -> replace(cluster, member, release, load));
   }
 

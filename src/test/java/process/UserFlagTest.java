@@ -20,7 +20,8 @@ import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
 import sampo.etcd.etcdserverpb.AuthUserAddRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 
-/// All client commands accept etcdctl's flags and environment variables for a user.
+/// All client commands accept etcdctl's flags and environment variables for a user. Only this class
+/// finds a tool that does not log in, and variables that do not reach a real process.
 @Tag("process")
 @Tag("slow")
 final class UserFlagTest {
@@ -52,26 +53,32 @@ final class UserFlagTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"put a 1", "bench put --total=50"})
+  void aCommandNeedsAndAcceptsAUser(String command) {
+    var words = new ArrayList<>(List.of(command.split(" ", -1)));
+    var anonymous = run(Map.of(), words.toArray(String[]::new));
+    assertThat(anonymous.exitCode()).as("%s", anonymous).isNotZero();
+
+    words.add(USER);
+    var user = run(Map.of(), words.toArray(String[]::new));
+    assertThat(user.exitCode()).as("%s", user).isZero();
+  }
+
+  @ParameterizedTest
+  @Tag("long")
   @ValueSource(
       strings = {
-        "put a 1",
         "get a",
         "del b",
         "txn",
         "status",
         "members",
-        "bench put --total=50",
         "bench watch --total=20",
         "bench lease --keep-alive --total=20",
         "verify --seconds=1"
       })
-  void everyCommandNeedsAndAcceptsAUser(String command) {
-    var words = new ArrayList<>(List.of(command.split(" ", -1)));
-    var anonymous = run(Map.of(), words.toArray(String[]::new));
-    assertThat(anonymous.exitCode()).as("%s", anonymous).isNotZero();
-    words.add(USER);
-    var user = run(Map.of(), words.toArray(String[]::new));
-    assertThat(user.exitCode()).as("%s", user).isZero();
+  void soDoesEveryOtherCommand(String command) {
+    aCommandNeedsAndAcceptsAUser(command);
   }
 
   @Test

@@ -2,15 +2,16 @@
 /// HTTP and gRPC.
 ///
 /// All classes are tagged `process` and run in `ops/test`. Those tagged `slow` run in `ops/test
-/// --all` only. One class is run by its name: `mvn -Dfast -Dtest=KillTest test`.
+/// --all` only, and those tagged `long` in `ops/test --release`. One class is run by its name: `mvn
+/// -Dfast -Dtest=KillTest test`.
 ///
 /// Where a thing is found:
 /// - start, flags and errors at the start: [StartTest], [LostDataTest], [TlsTest], [UserFlagTest]
 /// - members that are killed, stopped or suspended under load: [KillTest], [TerminateTest],
 ///   [PauseTest], [LostLeaderTest], [PeerFailureMetricsTest]
 /// - members of the last release and of this build in one cluster: [UpgradeTest]
-/// - damaged stores; disks that are full, stall or fail: [CorruptionTest], [PeriodicCheckTest],
-///   [SmallDiskTest], [StalledDiskTest], [BrokenDiskTest]
+/// - damaged stores; disks that stall or fail: [CorruptionTest], [PeriodicCheckTest],
+///   [StalledDiskTest], [BrokenDiskTest]
 /// - invalid requests and malformed input: [BadRequestTest], [GarbageTest]
 /// - HTTP, health checks and metrics: [HttpTest], [HttpBesideEtcdTest], [MetricsDocumentTest]
 /// - etcdctl: [EtcdctlTest], [EtcdctlMaintenanceTest], [EtcdctlOutputTest] with [EtcdctlScript],
@@ -18,7 +19,7 @@
 /// - jetcd: [JetcdTest], [JetcdWatchTest], [JetcdLeaseTest], [JetcdSessionsTest], [JetcdAuthTest],
 ///   [JetcdMaintenanceTest]
 /// - the leases of a Pekko cluster: [SingletonLeaseTest]
-/// - leases through all clients: [LeaseTest]; the requests of kube-apiserver: [KubernetesTest]
+/// - leases through all clients: [LeaseTest]
 /// - clusters, clients and load for all of these: [process.fixture]
 @NullMarked
 package process;

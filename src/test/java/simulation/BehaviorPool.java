@@ -11,10 +11,10 @@ import sampo.raft.MemberId;
 
 /// The pooled behaviors of all members. The runs of one thread share a pool, because a
 /// [PooledBehavior] takes milliseconds to create.
-final class BehaviorPool {
+public final class BehaviorPool {
 
   /// One pooled behavior for each actor of a member.
-  record MemberBehaviors(
+  public record MemberBehaviors(
       PooledBehavior<Raft.Message> raft,
       PooledBehavior<Journal.Message> journal,
       PooledBehavior<Applier.Message> applier,
@@ -22,7 +22,7 @@ final class BehaviorPool {
 
   private final Map<MemberId, MemberBehaviors> behaviors = new HashMap<>();
 
-  MemberBehaviors of(MemberId member) {
+  public MemberBehaviors of(MemberId member) {
     return behaviors.computeIfAbsent(
         member,
         _ ->

@@ -4,7 +4,7 @@ import java.util.PriorityQueue;
 
 /// Virtual time. Tasks run in the order of their times; tasks of the same time run in the order in
 /// which they were scheduled.
-final class EventQueue {
+public final class EventQueue {
 
   private record Item(long time, long sequence, Runnable task) implements Comparable<Item> {
     @Override
@@ -19,16 +19,16 @@ final class EventQueue {
   private long sequence;
 
   /// The virtual time, in nanoseconds since the start of the run.
-  long now() {
+  public long now() {
     return now;
   }
 
-  void after(long nanos, Runnable task) {
+  public void after(long nanos, Runnable task) {
     items.add(new Item(now + Math.max(0, nanos), sequence++, task));
   }
 
   /// Runs all tasks that are due up to the given time, and sets the clock to it.
-  void runUntil(long time) {
+  public void runUntil(long time) {
     while (!items.isEmpty() && items.peek().time() <= time) {
       var item = items.remove();
       now = item.time();

@@ -44,6 +44,13 @@ enum Focus {
       return new HeavySimulation(behaviors, climate, seed, messages);
     }
   },
+  /// Keys and values, and then all kinds of requests on long and thin links.
+  SITES {
+    @Override
+    Simulation simulation(BehaviorPool behaviors, Climate climate, long seed, boolean messages) {
+      return new SitesSimulation(behaviors, climate, seed, messages);
+    }
+  },
   /// Changes of the members, beside the clients that change keys.
   MEMBERS {
     @Override

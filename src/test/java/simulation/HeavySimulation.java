@@ -11,7 +11,7 @@ import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.service.Kv;
 import sampo.service.request.Caller;
 import sampo.service.request.RequestLimits;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// A run in which a heavy client overfills the proposal queues, beside the clients of keys. Its
 /// writes delete a key that does not exist, so they take part in everything but the history.

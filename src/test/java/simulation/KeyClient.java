@@ -15,9 +15,9 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.service.Kv;
 import sampo.service.request.Caller;
-import sampo.threads.Failures;
 import sampo.tools.verify.Operation;
 import sampo.tools.verify.Outcome;
+import sampo.util.threads.Failures;
 
 /// A client that reads and writes keys through the service of one member. A request that times out
 /// has an unknown outcome.

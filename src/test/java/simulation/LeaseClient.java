@@ -14,7 +14,7 @@ import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.service.request.Caller;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// A client that uses leases through the services of one member. It reports the responses and the
 /// errors that say something about a lease, and ignores timeouts and other errors.

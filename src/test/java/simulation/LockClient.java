@@ -18,7 +18,7 @@ import sampo.etcd.v3electionpb.CampaignRequest;
 import sampo.etcd.v3lockpb.LockRequest;
 import sampo.raft.MemberId;
 import sampo.state.mvcc.Store;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// A client with one lease that takes a lock, or wins an election, again and again:
 ///

@@ -93,6 +93,11 @@ record Mutation(String fault, Focus focus, Climate climate, List<Edit> edits) {
     return new Mutation(fault, Focus.HEAVY, climate, edits);
   }
 
+  /// The same bug, searched for in runs with slow links.
+  Mutation ofSites() {
+    return new Mutation(fault, Focus.SITES, climate, edits);
+  }
+
   /// The same bug, searched for in runs with locks.
   Mutation ofLocks() {
     return new Mutation(fault, Focus.LOCKS, climate, edits);

@@ -26,6 +26,7 @@ final class Mutations {
     all.addAll(LeaseMutations.all());
     all.addAll(WatchMutations.all());
     all.addAll(WriterMutations.all());
+    all.addAll(SitesMutations.all());
     all.add(
         Mutation.of(
                 "a full queue rejects the client that asks for the least",
@@ -249,9 +250,9 @@ final class Mutations {
                 + "    List.copyOf(peers).forEach(p -> confirm(p, rounds.round(), peers));\n  }"),
         Mutation.of(
             "several ReadIndex requests have the same id",
-            "actors.Follower",
-            "readIndex = new PendingReadIndex(state.freshId(), reads);",
-            "readIndex = new PendingReadIndex(1, reads);"),
+            "actors.FollowerReads",
+            "new Pending(state.freshId(), reads)",
+            "new Pending(1, reads)"),
         Mutation.of(
                 "several read rounds have the same number",
                 "sampo.raft.ReadRounds",
@@ -308,9 +309,9 @@ final class Mutations {
             "    leader = null;\n    leave();"),
         Mutation.of(
             "a request for a read index is not repeated",
-            "actors.Follower",
-            "if (readIndex != null && leader != null) {",
-            "if (readIndex != null && leader == null) {"),
+            "actors.FollowerReads",
+            "void onTimeout(MemberId leader) {",
+            "void onTimeout(MemberId leader) {} void unused(MemberId leader) {"),
         Mutation.of(
             "a leader whose disk stalls keeps the lead",
             "actors.Leader",

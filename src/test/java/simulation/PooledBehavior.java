@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// microsecond.
 ///
 /// @param <M> the type of the messages
-final class PooledBehavior<M> {
+public final class PooledBehavior<M> {
 
   /// Delegates to the behavior that was started last.
   private static final class Delegate<M> extends ExtensibleBehavior<M> {

@@ -8,7 +8,7 @@ import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.raft.WriteId;
 import sampo.service.request.Caller;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// A client that numbers its writes, and sends them again to any member while it has no response.
 /// Some copies arrive after the client has gone on.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// 2. Some time later ([Pace#nextTurn]) the behavior handles it. As in Pekko, the message of a
 ///    timer that was cancelled or restarted in the meantime is dropped.
 /// 3. `afterStep` collects the messages that the behavior has sent.
-final class SimulatedActor<M> {
+public final class SimulatedActor<M> {
 
   /// A message in the mailbox.
   ///
@@ -43,13 +43,13 @@ final class SimulatedActor<M> {
 
   /// @param behavior runs the behavior of this actor, and of no other one at the same time
   /// @param afterStep runs after each message
-  SimulatedActor(PooledBehavior<M> behavior, Pace pace, Runnable afterStep) {
+  public SimulatedActor(PooledBehavior<M> behavior, Pace pace, Runnable afterStep) {
     this.behavior = behavior;
     this.pace = pace;
     this.afterStep = afterStep;
   }
 
-  ActorRef<M> ref() {
+  public ActorRef<M> ref() {
     return inbox.getRef();
   }
 
@@ -63,21 +63,21 @@ final class SimulatedActor<M> {
     this.onHandle = listener;
   }
 
-  void start(Function<ActorRef<M>, Behavior<M>> factory) {
+  public void start(Function<ActorRef<M>, Behavior<M>> factory) {
     applyTimers(behavior.start(factory.apply(ref())));
     afterStep.run();
   }
 
   /// Moves the messages that were sent to [#ref], and those of the behavior to itself, into the
   /// mailbox.
-  void collect() {
+  public void collect() {
     while (inbox.hasMessages()) {
       deliver(inbox.receiveMessage());
     }
     behavior.drainSelf(this::deliver);
   }
 
-  void deliver(M message) {
+  public void deliver(M message) {
     onArrival.accept(message);
     put(new Envelope<>(message, null));
   }
@@ -142,7 +142,7 @@ final class SimulatedActor<M> {
   }
 
   /// The speed of a member and of its clock.
-  interface Pace {
+  public interface Pace {
 
     /// Runs a task when the actor may handle its next message.
     void nextTurn(Runnable turn);

@@ -373,7 +373,7 @@ final class SimulatedCluster {
   }
 
   private void send(PeerMessage message) {
-    network.send(message.body().from(), message.to(), () -> arrives(message.to(), message));
+    network.send(message, () -> arrives(message.to(), message));
   }
 
   /// Delivers a message, unless the member that gets it refuses its sender.

@@ -23,10 +23,13 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
+import sampo.memory.ClientMemory;
+import sampo.monitoring.insight.Insight;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
+import sampo.raft.impairment.WithdrawalStatus;
 import sampo.raft.journal.JournalEvent;
 import sampo.raft.proposal.PendingReplies;
 import sampo.raft.proposal.RequestIds;
@@ -36,7 +39,9 @@ import sampo.service.Kv;
 import sampo.service.Leases;
 import sampo.service.request.BulkReads;
 import sampo.service.request.MemberContext;
+import sampo.service.request.Permissions;
 import sampo.service.request.RaftRequests;
+import sampo.service.request.RequestLimits;
 import sampo.state.apply.AlarmMachine;
 import sampo.state.apply.AuthMachine;
 import sampo.state.apply.MemberTable;
@@ -431,8 +436,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
               limits.requestTimeout(),
               TimeoutCause.UNKNOWN,
               eventQueue::now);
-      var bulk = new BulkReads(Runnable::run, 1);
-      context = new MemberContext(1, id.value(), () -> status, store::view, bulk, limits);
+      context = context(limits);
       raftRequests = new RaftRequests(context, replies, raft::deliver);
       kv =
           new Kv(
@@ -442,6 +446,21 @@ final class SimulatedMember implements SimulatedActor.Pace {
                 throw new IllegalStateException("no client requests physical compactions");
               });
       lessor = cluster.leases() == null ? null : lessor(context);
+    }
+
+    private MemberContext context(RequestLimits limits) {
+      return new MemberContext(
+          1,
+          id.value(),
+          () -> status,
+          store::view,
+          new BulkReads(Runnable::run, 1),
+          limits,
+          Permissions.open(),
+          ClientMemory.unlimited(),
+          Insight.off(),
+          new WithdrawalStatus(),
+          false);
     }
 
     /// The requests of different processes have the same numbers, so that only their identity keeps

@@ -1,5 +1,6 @@
 package simulation;
 
+import actors.peers.PeerMessage;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,10 +9,11 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import sampo.raft.MemberId;
+import sampo.remoting.wire.RaftSerializer;
 
 /// The links between members. Each direction of a link delays, loses, duplicates and reorders
 /// messages as the [Weather] says. A direction can be cut, which drops its messages, or held, which
-/// queues them until it is released.
+/// queues them until it is released. All links can be slowed, with a round trip and a bandwidth.
 final class SimulatedNetwork {
 
   private record Link(MemberId from, MemberId to) {}
@@ -30,6 +32,12 @@ final class SimulatedNetwork {
   private final long delay;
   private final long longestStraggle;
 
+  /// The time until which each link is busy with bulk messages.
+  private final Map<Link, Long> busyUntil = new HashMap<>();
+
+  private long roundTrip;
+  private long nanosPerByte;
+
   SimulatedNetwork(EventQueue eventQueue, Weather weather, RandomGenerator random, Tally tally) {
     this.eventQueue = eventQueue;
     this.random = random;
@@ -43,7 +51,32 @@ final class SimulatedNetwork {
     this.delay = network.delay().toNanos();
   }
 
-  /// Sends a message.
+  /// Slows all links down, until [#heal].
+  ///
+  /// @param roundTrip in nanoseconds, in addition to the delay of the [Weather]
+  void slow(long roundTrip, long nanosPerByte) {
+    this.roundTrip = roundTrip;
+    this.nanosPerByte = nanosPerByte;
+  }
+
+  /// Sends a message between members. On a slow link, bulk messages need time for their bytes and
+  /// arrive in order. The others pass them, as they do on a connection of their own.
+  void send(PeerMessage message, Runnable arrival) {
+    var link = new Link(message.body().from(), message.to());
+    if (roundTrip == 0) {
+      send(link.from(), link.to(), arrival);
+    } else if (cuts.getOrDefault(link, 0) == 0) {
+      long sent = eventQueue.now();
+      if (message.body() instanceof PeerMessage.Bulk) {
+        long nanos = nanosPerByte * new RaftSerializer().toBinary(message).length;
+        sent = Math.max(sent, busyUntil.getOrDefault(link, 0L)) + nanos;
+        busyUntil.put(link, sent);
+      }
+      eventQueue.after(sent - eventQueue.now() + roundTrip / 2, arrival);
+    }
+  }
+
+  /// Sends a message of any size.
   ///
   /// @param arrival delivers the message; runs twice if the message is duplicated
   void send(MemberId from, MemberId to, Runnable arrival) {
@@ -114,9 +147,10 @@ final class SimulatedNetwork {
     }
   }
 
-  /// From now on messages are neither lost nor duplicated nor stragglers, and no link is cut or
-  /// held.
+  /// From now on messages are neither lost nor duplicated nor stragglers, and no link is cut, held
+  /// or slow.
   void heal() {
+    roundTrip = 0;
     loss = 0;
     duplication = 0;
     stragglers = 0;

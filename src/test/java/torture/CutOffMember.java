@@ -15,6 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.awaitility.Awaitility;
+import process.fixture.Processes;
+import process.fixture.Program;
 import sampo.client.ClientSettings;
 import sampo.client.SampoClient;
 import sampo.client.WatchUpdate;
@@ -29,7 +31,8 @@ import sampo.client.WatchUpdate;
 ///    watch must deliver all of it while the member is still cut off.
 /// 4. The network is healed, and the watch goes on.
 ///
-/// This happens to a follower, and then to the leader.
+/// This happens to a follower, and then to the leader. At last a firewall forgets the connections
+/// of a follower of Sampo, which must serve again long before TCP gives them up.
 final class CutOffMember {
 
   private static final int MEMBERS = 3;
@@ -60,6 +63,9 @@ final class CutOffMember {
       int follower = (run.awaitLeader() + 1) % MEMBERS;
       run.cutOff(follower, "follower");
       run.cutOff(run.awaitLeader(), "leader");
+      if (program == Program.SAMPO && network.abilities().contains(Network.Ability.LOSE)) {
+        run.forgetConnections((run.awaitLeader() + 1) % MEMBERS);
+      }
     } catch (RuntimeException | AssertionError failure) {
       failure.printStackTrace();
       Runtime.getRuntime().halt(1);
@@ -115,6 +121,28 @@ final class CutOffMember {
       }
     }
     System.out.println("the " + key + " was cut off, and no change was missed");
+  }
+
+  /// Drops the packets of the connections that exist, by the ports from which they were opened.
+  private void forgetConnections(int member) {
+    String script =
+        """
+        nft add table inet forgetful
+        nft add chain inet forgetful in '{ type filter hook input priority 0; }'
+        ss -Htn state established | while read -r _ _ own other; do
+          nft add rule inet forgetful in tcp sport "${other##*:}" tcp dport "${own##*:}" drop
+        done
+        nft list ruleset | grep -q drop
+        """;
+    var result =
+        Processes.run(
+            Map.of(), "", network.on(member, List.of("sh", "-ec", script)), Nemesis.TIMEOUT);
+    if (result.exitCode() != 0) {
+      throw new AssertionError("no connection was forgotten: " + result);
+    }
+    try (var client = client(IntStream.of(member))) {
+      put(client, "forgotten", "1");
+    }
   }
 
   /// Repeats a put until it succeeds. Without an answer its outcome is unknown.

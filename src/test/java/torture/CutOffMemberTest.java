@@ -12,19 +12,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import process.fixture.Folders;
 import process.fixture.Processes;
+import process.fixture.Program;
 
 /// `SampoClient` over gRPC, while its member is cut off from the others. Only this class finds a
-/// watch over gRPC that stays at a member without a leader.
+/// watch over gRPC that stays at a member without a leader, and a member that keeps dead
+/// connections. [ClientRunsTest] has a shorter partition.
 @Tag("process")
+@Tag("long")
 final class CutOffMemberTest {
 
   @ParameterizedTest
-  @EnumSource(Program.class)
+  @EnumSource(names = {"SAMPO", "ETCD"})
   void aWatchMissesNothingAtAMemberThatIsCutOff(Program program) throws IOException {
     Assumptions.assumeTrue(Sandbox.isAllowed(), "no network namespaces on this machine");
     Assumptions.assumeTrue(
-        program == Program.SAMPO || process.fixture.Program.onPath("etcd"),
-        "etcd is not installed");
+        program == Program.SAMPO || Program.onPath("etcd"), "etcd is not installed");
     Path folder = Folders.create("CutOffMember-");
     var command =
         Sandbox.command(CutOffMember.class, List.of(folder.toString(), program.toString()));

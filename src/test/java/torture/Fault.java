@@ -2,7 +2,7 @@ package torture;
 
 import java.time.Duration;
 
-/// A fault of some members or of their network, which is undone after some time.
+/// A fault of some members or of their network or disks, which is undone after some time.
 sealed interface Fault {
 
   /// The member that a fault affects.
@@ -72,6 +72,39 @@ sealed interface Fault {
   /// Drops a percentage of the packets between members.
   record Lose(int percent, Duration lasts) implements Fault {}
 
-  /// Delays all packets between members.
-  record Delay(Duration by, Duration lasts) implements Fault {}
+  /// Lets all packets between members pass a slow link.
+  ///
+  /// @param clientsToo whether those of the clients do so as well
+  record Slow(Network.Link link, boolean clientsToo, Duration lasts) implements Fault {}
+
+  /// Loses the machine of a member, whose peers see no end of their connections. The member starts
+  /// again with its data and its name at another address.
+  record Move(Target target, Duration lasts) implements Fault {}
+
+  /// The members that a fault affects together with its target.
+  enum Scope {
+    ONE,
+    MAJORITY,
+    ALL
+  }
+
+  /// A fault that needs [Disks].
+  sealed interface OfDisks extends Fault {}
+
+  /// Cuts the power of some members ([PowerCuts]).
+  ///
+  /// @param phase the phase of the target that the cut aims at
+  record PowerCut(Target target, Scope scope, Phase phase, Duration lasts) implements OfDisks {}
+
+  /// Delays each sync of a member.
+  record SlowSyncs(Target target, Duration by, Duration lasts) implements OfDisks {}
+
+  /// Lets no sync of some members return.
+  record HungSyncs(Target target, Scope scope, Duration lasts) implements OfDisks {}
+
+  /// Lets the disk of a member fail the writes of new blocks with an I/O error. Afterwards the disk
+  /// is mounted again, and the member is started again.
+  ///
+  /// @param lasts the longest time, if the member does not end
+  record FailWrites(Target target, Duration lasts) implements OfDisks {}
 }

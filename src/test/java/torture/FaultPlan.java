@@ -8,17 +8,23 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Chooses the faults and their order by a seed. Each round has every kind of fault once, in random
-/// order. The first two faults are always the same, so that a short run kills and replaces a
-/// member.
+/// order. The first faults are always the same, so that a short run kills, replaces and moves a
+/// member, and slows the network.
 final class FaultPlan {
 
   private static final int SHORTEST_MS = 1000;
   private static final int LONGEST_MS = 5000;
   private static final int MIN_LOSS = 5;
   private static final int MAX_LOSS = 40;
-  private static final int LONGEST_DELAY_MS = 200;
+  private static final int LONGEST_ROUND_TRIP_MS = 400;
+  private static final List<Integer> KILOBITS = List.of(0, 2_000, 10_000, 100_000);
+  private static final List<Integer> LOSS_OF_SLOW_LINKS = List.of(0, 0, 1, 3);
+
+  /// Long enough for TCP to retransmit only once in a minute.
+  private static final Duration LONG_PARTITION = Duration.ofMinutes(3);
 
   private enum Kind {
     KILL,
@@ -41,26 +47,45 @@ final class FaultPlan {
     DEAFEN_LEADER,
     PART,
     LOSE,
-    DELAY
+    SLOW,
+    LONG_PARTITION,
+    MOVE,
+    POWER_CUT,
+    POWER_CUT_OF_ALL,
+    SLOW_SYNCS,
+    HUNG_SYNCS,
+    FAIL_WRITES
   }
 
   private final Random random;
   private final int members;
+  private final Duration longest;
   private final List<Kind> kinds;
   private final Deque<Kind> round = new ArrayDeque<>();
+  private boolean hasShuffled;
 
   /// @param repairsItself whether a member replaces lost and damaged data
-  FaultPlan(long seed, int members, Set<Network.Ability> abilities, boolean repairsItself) {
+  /// @param length that of the run, of which no fault takes more than a quarter
+  FaultPlan(
+      long seed,
+      int members,
+      Set<Network.Ability> abilities,
+      Set<Disks.Ability> ofDisks,
+      boolean repairsItself,
+      Duration length) {
     this.random = new Random(seed);
     this.members = members;
+    this.longest = Collections.min(List.of(LONG_PARTITION, length.dividedBy(4)));
     this.kinds = new ArrayList<>();
     for (Kind kind : Kind.values()) {
-      if (isPossible(kind, members, abilities)
+      if (isPossible(kind, members, abilities, ofDisks)
           && (!damagesData(kind) || (repairsItself && members > 2))) {
         kinds.add(kind);
       }
     }
-    round.addAll(List.of(Kind.KILL, Kind.REPLACE));
+    Stream.of(Kind.KILL, Kind.REPLACE, Kind.MOVE, Kind.SLOW)
+        .filter(kinds::contains)
+        .forEach(round::add);
   }
 
   private static boolean damagesData(Kind kind) {
@@ -70,16 +95,25 @@ final class FaultPlan {
     };
   }
 
-  private static boolean isPossible(Kind kind, int members, Set<Network.Ability> abilities) {
+  private static boolean isPossible(
+      Kind kind, int members, Set<Network.Ability> abilities, Set<Disks.Ability> ofDisks) {
     return switch (kind) {
       case KILL, KILL_LEADER, KILL_TWICE, KILL_ALL, PAUSE, PAUSE_LEADER, TERMINATE -> true;
       case TERMINATE_LEADER, LOSE_DATA, DAMAGE_DATA, DAMAGE_DATA_OF_LEADER, REPLACE -> true;
-      case ISOLATE, ISOLATE_LEADER, MUTE, MUTE_LEADER, DEAFEN, DEAFEN_LEADER ->
+      case ISOLATE, ISOLATE_LEADER, MUTE, MUTE_LEADER, DEAFEN, DEAFEN_LEADER, LONG_PARTITION ->
           members > 1 && abilities.contains(Network.Ability.CUT);
       case PART -> members > 2 && abilities.contains(Network.Ability.CUT);
       case LOSE -> members > 1 && abilities.contains(Network.Ability.LOSE);
-      case DELAY -> members > 1 && abilities.contains(Network.Ability.DELAY);
+      case SLOW -> members > 1 && abilities.contains(Network.Ability.DELAY);
+      case MOVE -> members > 1 && abilities.contains(Network.Ability.MOVE);
+      case POWER_CUT, POWER_CUT_OF_ALL, FAIL_WRITES -> ofDisks.contains(Disks.Ability.FAIL);
+      case SLOW_SYNCS, HUNG_SYNCS -> ofDisks.contains(Disks.Ability.DELAY_SYNCS);
     };
+  }
+
+  /// Whether one of the first faults is left, which a run has however short or slow it is.
+  boolean isAtBeginning() {
+    return !hasShuffled && !round.isEmpty();
   }
 
   /// Returns the time without a fault before the next one.
@@ -92,6 +126,7 @@ final class FaultPlan {
       var shuffled = new ArrayList<>(kinds);
       Collections.shuffle(shuffled, random);
       round.addAll(shuffled);
+      hasShuffled = true;
     }
     Fault.Target any = new Fault.Target.Number(random.nextInt(members));
     Fault.Target leader = new Fault.Target.TheLeader();
@@ -117,8 +152,30 @@ final class FaultPlan {
       case DEAFEN_LEADER -> new Fault.Deafen(leader, lasts);
       case PART -> part(lasts);
       case LOSE -> new Fault.Lose(random.nextInt(MIN_LOSS, MAX_LOSS), lasts);
-      case DELAY -> new Fault.Delay(Duration.ofMillis(random.nextInt(1, LONGEST_DELAY_MS)), lasts);
+      case SLOW -> new Fault.Slow(link(), random.nextBoolean(), lasts.multipliedBy(3));
+      case LONG_PARTITION -> new Fault.Isolate(random.nextBoolean() ? leader : any, longest);
+      case MOVE -> new Fault.Move(random.nextBoolean() ? leader : any, lasts);
+      case POWER_CUT -> new Fault.PowerCut(leader, scope(), Phase.SERVING, lasts);
+      case POWER_CUT_OF_ALL -> new Fault.PowerCut(any, Fault.Scope.ALL, Phase.STARTUP, lasts);
+      case SLOW_SYNCS ->
+          new Fault.SlowSyncs(
+              random.nextBoolean() ? leader : any,
+              Duration.ofMillis(random.nextInt(1, SHORTEST_MS)),
+              lasts);
+      case HUNG_SYNCS -> new Fault.HungSyncs(leader, scope(), lasts);
+      case FAIL_WRITES -> new Fault.FailWrites(random.nextBoolean() ? leader : any, lasts);
     };
+  }
+
+  private Network.Link link() {
+    return new Network.Link(
+        Duration.ofMillis(random.nextInt(1, LONGEST_ROUND_TRIP_MS)),
+        KILOBITS.get(random.nextInt(KILOBITS.size())),
+        LOSS_OF_SLOW_LINKS.get(random.nextInt(LOSS_OF_SLOW_LINKS.size())));
+  }
+
+  private Fault.Scope scope() {
+    return Fault.Scope.values()[random.nextInt(Fault.Scope.values().length)];
   }
 
   private Fault part(Duration lasts) {

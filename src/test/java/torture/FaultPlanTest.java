@@ -2,11 +2,13 @@ package torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class FaultPlanTest {
@@ -20,16 +22,29 @@ final class FaultPlanTest {
   }
 
   @Test
-  void aRoundAfterTheFirstTwoFaultsHasEveryKind() {
+  void aRoundAfterTheFirstFaultsHasEveryKind() {
     Set<Class<?>> kinds =
-        faults(5, 3, ALL, 23).stream().skip(2).map(Fault::getClass).collect(Collectors.toSet());
-    assertThat(kinds).containsExactlyInAnyOrder(Fault.class.getPermittedSubclasses());
+        faults(5, 3, ALL, 32).stream().skip(4).map(Fault::getClass).collect(Collectors.toSet());
+    assertThat(kinds)
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.of(Fault.class, Fault.OfDisks.class)
+                .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+                .filter(Class::isRecord)
+                .toList());
   }
 
   @Test
-  void theFirstFaultsKillAndReplaceAMember() {
-    assertThat(faults(5, 3, ALL, 2))
-        .hasExactlyElementsOfTypes(Fault.Kill.class, Fault.Replace.class);
+  void theFirstFaultsKillReplaceAndMoveAMemberAndSlowTheNetwork() {
+    assertThat(faults(5, 3, ALL, 4))
+        .hasExactlyElementsOfTypes(
+            Fault.Kill.class, Fault.Replace.class, Fault.Move.class, Fault.Slow.class);
+  }
+
+  @Test
+  void aLongRunHasPartitionsOfMinutes() {
+    assertThat(faults(5, 3, ALL, 32))
+        .filteredOn(fault -> fault.lasts().toMinutes() > 1)
+        .hasExactlyElementsOfTypes(Fault.Isolate.class);
   }
 
   @Test
@@ -48,7 +63,7 @@ final class FaultPlanTest {
 
   @Test
   void onlyAClusterThatRepairsItselfLosesData() {
-    FaultPlan plan = new FaultPlan(5, 3, ALL, false);
+    FaultPlan plan = new FaultPlan(5, 3, ALL, Set.of(), false, Duration.ofHours(1));
     assertThat(IntStream.range(0, 50).mapToObj(_ -> plan.next()))
         .doesNotHaveAnyElementsOfTypes(Fault.LoseData.class, Fault.DamageData.class);
   }
@@ -67,7 +82,9 @@ final class FaultPlanTest {
 
   private static List<Fault> faults(
       long seed, int members, Set<Network.Ability> abilities, int count) {
-    FaultPlan plan = new FaultPlan(seed, members, abilities, true);
+    Set<Disks.Ability> ofDisks =
+        abilities.isEmpty() ? Set.of() : EnumSet.allOf(Disks.Ability.class);
+    FaultPlan plan = new FaultPlan(seed, members, abilities, ofDisks, true, Duration.ofHours(1));
     return IntStream.range(0, count).mapToObj(_ -> plan.next()).toList();
   }
 }

@@ -17,6 +17,14 @@ record Loopback(List<String> limitations) implements Network {
   }
 
   @Override
+  public void nameHosts() {}
+
+  @Override
+  public String peerHost(int member) {
+    return host(member);
+  }
+
+  @Override
   public List<String> on(int member, List<String> command) {
     return command;
   }
@@ -32,8 +40,13 @@ record Loopback(List<String> limitations) implements Network {
   }
 
   @Override
-  public void delay(int milliseconds) {
-    throw new UnsupportedOperationException("delay");
+  public void slow(Link link, boolean clientsToo) {
+    throw new UnsupportedOperationException("slow");
+  }
+
+  @Override
+  public void move(int member) {
+    throw new UnsupportedOperationException("move");
   }
 
   @Override

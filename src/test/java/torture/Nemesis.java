@@ -11,36 +11,52 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import sampo.tools.probe.Probe;
-import sampo.tools.probe.Recorder;
+import java.util.stream.Stream;
+import process.fixture.Member;
 
-/// Injects the faults of a plan into a cluster. For each fault:
+/// Injects faults into a cluster. For each fault:
 ///
 /// 1. It begins the fault, waits, and undoes it.
 /// 2. It waits until a write succeeds, all members follow one leader, and have applied what was
 ///    committed by then: a second member may lose its data only after the first one has all of them
 ///    again. If this takes too long, or if a member has ended by itself, the run fails.
+/// 3. It lets the clients check what the members have.
 final class Nemesis {
 
   /// Longer than any start or election of a correct member, even on a busy machine.
   static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  static final Duration POLL = Duration.ofMillis(20);
+  static final Duration POLL = Duration.ofMillis(50);
+
+  /// The clients of a run.
+  interface Clients {
+
+    /// Returns a condition that holds once a write has succeeded after this call.
+    BooleanSupplier nextWrite();
+
+    /// Lets the clients use a new member in the place of one that was removed.
+    default void replaceEndpoint(String old, String by) {}
+
+    /// The violations that are known so far.
+    List<String> violations();
+
+    /// Looks for violations while all members serve.
+    void check() throws InterruptedException;
+  }
 
   private final MemberProcesses processes;
   private final Network network;
-  private final FaultPlan plan;
-  private final Probe probe;
-  private final Recorder recorder;
+  private final DiskFaults disks;
+  private final Clients clients;
+  private final long started = System.nanoTime();
   private final Map<String, Integer> counts = new TreeMap<>();
   private final List<String> errors = new ArrayList<>();
 
-  Nemesis(MemberProcesses processes, Network network, FaultPlan plan, Probe probe) {
+  Nemesis(MemberProcesses processes, Network network, DiskFaults disks, Clients clients) {
     this.processes = processes;
     this.network = network;
-    this.plan = plan;
-    this.probe = probe;
-    this.recorder = probe.recorder();
+    this.disks = disks;
+    this.clients = clients;
   }
 
   /// Returns how often each kind of fault occurred.
@@ -48,24 +64,31 @@ final class Nemesis {
     return counts;
   }
 
-  /// Returns the errors of the run: members that ended by themselves, and faults from which the
-  /// cluster did not recover.
+  /// Returns the errors of the run: members that ended by themselves, faults from which the cluster
+  /// did not recover, and the violations that clients have found.
   List<String> errors() {
-    return errors;
+    return Stream.concat(errors.stream(), clients.violations().stream()).toList();
   }
 
-  /// Injects faults for some time, or until the cluster does not recover.
-  void run(Duration length, Consumer<String> log) throws InterruptedException {
-    long end = recorder.now() + length.toNanos();
-    while (recorder.now() < end && errors.isEmpty()) {
-      waitFor(plan.pause());
-      Fault fault = plan.next();
-      log.accept("%6.1f s  %s".formatted(recorder.now() / 1e9, fault));
-      counts.merge(fault.getClass().getSimpleName(), 1, Integer::sum);
-      inject(fault, log);
-      long healedAt = recorder.now();
-      awaitRecovery(fault, healedAt);
-      log.accept("          all serve %.1f s later".formatted((recorder.now() - healedAt) / 1e9));
+  /// Returns whether there is no error, and the run is shorter than a length.
+  boolean goesOn(Duration length) {
+    return errors().isEmpty() && Duration.ofNanos(now()).compareTo(length) < 0;
+  }
+
+  private long now() {
+    return System.nanoTime() - started;
+  }
+
+  /// Injects a fault, and waits until the cluster has recovered.
+  void apply(Fault fault, Consumer<String> log) throws InterruptedException {
+    log.accept("%6.1f s  %s".formatted(now() / 1e9, fault));
+    counts.merge(fault.getClass().getSimpleName(), 1, Integer::sum);
+    inject(fault, log);
+    long healedAt = now();
+    awaitRecovery(fault, healedAt);
+    if (errors().isEmpty()) {
+      log.accept("          all serve %.1f s later".formatted((now() - healedAt) / 1e9));
+      clients.check();
     }
   }
 
@@ -77,12 +100,12 @@ final class Nemesis {
       case Fault.Pause(var target, var lasts) -> pause(indexOf(target), lasts);
       case Fault.Terminate(var target, var lasts) -> terminate(indexOf(target), lasts);
       case Fault.LoseData(var target, var lasts) -> {
-        MemberProcess member = processes.members().get(indexOf(target));
-        killFor(member, lasts, () -> DataFaults.delete(member.data()));
+        Member member = processes.members().get(indexOf(target));
+        killFor(member, lasts, () -> DataFaults.delete(member.flags().dataDir()));
       }
       case Fault.DamageData(var target, var seed, var lasts) -> {
-        MemberProcess member = processes.members().get(indexOf(target));
-        killFor(member, lasts, () -> log.accept(DataFaults.damage(member.data(), seed)));
+        Member member = processes.members().get(indexOf(target));
+        killFor(member, lasts, () -> log.accept(DataFaults.damage(member.flags().dataDir(), seed)));
       }
       case Fault.Replace(var target, var lasts) -> replace(indexOf(target), lasts);
       case Fault.Isolate(var target, var lasts) ->
@@ -98,10 +121,12 @@ final class Nemesis {
         network.lose(percent);
         healAfter(lasts);
       }
-      case Fault.Delay(var by, var lasts) -> {
-        network.delay((int) by.toMillis());
+      case Fault.Slow(var link, var clientsToo, var lasts) -> {
+        network.slow(link, clientsToo);
         healAfter(lasts);
       }
+      case Fault.Move(var target, var lasts) -> move(indexOf(target), lasts);
+      case Fault.OfDisks ofDisks -> errors.addAll(disks.inject(ofDisks));
     }
   }
 
@@ -111,7 +136,7 @@ final class Nemesis {
     killFor(List.of(member), lasts);
   }
 
-  private static void killFor(MemberProcess member, Duration lasts, Runnable meanwhile)
+  private static void killFor(Member member, Duration lasts, Runnable meanwhile)
       throws InterruptedException {
     member.kill();
     meanwhile.run();
@@ -127,40 +152,48 @@ final class Nemesis {
 
   private void killFor(List<Integer> members, Duration lasts) throws InterruptedException {
     waitFor(lasts.dividedBy(2));
-    members.stream().map(processes.members()::get).forEach(MemberProcess::kill);
+    members.stream().map(processes.members()::get).forEach(Member::kill);
     waitFor(lasts.dividedBy(2));
-    members.stream().map(processes.members()::get).forEach(MemberProcess::start);
+    members.stream().map(processes.members()::get).forEach(Member::start);
   }
 
   private void pause(int member, Duration lasts) throws InterruptedException {
-    processes.members().get(member).signal("STOP");
+    processes.members().get(member).pause();
     waitFor(lasts);
-    processes.members().get(member).signal("CONT");
+    processes.members().get(member).resume();
   }
 
   private void terminate(int index, Duration lasts) throws InterruptedException {
-    MemberProcess member = processes.members().get(index);
-    if (!member.terminate(TIMEOUT)) {
+    Member member = processes.members().get(index);
+    member.terminate();
+    if (!await(TIMEOUT, () -> !member.isRunning())) {
       errors.add(member + " does not end when told to: " + member.lastLogLines());
     }
+    member.kill();
     waitFor(lasts);
     member.start();
   }
 
   private void replace(int index, Duration lasts) throws InterruptedException {
-    MemberProcess old = processes.members().get(index);
-    MemberProcess by = processes.joining(index);
+    Member old = processes.members().get(index);
+    Member by = processes.joining(index);
     try {
       var replacement = new Replacement(processes.members(), old, by);
       replacement.join();
       waitFor(lasts);
       replacement.removeOld();
-      probe.replaceEndpoint(old.endpoint(), by.endpoint());
+      clients.replaceEndpoint(old.endpoint(), by.endpoint());
       processes.replace(index, by);
     } catch (TimeoutException stuck) {
       errors.add(by + " does not replace " + old + ": " + stuck.getMessage());
       by.close();
     }
+  }
+
+  /// The address changes before the kill, which would close the connections to it.
+  private void move(int index, Duration lasts) throws InterruptedException {
+    network.move(index);
+    killFor(processes.members().get(index), lasts, network::heal);
   }
 
   private void disconnect(int one, int other) {
@@ -185,34 +218,47 @@ final class Nemesis {
     return all().stream().filter(other -> other != member).toList();
   }
 
-  /// Returns the index of the affected member. If there is no leader at the moment, the first
-  /// member is used.
   private int indexOf(Fault.Target target) {
-    return switch (target) {
-      case Fault.Target.Number(var index) -> index;
-      case Fault.Target.TheLeader _ -> processes.leader().orElse(0);
-    };
+    return processes.indexOf(target);
   }
 
   private void awaitRecovery(Fault fault, long healedAt) throws InterruptedException {
-    await(() -> recorder.lastWrite() >= healedAt && processes.allFollowOne(), fault, healedAt);
+    BooleanSupplier hasWritten = clients.nextWrite();
+    await(() -> hasWritten.getAsBoolean() && processes.allFollowOne(), fault, healedAt);
     long committed = processes.lastApplied();
     await(() -> processes.allHaveApplied(committed), fault, healedAt);
   }
 
   private void await(BooleanSupplier condition, Fault fault, long healedAt)
       throws InterruptedException {
-    while (errors.isEmpty() && !condition.getAsBoolean()) {
-      for (MemberProcess member : processes.members()) {
-        if (!member.runs()) {
+    while (errors().isEmpty() && !condition.getAsBoolean()) {
+      for (Member member : processes.members()) {
+        if (!member.isRunning()) {
           errors.add(member + " ended by itself: " + member.lastLogLines());
         }
       }
-      if (recorder.now() - healedAt > TIMEOUT.toNanos()) {
+      if (now() - healedAt > TIMEOUT.toNanos()) {
         errors.add("not all serve again within " + TIMEOUT + " after " + fault);
       }
       waitFor(POLL);
     }
+  }
+
+  /// @return false if the condition does not hold in time
+  static boolean await(Duration timeout, BooleanSupplier condition) throws InterruptedException {
+    return await(timeout, POLL, condition);
+  }
+
+  static boolean await(Duration timeout, Duration interval, BooleanSupplier condition)
+      throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - end > 0) {
+        return false;
+      }
+      waitFor(interval);
+    }
+    return true;
   }
 
   static void waitFor(Duration time) throws InterruptedException {

@@ -1,5 +1,6 @@
 package torture;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -12,9 +13,16 @@ public sealed interface Network permits Loopback, Namespaces {
     CUT,
     /// Drop some packets.
     LOSE,
-    /// Delay packets.
-    DELAY
+    /// Delay packets, and limit the bandwidth.
+    DELAY,
+    /// Give a host another address.
+    MOVE
   }
+
+  /// The condition of the links between hosts.
+  ///
+  /// @param kilobitsPerSecond in each direction between two hosts; 0 for no limit
+  record Link(Duration roundTrip, int kilobitsPerSecond, int lossPercent) {}
 
   Set<Ability> abilities();
 
@@ -23,6 +31,13 @@ public sealed interface Network permits Loopback, Namespaces {
 
   /// Returns the address of a member.
   String host(int member);
+
+  /// Lets peers reach the hosts by names, so that their addresses can change. To be called before
+  /// [#peerHost].
+  void nameHosts();
+
+  /// Returns the host in the peer URL of a member.
+  String peerHost(int member);
 
   /// Returns the command line that runs a command on the host of a member.
   List<String> on(int member, List<String> command);
@@ -33,9 +48,14 @@ public sealed interface Network permits Loopback, Namespaces {
   /// Drops a percentage of the packets between members from now on.
   void lose(int percent);
 
-  /// Delays all packets between members from now on.
-  void delay(int milliseconds);
+  /// Lets all packets between members pass such a link from now on.
+  ///
+  /// @param clientsToo whether those between members and this process do so as well
+  void slow(Link link, boolean clientsToo);
 
-  /// Undoes all network faults.
+  /// Gives the name of a host another address. Nothing responds at the former one.
+  void move(int member);
+
+  /// Undoes all network faults, except that hosts keep their addresses.
   void heal();
 }

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import process.fixture.Member;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
-import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberAddRequest;
 import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.MemberRemoveRequest;
@@ -21,7 +21,7 @@ import sampo.etcd.etcdserverpb.MemberRemoveRequest;
 /// @param members the members before the change
 /// @param old the member that leaves
 /// @param by the member that joins
-record Replacement(List<MemberProcess> members, MemberProcess old, MemberProcess by) {
+record Replacement(List<Member> members, Member old, Member by) {
 
   private static final long DEADLINE_SECONDS = 10;
 
@@ -33,7 +33,7 @@ record Replacement(List<MemberProcess> members, MemberProcess old, MemberProcess
   ///
   /// @throws TimeoutException if this takes longer than [Nemesis#TIMEOUT]
   void join() throws InterruptedException, TimeoutException {
-    var request = MemberAddRequest.newBuilder().addPeerURLs(by.peerUrl()).build();
+    var request = MemberAddRequest.newBuilder().addPeerURLs(by.flags().peerUrl()).build();
     await(
         () -> ask(cluster -> cluster.memberAdd(request)).isPresent() || isListed(by, true),
         () -> by + " is not added");
@@ -42,7 +42,7 @@ record Replacement(List<MemberProcess> members, MemberProcess old, MemberProcess
   }
 
   private boolean votes() {
-    return by.status().filter(view -> view.getLeader() != 0 && !view.getIsLearner()).isPresent();
+    return by.tryStatus().filter(view -> view.getLeader() != 0 && !view.getIsLearner()).isPresent();
   }
 
   /// Removes the old member from the cluster, and waits until its process has ended by itself.
@@ -50,7 +50,7 @@ record Replacement(List<MemberProcess> members, MemberProcess old, MemberProcess
   /// @throws TimeoutException if this takes longer than [Nemesis#TIMEOUT]
   void removeOld() throws InterruptedException, TimeoutException {
     await(this::isRemoved, () -> old + " is not removed");
-    await(() -> !old.runs(), () -> old + " was removed and still runs: " + old.lastLogLines());
+    await(() -> !old.isRunning(), () -> old + " was removed and still runs: " + old.lastLogLines());
   }
 
   private boolean isRemoved() {
@@ -62,24 +62,24 @@ record Replacement(List<MemberProcess> members, MemberProcess old, MemberProcess
         || isListed(old, false);
   }
 
-  private boolean isListed(MemberProcess member, boolean expected) {
+  private boolean isListed(Member member, boolean expected) {
     return list()
         .filter(list -> list.stream().anyMatch(one -> isAt(one, member)) == expected)
         .isPresent();
   }
 
-  private static boolean isAt(Member one, MemberProcess member) {
-    return one.getPeerURLsList().contains(member.peerUrl());
+  private static boolean isAt(sampo.etcd.etcdserverpb.Member one, Member member) {
+    return one.getPeerURLsList().contains(member.flags().peerUrl());
   }
 
-  private Optional<List<Member>> list() {
+  private Optional<List<sampo.etcd.etcdserverpb.Member>> list() {
     var request = MemberListRequest.newBuilder().setLinearizable(true).build();
     return ask(cluster -> cluster.memberList(request).getMembersList());
   }
 
   /// Returns the response of the first member that answers.
   private <R> Optional<R> ask(Function<ClusterBlockingStub, R> call) {
-    for (MemberProcess member : members) {
+    for (Member member : members) {
       try {
         return Optional.of(
             call.apply(

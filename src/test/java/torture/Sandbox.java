@@ -54,6 +54,7 @@ public final class Sandbox {
     words.add(java());
     words.addAll(JVM_FLAGS);
     words.addAll(properties());
+    words.add("-D%s=%s".formatted(SlowLinks.PROGRAM, System.getProperty(SlowLinks.PROGRAM, "")));
     words.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     words.addAll(arguments);
     return words;

@@ -4,27 +4,26 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+import process.fixture.Program;
 
 /// The command `ops/torture`: starts a [TortureRun] in a sandbox, if that is allowed, and deletes
 /// its files afterwards.
 @Command(
     name = "torture",
     description = {
-      "Kills, stops, replaces and cuts off real members under load, damages their data, and judges"
-          + " what their",
-      "clients saw.",
+      "Kills, stops, replaces and cuts off real members under load, cuts their power, lets their"
+          + " disks fail, corrupts their data, and checks what their clients saw.",
       "Exits with 1, and keeps data and logs, if a promise is broken. Else leaves nothing behind."
     },
     mixinStandardHelpOptions = true)
@@ -32,20 +31,8 @@ final class Torture implements Callable<Integer> {
 
   private static final Path ROOT = Path.of("target", "torture").toAbsolutePath();
 
-  @Option(names = "--minutes", paramLabel = "M", defaultValue = "5", description = "Minutes.")
-  private double minutes;
-
-  @Option(names = "--members", paramLabel = "N", defaultValue = "3", description = "Members.")
-  private int members;
-
-  @Option(names = "--seed", paramLabel = "N", description = "Seed of faults and workload.")
-  private @Nullable Long seed;
-
-  @Option(names = "--etcd", description = "Torture the real etcd instead.")
-  private boolean etcd;
-
-  @Option(names = "--auth", description = "With users, whose rights change meanwhile.")
-  private boolean auth;
+  @Mixin private TortureOptions options = new TortureOptions();
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   private final Consumer<String> out;
 
@@ -66,10 +53,11 @@ final class Torture implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    options.validate(spec.commandLine());
     Files.createDirectories(ROOT);
     Path folder = Files.createTempDirectory(ROOT, "run-");
     var command = new ArrayList<>(Sandbox.command(TortureRun.class, arguments(folder)));
-    var _ = process.fixture.Program.client(); // makes the AOT cache, if there is none
+    var _ = Program.client(); // makes the AOT cache, if there is none
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     Thread end = Thread.ofPlatform().unstarted(() -> end(process, folder));
     Runtime.getRuntime().addShutdownHook(end);
@@ -93,14 +81,11 @@ final class Torture implements Callable<Integer> {
   }
 
   private List<String> arguments(Path folder) {
-    return List.of(
-        folder.toString(),
-        String.valueOf(Math.round(minutes * Duration.ofMinutes(1).toMillis())),
-        String.valueOf(members),
-        String.valueOf(seed == null ? ThreadLocalRandom.current().nextInt(100_000) : seed),
-        (etcd ? Program.ETCD : Program.SAMPO).name(),
-        Sandbox.isAllowed() ? "NAMESPACES" : "LOOPBACK",
-        String.valueOf(auth));
+    var words = new ArrayList<String>();
+    words.add(folder.toString());
+    words.add(Sandbox.isAllowed() ? "NAMESPACES" : "LOOPBACK");
+    words.addAll(spec.commandLine().getParseResult().originalArgs());
+    return words;
   }
 
   /// Cleans up after Ctrl-C. The processes in the sandbox end with its first process; without a

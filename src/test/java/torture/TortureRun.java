@@ -3,21 +3,24 @@ package torture;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import picocli.CommandLine;
+import process.fixture.Member;
+import process.fixture.Program;
 import sampo.client.ClientSettings;
+import sampo.tools.client.Login;
 import sampo.tools.probe.CompactionsAndPermissions;
 import sampo.tools.probe.Findings;
 import sampo.tools.probe.FindingsReport;
-import sampo.tools.probe.Login;
 import sampo.tools.probe.Plan;
 import sampo.tools.probe.Probe;
 import sampo.tools.probe.RootUser;
@@ -28,10 +31,8 @@ import torture.ask.AskFindings;
 
 /// Starts a cluster, runs a workload on it while faults are injected, and judges the result.
 ///
-/// @param folder the folder for data and logs
-/// @param auth whether authentication is enabled, with users whose permissions change
-record TortureRun(
-    Path folder, Duration length, int members, long seed, Program program, boolean auth) {
+/// @param folder the directory for logs, and for data or disks
+record TortureRun(Path folder, TortureOptions options, Network network, Disks disks) {
 
   private static final String PREFIX = "torture/";
   private static final int CLIENTS = 8;
@@ -46,37 +47,55 @@ record TortureRun(
   /// Longer than any pause of a member, so that its late responses are judged, too.
   private static final Duration DEADLINE = Duration.ofSeconds(6);
 
-  /// @param args folder, milliseconds, number of members, seed, program, network, and whether
-  ///   authentication is enabled
-  public static void main(String[] args) throws InterruptedException {
-    TortureRun run =
-        new TortureRun(
-            Path.of(args[0]),
-            Duration.ofMillis(Long.parseLong(args[1])),
-            Integer.parseInt(args[2]),
-            Long.parseLong(args[3]),
-            Program.valueOf(args[4]),
-            Boolean.parseBoolean(args[6]));
+  /// @param args the directory, the network, and the flags of `ops/torture`
+  public static void main(String[] args) throws InterruptedException, IOException {
+    Path folder = Path.of(args[0]);
+    boolean isInSandbox = args[1].equals("NAMESPACES");
+    var options = new TortureOptions();
+    var _ = new CommandLine(options).parseArgs(Arrays.copyOfRange(args, 2, args.length));
+    System.out.println(options);
+    // The disks come first, so that the hosts of the network inherit their mounts.
+    Disks disks = new Disks(folder, options, isInSandbox && options.clients == 0);
     Network network =
-        args[5].equals("NAMESPACES")
-            ? new Namespaces(run.members)
+        isInSandbox
+            ? new Namespaces(options.members)
             : new Loopback(
                 List.of(
                     "skipped: partitions, loss and delay: no network namespaces, or no iproute2"));
-    System.exit(run.run(network) ? 0 : 1);
+    if (options.clients > 0) {
+      System.exit(new ClientRuns(folder, options, network, disks).run() ? 0 : 1);
+    }
+    disks.limitations().forEach(System.out::println);
+    boolean holds = false;
+    try {
+      holds =
+          options.cuts > 0
+              ? new PowerCutRun(folder, options, network, disks).run()
+              : new TortureRun(folder, options, network, disks).run();
+    } finally {
+      disks.unmount(!holds);
+    }
+    System.exit(holds ? 0 : 1);
   }
 
-  private boolean run(Network network) throws InterruptedException {
-    System.out.printf(
-        "%d members (%s), seed %d%s%n", members, program, seed, auth ? ", with users" : "");
+  private boolean run() throws InterruptedException {
+    boolean auth = options.auth;
     List<ClientInterceptor> interceptors =
         auth ? List.of(new Login(RootUser.NAME, RootUser.NAME)) : List.of();
     network.limitations().forEach(System.out::println);
+    network.nameHosts();
     try (MemberProcesses processes =
-        new MemberProcesses(network, program, members, folder, interceptors)) {
-      Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(processes::close));
+        new MemberProcesses(
+            network,
+            options.program(),
+            options.members,
+            folder,
+            interceptors,
+            disks::directory,
+            _ -> options.memberFlags())) {
+
       processes.startMissing();
-      if (!awaitAll(processes)) {
+      if (!processes.awaitAll()) {
         System.out.println("the members do not come up");
         processes.members().forEach(m -> System.out.println(m + " said last: " + m.lastLogLines()));
         return false;
@@ -90,43 +109,43 @@ record TortureRun(
               HISTORY_READERS, auth ? PERMISSION_CLIENTS : 0, LONGEST_COMPACTION_INTERVAL);
       try (Probe probe = extension.start(plan);
           AskClients askClients = askClients(processes, plan, probe)) {
-        return torture(network, processes, probe, extension, askClients, plan.prefixOfOthers());
+        return torture(processes, probe, extension, askClients, plan.prefixOfOthers());
       }
     }
   }
 
   private AskClients askClients(MemberProcesses processes, Plan plan, Probe probe) {
+    Program program = options.program();
     return new AskClients(
         program == Program.SAMPO ? processes::peerAddresses : processes::endpoints,
         program != Program.SAMPO,
-        auth ? new ClientSettings.User(RootUser.NAME, RootUser.NAME) : null,
+        options.auth ? new ClientSettings.User(RootUser.NAME, RootUser.NAME) : null,
         plan.prefixOfOthers(),
         probe.recorder()::now);
   }
 
   private boolean torture(
-      Network network,
       MemberProcesses processes,
       Probe probe,
       CompactionsAndPermissions extension,
       AskClients askClients,
       String prefixOfOthers)
       throws InterruptedException {
-    Set<Network.Ability> abilities = network.abilities();
-    FaultPlan plan = new FaultPlan(seed, members, abilities, program.repairsItself());
-    Nemesis nemesis = new Nemesis(processes, network, plan, probe);
+    long seed = options.seed;
     Supplier<List<Channel>> channels =
-        () -> processes.members().stream().<Channel>map(MemberProcess::channel).toList();
+        () -> processes.members().stream().<Channel>map(Member::channel).toList();
     // In etcd an abandoned call can delete the key of another one.
     var lockCallers =
-        program == Program.SAMPO ? new LockCallers(channels, prefixOfOthers + "calls", seed) : null;
+        options.program() == Program.SAMPO
+            ? new LockCallers(channels, prefixOfOthers + "calls", seed)
+            : null;
     var heavy = new HeavyClient(channels, prefixOfOthers + "heavy/", seed);
-    nemesis.run(length, System.out::println);
-    network.heal();
-    var errors = new ArrayList<>(nemesis.errors());
-    if (!awaitAll(processes)) {
-      errors.add("not all members serve in the end");
-    }
+    // The probe explains each revision by an event below its prefix.
+    var ledger = new Ledger(processes.members(), prefixOfOthers + "ledger/", options);
+    var diskFaults =
+        new DiskFaults(processes, disks, new PowerCuts(processes, disks, ledger, seed));
+    var nemesis = new Nemesis(processes, network, diskFaults, new Clients(probe, ledger));
+    var errors = injectFaults(processes, nemesis, ledger);
     if (lockCallers != null) {
       errors.addAll(lockCallers.stop());
       System.out.println("lock service  " + lockCallers.counts());
@@ -139,6 +158,7 @@ record TortureRun(
     System.out.print(new FindingsReport(findings).text());
     errors.addAll(judge(askClients, probe));
     System.out.println("faults        " + nemesis.counts());
+    diskFaults.summary().forEach(System.out::println);
     System.out.println("snapshots     " + processes.snapshots() + " installed by followers");
     System.out.println("no writes     " + Gaps.of(findings.calls()));
     if (findings.sideFindings() instanceof SideFindings.Unread(var reason)) {
@@ -151,6 +171,71 @@ record TortureRun(
     }
     errors.forEach(error -> System.out.println("NO: " + error));
     return findings.holds() && errors.isEmpty();
+  }
+
+  /// @return the errors so far
+  private List<String> injectFaults(MemberProcesses processes, Nemesis nemesis, Ledger ledger)
+      throws InterruptedException {
+    var plan =
+        new FaultPlan(
+            options.seed,
+            options.members,
+            network.abilities(),
+            disks.abilities(),
+            options.program() == Program.SAMPO,
+            options.length());
+    if (options.large) {
+      ledger.fill();
+    }
+    var withdrawals = new Withdrawals(processes);
+    while (nemesis.goesOn(options.length())
+        || (plan.isAtBeginning() && nemesis.errors().isEmpty())) {
+      Nemesis.waitFor(plan.pause());
+      Fault fault = plan.next();
+      nemesis.apply(fault, System.out::println);
+      withdrawals.checkAfter(fault);
+    }
+    network.heal();
+    boolean allServe = processes.awaitAll();
+    if (options.large) {
+      ledger.stop(allServe).forEach(System.out::println);
+    }
+    var errors = new ArrayList<>(nemesis.errors());
+    System.out.println("withdrawals   " + withdrawals);
+    // The short run shares its machine with all other tests.
+    if (options.length().toMinutes() > 2) {
+      errors.addAll(withdrawals.unexplained());
+    } else {
+      withdrawals.unexplained().forEach(System.out::println);
+    }
+    if (!allServe) {
+      errors.add("not all members serve in the end");
+    }
+    return errors;
+  }
+
+  /// The violations of the probe are known only at the end.
+  private record Clients(Probe probe, Ledger ledger) implements Nemesis.Clients {
+    @Override
+    public BooleanSupplier nextWrite() {
+      long now = probe.recorder().now();
+      return () -> probe.recorder().lastWrite() >= now;
+    }
+
+    @Override
+    public void replaceEndpoint(String old, String by) {
+      probe.replaceEndpoint(old, by);
+    }
+
+    @Override
+    public List<String> violations() {
+      return ledger.violations();
+    }
+
+    @Override
+    public void check() throws InterruptedException {
+      ledger.check();
+    }
   }
 
   /// Judges the clients that use `SampoClient`, and prints their counts.
@@ -184,26 +269,9 @@ record TortureRun(
         KEYS,
         CALLS_PER_SECOND,
         DEADLINE,
-        seed,
+        options.seed,
         Plan.Revisions.OURS,
-        program == Program.ETCD,
+        options.program() == Program.ETCD,
         SIDE_CLIENTS);
-  }
-
-  /// Waits until all members follow one leader.
-  ///
-  /// @return false if a member has ended, or after [Nemesis#TIMEOUT]
-  private static boolean awaitAll(MemberProcesses processes) throws InterruptedException {
-    long end = System.nanoTime() + Nemesis.TIMEOUT.toNanos();
-    while (System.nanoTime() < end) {
-      if (processes.allFollowOne()) {
-        return true;
-      }
-      if (!processes.members().stream().allMatch(MemberProcess::runs)) {
-        return false;
-      }
-      var _ = new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
-    }
-    return false;
   }
 }

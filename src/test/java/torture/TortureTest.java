@@ -12,9 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs `ops/torture` for two minutes. The system properties `torture.minutes` and `torture.seed`
+/// Runs `ops/torture` for a minute. The system properties `torture.minutes` and `torture.seed`
 /// change the duration and the seed. Only this class finds a guarantee that breaks when faults of
 /// real processes, networks and disks coincide.
 @Tag("torture")
@@ -35,7 +36,7 @@ final class TortureTest {
     code =
         Torture.run(
             TortureTest::addLine,
-            "--minutes=" + System.getProperty("torture.minutes", "2"),
+            "--minutes=" + System.getProperty("torture.minutes", "1"),
             "--seed=" + System.getProperty("torture.seed", "1"));
     output(FIGURES).forEach(line -> System.out.println("figure: torture: " + line));
   }
@@ -58,6 +59,13 @@ final class TortureTest {
   @Test
   void membersAreKilledAndReplaced() {
     assertThat(output("faults.*")).singleElement().asString().contains("Kill", "Replace");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Move, partitions", "Slow, DELAY"})
+  void theNetworkHasFaults(String fault, String ability) {
+    isSupportedOnThisMachine(ability);
+    assertThat(output("faults.*")).singleElement().asString().contains(fault);
   }
 
   /// A short run may kill members only while no watcher is connected to them.

@@ -22,7 +22,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
 
 /// `sampo verify` finds no fault in a real etcd, except for a known bug of versions before 3.6:
-/// under load they send progress notifications before the events (guarantee "bookmarkable").
+/// under load they send progress notifications before the events (guarantee "bookmarkable"). Only
+/// this class finds a checker that demands more than etcd promises.
 @Tag("process")
 @Tag("slow")
 final class VerifyEtcdTest {

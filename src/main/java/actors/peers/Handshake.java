@@ -12,10 +12,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.protocol.Coded;
 import sampo.raft.MemberId;
 import sampo.raft.Quorum;
 import sampo.raft.journal.LostData;
+import sampo.util.Coded;
 
 /// Introduces this member to its peers, and learns whether they refuse it.
 ///
@@ -38,6 +38,8 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   public static final String PATH = "/user/" + NAME;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(Handshake.class);
+
+  /// Nothing waits for a response to a greeting, so this need not follow the round trip.
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /// The number of intervals after which the refusal of a peer is logged again.

@@ -4,9 +4,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import sampo.raft.MemberId;
+import sampo.remoting.Capability;
 
 /// The members of a cluster, this one included, with the addresses of their actor systems, such as
 /// `pekko://sampo@10.0.0.1:2380`. Everything that talks to peers looks here each time.
@@ -34,6 +37,8 @@ public final class PeerAddresses {
   /// which it is still a peer.
   private final Map<MemberId, Integer> removed = new HashMap<>();
 
+  private final Map<MemberId, Set<Capability>> capabilities = new ConcurrentHashMap<>();
+
   private Map<MemberId, String> named;
   private volatile Map<MemberId, String> members;
 
@@ -50,6 +55,27 @@ public final class PeerAddresses {
   /// The address of each member.
   public Map<MemberId, String> members() {
     return members;
+  }
+
+  /// The members at an address, whose host is in the form of Pekko.
+  public Stream<MemberId> at(String host, int port) {
+    return members.entrySet().stream()
+        .filter(
+            member -> {
+              var address = AddressFromURIString.parse(member.getValue());
+              return address.host().contains(host) && address.port().contains(port);
+            })
+        .map(Map.Entry::getKey);
+  }
+
+  /// Notes the capabilities that a peer has announced, in place of its earlier ones.
+  public void announced(MemberId peer, Set<Capability> now) {
+    capabilities.put(peer, now);
+  }
+
+  /// Whether a peer has announced a capability; false until its first greeting.
+  public boolean supports(MemberId peer, Capability capability) {
+    return capabilities.getOrDefault(peer, Set.of()).contains(capability);
   }
 
   /// Replaces the members by those that the log names. Members that it does not name any more stay

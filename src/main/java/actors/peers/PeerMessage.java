@@ -15,4 +15,14 @@ public record PeerMessage(long clusterId, MemberId to, Body body) {
     /// The member that sent the message.
     MemberId from();
   }
+
+  /// A body that may be large: entries, proposals, and chunks of a store. These have a connection
+  /// of their own, so that heartbeats, votes and read indexes never wait for them. They arrive in
+  /// order, but other messages may overtake them.
+  public interface Bulk {
+
+    /// The beginning of the paths to which remoting sends on that connection. The rest of such a
+    /// path is that of the receiving actor.
+    String PATH = "/bulk";
+  }
 }

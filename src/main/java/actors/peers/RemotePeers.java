@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.MemberId;
+import sampo.remoting.Capability;
 
 /// The actors that have the same path in the actor systems of all members, over Pekko remoting.
 ///
@@ -22,37 +23,51 @@ import sampo.raft.MemberId;
 public final class RemotePeers<M extends PeerMessage.Body> implements Peers<M> {
 
   private final PeerAddresses addresses;
-  private final Function<String, ActorRef<PeerMessage>> resolve;
+  private final Route control;
+  private final Route bulk;
 
-  /// The references that were made so far, by the addresses of their systems.
-  private final Map<String, ActorRef<PeerMessage>> refs = new ConcurrentHashMap<>();
+  /// The references to the actors by one of their paths.
+  ///
+  /// @param refs those that were made so far, by the addresses of their systems
+  private record Route(
+      Function<String, ActorRef<PeerMessage>> resolve, Map<String, ActorRef<PeerMessage>> refs) {
 
-  private RemotePeers(PeerAddresses addresses, Function<String, ActorRef<PeerMessage>> resolve) {
+    Route(ActorRefResolver resolver, String path) {
+      this(address -> resolver.resolveActorRef(address + path), new ConcurrentHashMap<>());
+    }
+  }
+
+  private RemotePeers(PeerAddresses addresses, ActorRefResolver resolver, String path) {
     this.addresses = addresses;
-    this.resolve = resolve;
+    this.control = new Route(resolver, path);
+    this.bulk = new Route(resolver, PeerMessage.Bulk.PATH + path);
   }
 
   /// @param path the path of the actor in the system of each member, such as `/system/lessor`
   public static <M extends PeerMessage.Body> RemotePeers<M> of(
       ActorSystem<?> system, PeerAddresses addresses, String path) {
-    var resolver = ActorRefResolver.get(system);
-    return new RemotePeers<>(addresses, address -> resolver.resolveActorRef(address + path));
+    return new RemotePeers<>(addresses, ActorRefResolver.get(system), path);
   }
 
   /// The actor of a member; null if there is no such member, or this process has its address now. A
   /// member that was replaced at the same address is still named by old entries of the log, and by
   /// peers that replay them. A message to it would reach a local actor without the inbound filter,
   /// and stop this member.
-  private @Nullable ActorRef<PeerMessage> find(MemberId member) {
+  private @Nullable ActorRef<PeerMessage> find(MemberId member, M message) {
+    Route route =
+        message instanceof PeerMessage.Bulk
+                && addresses.supports(member, Capability.BULK_CONNECTION)
+            ? bulk
+            : control;
     var address = addresses.members().get(member);
-    var ref = address == null ? null : refs.computeIfAbsent(address, resolve);
+    var ref = address == null ? null : route.refs().computeIfAbsent(address, route.resolve());
     return ref == null || ref.path().address().hasLocalScope() ? null : ref;
   }
 
   /// Sends a message. Drops it if `to` is not a member of this cluster.
   @Override
   public void tell(MemberId to, M message) {
-    ActorRef<PeerMessage> ref = find(to);
+    ActorRef<PeerMessage> ref = find(to, message);
     if (ref != null) {
       ref.tell(new PeerMessage(addresses.clusterId(), to, message));
     }
@@ -62,7 +77,7 @@ public final class RemotePeers<M extends PeerMessage.Body> implements Peers<M> {
   ///
   /// @param sender gets a [Handshake.Refusal] if the other process refuses the message
   void tell(MemberId to, M message, ActorRef<?> sender) {
-    ActorRef<PeerMessage> ref = find(to);
+    ActorRef<PeerMessage> ref = find(to, message);
     if (ref != null) {
       Adapter.toClassic(ref)
           .tell(new PeerMessage(addresses.clusterId(), to, message), Adapter.toClassic(sender));

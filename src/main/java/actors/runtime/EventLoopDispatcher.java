@@ -3,7 +3,6 @@ package actors.runtime;
 import com.typesafe.config.Config;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
@@ -45,15 +44,16 @@ public final class EventLoopDispatcher extends AbstractExecutorService {
   private static final ThreadLocal<EventLoopDispatcher> CURRENT = new ThreadLocal<>();
 
   private final Loop loop;
+  private final Sockets sockets;
 
   /// A thread that survives all errors, because its actors need it to stop.
   private static final class Loop extends SingleThreadIoEventLoop {
 
-    Loop(ThreadFactory threads) {
+    Loop(ThreadFactory threads, Sockets sockets) {
       super(
           null,
           threads,
-          NioIoHandler.newFactory(),
+          sockets.handler(),
           Integer.MAX_VALUE,
           RejectedExecutionHandlers.reject(),
           TASKS_MILLIS);
@@ -72,7 +72,12 @@ public final class EventLoopDispatcher extends AbstractExecutorService {
 
   /// An executor that belongs to no dispatcher.
   public EventLoopDispatcher(ThreadFactory threads) {
-    loop = new Loop(threads);
+    this(threads, Sockets.available());
+  }
+
+  EventLoopDispatcher(ThreadFactory threads, Sockets sockets) {
+    this.sockets = sockets;
+    loop = new Loop(threads, sockets);
     loop.execute(() -> CURRENT.set(this));
   }
 
@@ -84,6 +89,11 @@ public final class EventLoopDispatcher extends AbstractExecutorService {
   /// The loop, for sockets and timers.
   public EventLoop loop() {
     return loop;
+  }
+
+  /// The kind of sockets that [#loop] takes.
+  public Sockets sockets() {
+    return sockets;
   }
 
   /// Pekko ends its actor system when a fatal error reaches the handler of the thread. Netty would

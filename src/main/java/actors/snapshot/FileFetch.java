@@ -4,6 +4,7 @@ import static actors.snapshot.FileTransfer.CHUNK_BYTES;
 
 import actors.snapshot.SnapshotTransfer.Chunk;
 import actors.snapshot.SnapshotTransfer.NoSnapshot;
+import actors.snapshot.SnapshotTransfer.Probe;
 import actors.snapshot.SnapshotTransfer.Progress;
 import actors.snapshot.SnapshotTransfer.Reason;
 import actors.snapshot.SnapshotTransfer.RequestChunk;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.raft.MemberId;
+import sampo.remoting.OlderReleases;
 
 /// One attempt to fetch the files of a store ([FileTransfer]). It runs on the thread of
 /// [SnapshotTransfer.Target], where it may wait for the disk; the actor passes it the responses.
@@ -35,11 +37,12 @@ final class FileFetch {
 
   private static final int REPORTS_PER_SECOND = 10;
 
-  /// The seconds without a chunk after which the requests are retried.
-  private static final int RETRY_SECONDS = 3;
-
-  /// The seconds after which a silent member, or a sender without chunks, ends the attempt.
+  /// The seconds after which a silent member ends the attempt. Its statuses are small, and do not
+  /// wait behind chunks, so the bandwidth does not matter.
   private static final int TIMEOUT_SECONDS = 15;
+
+  /// The seconds after which a sender that responds, but whose chunks do not arrive, does so.
+  private static final int CHUNK_SECONDS = ChunkWindow.MAX_RETRY_SECONDS + TIMEOUT_SECONDS;
 
   /// The seconds in which a sender must make its image. Most are for the checkpoint of its index.
   private static final int IMAGE_SECONDS = 600;
@@ -129,7 +132,8 @@ final class FileFetch {
     return false;
   }
 
-  /// Waits for the leader's response, and for one second for those of the others.
+  /// Waits for the leader's response, and for one second for those of the others. A slower one
+  /// would be a poor sender.
   private void probe() throws IOException {
     Set<MemberId> silent = new HashSet<>(files.members().get());
     silent.add(leader);
@@ -141,8 +145,7 @@ final class FileFetch {
       } else if (now - began >= TIMEOUT_SECONDS * second) {
         throw new IOException("member " + leader + " does not answer");
       } else if (now - due >= 0) {
-        var probe = new RequestPieces(context.self(), id, FileTransfer.PROBE, 0);
-        silent.forEach(member -> context.peers().tell(member, probe));
+        silent.forEach(member -> context.peers().tell(member, probeFor(member)));
         due = now + second / REPORTS_PER_SECOND;
       }
       Rpc response = poll(due - now);
@@ -153,6 +156,12 @@ final class FileFetch {
         }
       }
     }
+  }
+
+  private Rpc probeFor(MemberId member) {
+    return files.takesProbe().test(member)
+        ? new Probe(context.self(), id)
+        : new RequestPieces(context.self(), id, OlderReleases.PROBED_PIECE, 0);
   }
 
   private List<MemberId> senders() throws IOException {
@@ -181,7 +190,7 @@ final class FileFetch {
   private final class From {
     private final MemberId sender;
     private final long keepAfter;
-    private final ChunkWindow window = new ChunkWindow();
+    private final ChunkWindow window = new ChunkWindow(second);
     private final SnapshotPace pace = new SnapshotPace(files.minRate(), System::nanoTime);
     private final RemainingTime remaining = new RemainingTime();
 
@@ -194,10 +203,9 @@ final class FileFetch {
     private long doneBytes;
     private long totalBytes;
 
-    /// The last sign of life: a status while no chunk is awaited, or else a chunk.
+    /// The last sign of life: a status or a chunk.
     private long lastHeard = System.nanoTime();
 
-    private long lastRetry = lastHeard;
     private long reportDue = lastHeard;
     private long reports;
 
@@ -277,13 +285,13 @@ final class FileFetch {
         report(false);
       }
       // Responses that wait show that this thread was slow, and not the sender.
-      if (inbox.isEmpty() && now - lastHeard >= TIMEOUT_SECONDS * second) {
-        isInterrupted = true;
-        throw new IOException("member " + sender + " does not answer");
-      }
-      if (inbox.isEmpty() && Math.min(now - lastHeard, now - lastRetry) >= RETRY_SECONDS * second) {
-        lastRetry = now;
-        window.requests().forEach(request -> context.peers().tell(sender, request));
+      if (inbox.isEmpty()) {
+        if (now - lastHeard >= TIMEOUT_SECONDS * second
+            || window.silence(now) >= CHUNK_SECONDS * second) {
+          isInterrupted = true;
+          throw new IOException("member " + sender + " does not answer");
+        }
+        window.retries(now).forEach(request -> context.peers().tell(sender, request));
       }
       switch (poll(Math.min(nanos, reportDue - now))) {
         case Status status when status.transferId() == id -> onStatus(status);
@@ -302,7 +310,7 @@ final class FileFetch {
       if (status.from().equals(sender) || status.from().equals(leader)) {
         pace.observe(status.from(), status.commits());
       }
-      if (status.from().equals(sender) && window.isEmpty()) {
+      if (status.from().equals(sender)) {
         lastHeard = System.nanoTime();
         image = image == null && status.listingBytes() > 0 ? status : image;
       }

@@ -1,7 +1,7 @@
 package actors.snapshot;
 
+import actors.snapshot.SnapshotTransfer.Probe;
 import actors.snapshot.SnapshotTransfer.Progress;
-import actors.snapshot.SnapshotTransfer.RequestPieces;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.MemberId;
@@ -16,9 +17,9 @@ import sampo.raft.MemberId;
 /// The transfer of a store as files: LevelDB's, and a checkpoint of the index. Neither side decodes
 /// a row, and the receiver neither compacts them again nor builds an index.
 ///
-/// 1. The receiver sends all members a probe: a [RequestPieces] from [#PROBE] on. Members that can
-///    send files respond with their `Status`. Those of 0.1 and 0.2 respond `NoSnapshot`, and get no
-///    other message of this protocol. If the leader is one of them, it sends rows.
+/// 1. The receiver sends all members a [Probe]. Members that can send files respond with their
+///    `Status`. The others respond `NoSnapshot`, and get no other message of this protocol. If the
+///    leader is one of them, it sends rows.
 /// 2. The receiver chooses a sender: the one of which it has files already, or else a follower, or
 ///    else the leader. It reports its [Progress] to all members, ten times a second. They keep
 ///    their logs from the leader's applied index on, so the transfer survives a change of leader.
@@ -33,10 +34,12 @@ import sampo.raft.MemberId;
 /// out whether its rows are affected. [FileSender] and [FileFetch] implement the two sides.
 ///
 /// @param members the other members of the cluster
+/// @param takesProbe whether a member has announced [sampo.remoting.Capability#FILE_PROBE]
 /// @param minRate see [SnapshotPace]
 /// @param second the unit of the receiver's timeouts
 public record FileTransfer(
     Supplier<Set<MemberId>> members,
+    Predicate<MemberId> takesProbe,
     LongSupplier appliedIndex,
     CommitLatency commits,
     Source source,
@@ -44,9 +47,6 @@ public record FileTransfer(
     Transfers progress,
     long minRate,
     Duration second) {
-
-  /// The number of a piece that no snapshot has.
-  static final long PROBE = 1L << 62;
 
   /// The maximum size of a chunk. Remoting needs CPU time for each message, but the thread of the
   /// Raft actor is busy for a whole chunk, and G1 treats arrays from 512 KiB on as humongous.

@@ -30,7 +30,8 @@ import sampo.storage.BackendException;
 /// the disk has no space for a second store, the pauses between them grow.
 final class SnapshotReceiver {
 
-  /// The ticks without a new piece after which a request is repeated.
+  /// The ticks without a new piece after which a request is repeated. Rows are only the fallback
+  /// for files, so their window and times are fixed; they suit links from about 1 Mbit/s on.
   private static final int RETRY_TICKS = 2;
 
   /// The ticks without a new piece after which the transfer is aborted.

@@ -21,9 +21,10 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
-import sampo.protocol.Coded;
 import sampo.raft.MemberId;
+import sampo.remoting.OlderReleases;
 import sampo.state.mvcc.BackupSource;
+import sampo.util.Coded;
 
 /// Transfers a snapshot of the whole store from one member to another, whose log lacks entries that
 /// the other members have deleted.
@@ -96,7 +97,7 @@ public final class SnapshotTransfer {
   /// @param number the position among the pieces, from 0
   /// @param last whether the snapshot ends with this piece
   public record Piece(MemberId from, long transferId, long number, ByteString bytes, boolean last)
-      implements Rpc {
+      implements Rpc, PeerMessage.Bulk {
 
     public Piece {
       if (number < 0 || bytes.size() > PIECE_BYTES) {
@@ -104,6 +105,9 @@ public final class SnapshotTransfer {
       }
     }
   }
+
+  /// Asks a member whether it can send files. It responds with a [Status] or [NoSnapshot].
+  public record Probe(MemberId from, long transferId) implements Rpc {}
 
   /// Tells all members that can send files how far a receiver is. Each responds with a [Status].
   ///
@@ -123,7 +127,7 @@ public final class SnapshotTransfer {
       boolean isDone)
       implements Rpc {}
 
-  /// The response of a member that can send files to a probe or a [Progress].
+  /// The response of a member that can send files to a [Probe] or a [Progress].
   ///
   /// @param imageId the random id of the image that it has made for the receiver
   /// @param listingBytes the size of the image's [FileListing]; 0 if there is no image
@@ -151,7 +155,7 @@ public final class SnapshotTransfer {
 
   /// The response to a [RequestChunk].
   public record Chunk(MemberId from, long transferId, int file, long offset, ByteString bytes)
-      implements Rpc {}
+      implements Rpc, PeerMessage.Bulk {}
 
   /// Tells that the sender does not serve a transfer.
   public record NoSnapshot(MemberId from, long transferId, Reason reason) implements Rpc {}
@@ -337,7 +341,13 @@ public final class SnapshotTransfer {
 
   private void onRpc(Rpc rpc) {
     switch (rpc) {
-      case RequestPieces request -> onRequest(request);
+      case Probe probe -> onProbe(probe);
+      case RequestPieces request when request.first() == OlderReleases.PROBED_PIECE ->
+          onProbe(request);
+      case RequestPieces request -> {
+        withFiles(files -> files.end(request.from()));
+        sender.onRequest(request);
+      }
       case Progress progress ->
           withFiles(
               files -> {
@@ -352,12 +362,12 @@ public final class SnapshotTransfer {
     }
   }
 
-  private void onRequest(RequestPieces request) {
-    if (fileSender != null && request.first() == FileTransfer.PROBE) {
-      fileSender.onProbe(request.from(), request.transferId());
+  private void onProbe(Rpc probe) {
+    if (fileSender != null) {
+      fileSender.onProbe(probe.from(), probe.transferId());
     } else {
-      withFiles(files -> files.end(request.from()));
-      sender.onRequest(request);
+      var none = new NoSnapshot(context.self(), probe.transferId(), Reason.UNKNOWN);
+      context.peers().tell(probe.from(), none);
     }
   }
 

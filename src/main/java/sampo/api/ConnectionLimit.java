@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.memory.ClientMemory;
-import sampo.metrics.RateLimit;
+import sampo.monitoring.metrics.RateLimit;
 
 /// Bounds the number of connections at several ports together. Each connection takes some memory
 /// and a file descriptor. The journal and the store need file descriptors too: a member that gets

@@ -1,7 +1,10 @@
 package sampo.api;
 
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import sampo.etcd.etcdserverpb.Member;
@@ -15,6 +18,7 @@ import sampo.service.Watches;
 import sampo.service.locks.Elections;
 import sampo.service.locks.LockQueue;
 import sampo.service.locks.Locks;
+import sampo.service.request.Caller;
 import sampo.service.request.MemberContext;
 import sampo.service.request.RaftRequests;
 import sampo.state.auth.Passwords;
@@ -60,6 +64,15 @@ public record MemberServices(
       Maintenance.Context maintenance,
       Passwords passwords,
       String backupLocation) {}
+
+  /// Serves a request of a unary method through the [#interceptor].
+  ///
+  /// @param isLoad whether the request counts as load; it is audited either way
+  public <Q extends Message, R extends Message> CompletableFuture<R> call(
+      MethodDescriptor<Q, R> method, Q request, Caller caller, boolean isLoad) {
+    var unary = (Rpc.Unary<Q, R>) Rpcs.of(method);
+    return interceptor.call(method, request, caller, isLoad, unary.in(this));
+  }
 
   /// Creates the services of a member.
   public static MemberServices of(Context context) {

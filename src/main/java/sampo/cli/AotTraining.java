@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import sampo.config.LogSettings;
-import sampo.text.TextDecoder;
+import sampo.util.text.TextDecoder;
 
 /// Runs the commands on the lines of standard input, for `ops/dev/aot`. The JVM can write only what
 /// one process has loaded to its cache, and each command needs classes of its own.

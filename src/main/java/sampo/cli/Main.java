@@ -112,6 +112,13 @@ public final class Main {
   private static final Map<String, String> TLS =
       Map.of("jdk.tls.server.disableExtensions", "server_name");
 
+  /// The logins of the AWS SDK use the same proxy and CAs as a bucket, and a proxy gets the
+  /// password that its URL contains.
+  private static final Map<String, String> AWS =
+      Map.of(
+          "software.amazon.awssdk.http.service.impl", "sampo.backup.destination.BucketLoginHttp",
+          "jdk.http.auth.tunneling.disabledSchemes", "");
+
   /// The commands whose log is read by programs that expect etcd's.
   private static final Set<String> AS_ETCD =
       Set.of(Server.AS_ETCD, Gateway.NAME, GrpcProxyCommand.NAME);
@@ -157,9 +164,9 @@ public final class Main {
             : OneCommand.named(LeadingOptions.command(args)) != null);
   }
 
-  /// Sets the system properties that the JDK and Netty read when they are first used.
+  /// Sets the system properties that the JDK and libraries read when they are first used.
   static void setProperties() {
-    Stream.of(NETTY, TLS)
+    Stream.of(NETTY, TLS, AWS)
         .forEach(
             group ->
                 group.forEach(

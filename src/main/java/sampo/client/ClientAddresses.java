@@ -2,7 +2,7 @@ package sampo.client;
 
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
-import sampo.text.HostNames;
+import sampo.util.text.HostNames;
 import scala.Option;
 
 /// Parses the addresses of members: contact points and peer URLs.

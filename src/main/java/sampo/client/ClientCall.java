@@ -2,29 +2,23 @@ package sampo.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.time.Duration;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
+import sampo.client.transport.CallDeadline;
 import sampo.client.transport.ClientThreads;
 import sampo.client.transport.MemberConnection;
 import sampo.etcd.EtcdError;
 import sampo.net.RetryPolicy;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
-/// One request in flight.
+/// One request in flight: where and when it is sent. [CallDeadline] has its times, and
+/// [CallOutcome] its stage and its result.
 ///
 /// 1. The call waits for its turn ([InFlightLimit]). Then it takes the best member that [Route]
 ///    knows, or searches for members if there is none.
@@ -36,40 +30,11 @@ import sampo.threads.Failures;
 ///    has no flow control, so a request that a member has no memory for can only wait here.
 ///
 /// A write is sent again in the same way if it has a number ([ClientWriter]), because the members
-/// apply each number once. A write without a number is sent to one member only. A write whose last
-/// answer does not tell whether it was applied ends with [ClientException.OutcomeUnknown].
+/// apply each number once. A write without a number is sent to one member only.
 final class ClientCall<R> {
 
-  /// The state of the request.
-  private sealed interface Stage {}
-
-  /// The request waits for its turn.
-  private enum Waiting implements Stage {
-    WAITING
-  }
-
-  /// The request has not been sent.
-  private enum Seeking implements Stage {
-    SEEKING
-  }
-
-  /// The last member has refused the request, with an error that may pass.
-  private record Refused(EtcdError error) implements Stage {}
-
-  /// The request was sent to `connection` and has no answer yet. `refused` is the last refusal
-  /// before that.
-  private record Sent(MemberConnection connection, Optional<EtcdError> refused) implements Stage {}
-
-  /// The request has ended and must not be sent again.
-  private enum Over implements Stage {
-    OVER
-  }
-
-  /// The times of `knock-timeout` in which members that have never been reachable can start.
-  private static final int TIMEOUT = 3;
-
-  /// The pause after an overload grows to 16 times `retry-pause`.
-  private static final int MAX_DOUBLINGS = 4;
+  /// Members that have never been reachable get so many times `knock-timeout` to start.
+  private static final int STARTUP_KNOCK_TIMEOUTS = 3;
 
   private static final Set<AskProtocol.Kind> READS =
       Set.of(AskProtocol.Kind.RANGE, AskProtocol.Kind.TXN);
@@ -80,19 +45,12 @@ final class ClientCall<R> {
   private final ClientRequest<R> request;
   private final @Nullable ClientWriter writer;
   private final ObservedRequest observed;
-  private final CompletableFuture<R> result = new CompletableFuture<>();
-  private final AtomicReference<Stage> stage = new AtomicReference<>(Waiting.WAITING);
+  private final CallDeadline deadline;
+  private final CallOutcome<R> outcome;
   private final Set<MemberConnection> tried = new HashSet<>();
-  private final Map<MemberConnection, Duration> longerAttempts = new HashMap<>(0);
-  private final long begunNanos = System.nanoTime();
-  private final long deadlineNanos;
-  private int overloads;
 
   /// The number of a write; null before it has one.
   private volatile ClientWriter.@Nullable Numbered write;
-
-  /// Whether a member has received the write without saying whether it was applied.
-  private volatile boolean mayBeApplied;
 
   /// @param writer numbers the request; null if it is no write, or must not be sent again
   ClientCall(
@@ -108,22 +66,23 @@ final class ClientCall<R> {
     this.settings = settings;
     this.route = route;
     this.request = request;
-    this.deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
+    this.deadline = new CallDeadline(settings.timeout(), settings.attemptTimeout());
+    this.outcome = new CallOutcome<>(request, route, deadline, writer != null);
   }
 
   /// Starts the timeout. The request is sent after [#begin] or [#beginAfterWait].
   CompletableFuture<R> start() {
     try {
-      var timer = threads.after(settings.timeout(), () -> end(this::timedOut));
-      result.whenComplete((answer, failure) -> timer.cancel());
+      var timer = threads.after(settings.timeout(), outcome::timeOut);
+      outcome.result().whenComplete((answer, failure) -> timer.cancel());
     } catch (IllegalStateException systemEnded) {
-      end(this::closed);
+      outcome.close();
     }
-    return result;
+    return outcome.result();
   }
 
   void begin() {
-    if (stage.compareAndSet(Waiting.WAITING, Seeking.SEEKING)) {
+    if (outcome.enterSeeking()) {
       guard(writer == null ? this::attempt : () -> number(writer));
     }
   }
@@ -131,8 +90,8 @@ final class ClientCall<R> {
   /// A request that has no time left for its response is not sent. It would only delay the next
   /// ones, and leave the outcome of a write unknown.
   void beginAfterWait() {
-    if (isNearlyOver()) {
-      end(this::timedOut);
+    if (deadline.isNear()) {
+      outcome.timeOut();
     } else {
       begin();
     }
@@ -140,7 +99,7 @@ final class ClientCall<R> {
 
   /// Ends the request because the client is closed.
   void close() {
-    end(this::closed);
+    outcome.close();
   }
 
   /// Notes that the client never sends this request again, if it is a write with a number.
@@ -149,27 +108,16 @@ final class ClientCall<R> {
     if (numbered == null) {
       return;
     }
-    result.whenComplete(
-        (answer, failure) -> {
-          if (failure instanceof ClientException.OutcomeUnknown) {
-            numbered.giveUp();
-          } else {
-            numbered.end();
-          }
-        });
-  }
-
-  /// Only the first end counts. A later one does not know any more whether the request was sent.
-  private void end(Function<Stage, RuntimeException> why) {
-    Stage was = stage.getAndSet(Over.OVER);
-    if (was != Over.OVER) {
-      result.completeExceptionally(why.apply(was));
-    }
-  }
-
-  /// @return false if the request has already ended
-  private boolean enter(Stage next) {
-    return stage.getAndUpdate(was -> was == Over.OVER ? was : next) != Over.OVER;
+    outcome
+        .result()
+        .whenComplete(
+            (answer, failure) -> {
+              if (failure instanceof ClientException.OutcomeUnknown) {
+                numbered.giveUp();
+              } else {
+                numbered.end();
+              }
+            });
   }
 
   /// Gets a number for a write, and sends it.
@@ -183,34 +131,29 @@ final class ClientCall<R> {
                 return;
               }
               write = numbered;
-              result.whenComplete((answer, unanswered) -> endWrite());
+              outcome.noteNumber();
+              outcome.result().whenComplete((answer, unanswered) -> endWrite());
               guard(this::attempt);
             });
   }
 
   /// The registration has the timeout of the client, and this request may have a longer one.
   private void notRegistered(ClientWriter writer, Throwable failure) {
-    if (Retries.isRetryable(failure) && !isHopeless() && !isNearlyOver() && !result.isDone()) {
+    if (Retries.isRetryable(failure)
+        && !isHopeless()
+        && !deadline.isNear()
+        && !outcome.result().isDone()) {
       threads.after(settings.retryPause(), () -> guard(() -> number(writer)));
+    } else if (failure instanceof ClientException.NoMemberReachable) {
+      outcome.failUnreachable();
     } else {
-      end(was -> notSent(failure));
+      outcome.fail((RuntimeException) failure);
     }
   }
 
-  /// Whether at most a tenth of the timeout is left.
-  private boolean isNearlyOver() {
-    return deadlineNanos - System.nanoTime() <= settings.timeout().toNanos() / 10;
-  }
-
   private boolean isHopeless() {
-    return route.isHopeless(
-        System.nanoTime() - begunNanos > TIMEOUT * settings.knockTimeout().toNanos());
-  }
-
-  private RuntimeException notSent(Throwable registration) {
-    return registration instanceof ClientException.NoMemberReachable
-        ? noMemberReachable()
-        : (RuntimeException) registration;
+    var startup = settings.knockTimeout().multipliedBy(STARTUP_KNOCK_TIMEOUTS);
+    return route.isHopeless(deadline.elapsed().compareTo(startup) > 0);
   }
 
   private void attempt() {
@@ -235,9 +178,9 @@ final class ClientCall<R> {
   }
 
   private void pause() {
-    if (isHopeless() && stage.get() instanceof Seeking) {
-      end(was -> noMemberReachable());
-    } else if (stage.get() != Over.OVER) {
+    if (isHopeless() && outcome.isSeeking()) {
+      outcome.failUnreachable();
+    } else if (!outcome.isOver()) {
       threads.after(settings.retryPause(), () -> guard(this::attempt));
     }
   }
@@ -257,13 +200,20 @@ final class ClientCall<R> {
   }
 
   private void send(MemberConnection connection) {
-    if (enter(new Sent(connection, lastRefusal()))) {
+    if (outcome.enterSent(connection)) {
       var numbered = write;
       var id = numbered == null ? null : numbered.id();
       observed.sent();
+      var maxWait = isRetryable() ? deadline.ofAttempt(connection) : deadline.left();
+      var total = isKeyRead() ? deadline.left() : maxWait;
       var sent =
           connection.ask(
-              request.kind(), request.bytes(), id, maxWait(connection), () -> !result.isDone());
+              request.kind(),
+              request.bytes(),
+              id,
+              maxWait,
+              total,
+              () -> !outcome.result().isDone());
       proceed(
           sent.handle((answer, failure) -> () -> onEnd(connection, answer, failure)),
           Runnable::run);
@@ -282,35 +232,20 @@ final class ClientCall<R> {
   }
 
   private void notSentTo(MemberConnection connection) {
-    if (enter(lastRefusal().<Stage>map(Refused::new).orElse(Seeking.SEEKING))) {
+    if (outcome.enterNotSent()) {
       route.noAnswer(connection);
       tried.add(connection);
       attempt();
     }
   }
 
-  private Optional<EtcdError> lastRefusal() {
-    var now = stage.get();
-    if (now instanceof Refused refused) {
-      return Optional.of(refused.error);
-    }
-    return now instanceof Sent sent ? sent.refused : Optional.empty();
+  /// Whether the request only reads keys, so that its response may be large.
+  private boolean isKeyRead() {
+    return !request.isWrite() && READS.contains(request.kind());
   }
 
-  /// A large read may need longer than one attempt, and would never be served by more of them. So
-  /// it gets twice the time at a member that has already left it without a response.
-  private Duration maxWait(MemberConnection connection) {
-    var left = Duration.ofNanos(Math.max(deadlineNanos - System.nanoTime(), 1_000_000));
-    var attempt = longerAttempts.getOrDefault(connection, settings.attemptTimeout());
-    return isRepeatable() ? Collections.min(List.of(left, attempt)) : left;
-  }
-
-  private boolean isRepeatable() {
-    return !isWrite() || write != null;
-  }
-
-  private boolean isWrite() {
-    return request.nature() == ClientRequest.Nature.WRITE;
+  private boolean isRetryable() {
+    return !request.isWrite() || write != null;
   }
 
   private void onAnswer(MemberConnection connection, Optional<AskProtocol.Answer> answer) {
@@ -323,23 +258,23 @@ final class ClientCall<R> {
     } else if (received instanceof AskProtocol.Done done) {
       done(connection, done.response());
     } else if (received instanceof AskProtocol.Refused refused) {
-      refused(connection, refused.error());
+      rejected(connection, refused.error());
     } else if (received instanceof AskProtocol.Failed failed) {
-      failed(connection + " failed: " + failed.reason(), null);
+      outcome.failAtMember(connection + " failed: " + failed.reason(), null);
     }
   }
 
   private void unanswered(MemberConnection connection) {
     route.noAnswer(connection);
-    mayBeApplied = true;
-    if (!isWrite() && READS.contains(request.kind())) {
-      longerAttempts.put(connection, maxWait(connection).multipliedBy(2));
+    outcome.noteMayBeApplied();
+    if (isKeyRead()) {
+      deadline.doubleAttempt(connection);
     }
-    if (isRepeatable()) {
+    if (isRetryable()) {
       tried.add(connection);
       attempt();
     } else {
-      end(this::timedOut);
+      outcome.timeOut();
     }
   }
 
@@ -347,55 +282,48 @@ final class ClientCall<R> {
     try {
       R answer = request.parse(response);
       route.sawTerm(request.header().apply(answer).getRaftTerm());
-      result.complete(answer);
-      stage.set(Over.OVER);
+      outcome.succeed(answer);
     } catch (InvalidProtocolBufferException malformed) {
-      failed(connection + " sent a malformed " + request.kind() + " response", malformed);
+      outcome.failAtMember(
+          connection + " sent a malformed " + request.kind() + " response", malformed);
     }
   }
 
-  private void refused(MemberConnection connection, EtcdError error) {
+  private void rejected(MemberConnection connection, EtcdError error) {
     boolean wasApplied = error == EtcdError.RESPONSE_LOST;
-    mayBeApplied |= isWrite() && leavesOpen(error);
+    if (leavesOpen(error)) {
+      outcome.noteMayBeApplied();
+    }
     if (error == EtcdError.TOO_MANY_REQUESTS) {
       backOff();
-    } else if ((isRepeatable() || hasNoEffect(error))
+    } else if ((isRetryable() || hasNoEffect(error))
         && RetryPolicy.CLIENT_CALL.isRetryable(error.code(), error)) {
-      if (enter(new Refused(error))) {
+      if (outcome.enterRejected(error)) {
         tried.add(connection);
         pause();
       }
     } else if (error == EtcdError.WRITE_FORGOTTEN && write != null && writer != null) {
       write.forgotten();
-      if (mayBeApplied) {
-        failed(connection + " answered: " + error.text(), error.exception());
+      if (outcome.mayBeApplied()) {
+        outcome.failAtMember(connection + " answered: " + error.text(), error.exception());
       } else {
         number(writer);
       }
-    } else if (isWrite() && mayBeApplied && !wasApplied) {
-      failed(connection + " answered: " + error.text(), error.exception());
+    } else if (outcome.mayBeApplied() && !wasApplied) {
+      outcome.failAtMember(connection + " answered: " + error.text(), error.exception());
     } else {
-      end(was -> error.exception());
+      outcome.fail(error.exception());
     }
   }
 
-  /// The request had no effect. The pause is random, so that the rejected requests do not return
-  /// together. As in [#beginAfterWait], none is sent without time for its response.
+  /// The request had no effect. As in [#beginAfterWait], it is not sent again without time for its
+  /// response.
   private void backOff() {
-    if (enter(new Refused(EtcdError.TOO_MANY_REQUESTS))) {
-      long least = settings.retryPause().toNanos() << Math.min(overloads++, MAX_DOUBLINGS - 1);
-      var pause = Duration.ofNanos(least + ThreadLocalRandom.current().nextLong(least + 1));
-      threads.after(pause, () -> guard(isNearlyOver() ? () -> end(this::timedOut) : this::attempt));
+    if (outcome.enterRejected(EtcdError.TOO_MANY_REQUESTS)) {
+      threads.after(
+          deadline.nextBackoff(settings.retryPause()),
+          () -> guard(deadline.isNear() ? outcome::timeOut : this::attempt));
     }
-  }
-
-  private void failed(String what, @Nullable Throwable cause) {
-    end(
-        was ->
-            switch (request.nature()) {
-              case READ -> new ClientException.MemberFailed(what, cause);
-              case WRITE -> outcomeUnknown(what, cause);
-            });
   }
 
   /// Whether this member does not serve the write, but another one may.
@@ -411,62 +339,6 @@ final class ClientCall<R> {
     };
   }
 
-  private RuntimeException timedOut(Stage was) {
-    long millis = settings.timeout().toMillis();
-    if (was instanceof Refused refused) {
-      var error = refused.error;
-      return isWrite() && mayBeApplied
-          ? outcomeUnknown("the last answer was: " + error.text(), error.exception())
-          : error.exception();
-    } else if (was instanceof Sent sent) {
-      return unansweredWithin(millis, sent);
-    } else if (was instanceof Waiting && route.next(Set.of()) != null) {
-      return new ClientException.TimedOut(
-          ("this request was not sent, because it has waited for earlier ones for most of its %d ms"
-               + " (sampo.client.max-in-flight and max-in-flight-bytes): send fewer at a time, or"
-               + " use a longer timeout")
-              .formatted(millis));
-    }
-    return writer != null && write == null && was instanceof Seeking
-        ? new ClientException.TimedOut(
-            "this client could not register within %d ms, so the write was not sent: %s"
-                .formatted(millis, route.describe()))
-        : noMemberReachable();
-  }
-
-  private RuntimeException unansweredWithin(long millis, Sent sent) {
-    return switch (request.nature()) {
-      case READ ->
-          sent.refused
-              .<RuntimeException>map(EtcdError::exception)
-              .orElseGet(
-                  () ->
-                      new ClientException.TimedOut(
-                          "no member answered within %d ms; asked last was %s"
-                              .formatted(millis, sent.connection)));
-      case WRITE ->
-          outcomeUnknown("%s did not answer within %d ms".formatted(sent.connection, millis), null);
-    };
-  }
-
-  private RuntimeException noMemberReachable() {
-    return new ClientException.NoMemberReachable(
-        "no member could be reached within %d ms: %s"
-            .formatted(
-                Duration.ofNanos(System.nanoTime() - begunNanos).toMillis(), route.describe()));
-  }
-
-  private RuntimeException closed(Stage was) {
-    return was instanceof Sent sent && isWrite()
-        ? outcomeUnknown("the client was closed before " + sent.connection + " answered", null)
-        : new ClientException.Closed();
-  }
-
-  private ClientException outcomeUnknown(String why, @Nullable Throwable cause) {
-    return new ClientException.OutcomeUnknown(
-        "the outcome of this %s is unknown: %s".formatted(request.kind(), why), cause);
-  }
-
   private <T> void proceed(CompletionStage<T> awaited, Consumer<T> next) {
     awaited.thenAccept(value -> guard(() -> next.accept(value)));
   }
@@ -476,12 +348,7 @@ final class ClientCall<R> {
     try {
       step.run();
     } catch (RuntimeException failure) {
-      // Pekko's timers throw this exception when the actor system has ended.
-      end(
-          was ->
-              was instanceof Sent || failure instanceof IllegalStateException
-                  ? closed(was)
-                  : failure);
+      outcome.abort(failure);
     }
   }
 }

@@ -1,5 +1,6 @@
 package sampo.client;
 
+import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -7,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
@@ -16,6 +18,20 @@ import sampo.client.transport.ClientThreads;
 
 /// The requests of a client that are in flight. Thread-safe.
 final class ClientCalls implements AutoCloseable {
+
+  /// The settings of locks, semaphores and updates; `reference.conf` describes them. They are not
+  /// in [ClientSettings], because the components of that record are public.
+  record RecipeSettings(
+      boolean semaphoresCountPlainKeys, boolean strictLockTimeout, boolean combineUpdates) {
+
+    static RecipeSettings of(Config config) {
+      var client = config.getConfig("sampo.client");
+      return new RecipeSettings(
+          client.getBoolean("semaphores-count-plain-keys"),
+          client.getBoolean("strict-lock-timeout"),
+          client.getBoolean("combine-updates"));
+    }
+  }
 
   /// The limit does not concern watches, which wait most of the time, renewals of leases, without
   /// which a busy application would lose its locks, and the registration that writes wait for.
@@ -31,7 +47,9 @@ final class ClientCalls implements AutoCloseable {
   private final int maxBytes;
   private final AtomicLong watches = new AtomicLong();
   private final Set<ClientCall<?>> calls = ConcurrentHashMap.newKeySet();
-  private final KeyUpdates updates = new KeyUpdates();
+  private final RecipeSettings recipes;
+  private final KeyUpdates updates;
+  private final HistoryChanges history = new HistoryChanges();
   private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
   private final List<RequestObserver> observers = new CopyOnWriteArrayList<>();
   private final @Nullable ClientWriter writer;
@@ -41,6 +59,8 @@ final class ClientCalls implements AutoCloseable {
   ClientCalls(ActorSystem<?> system, ClientSettings settings, Route route) {
     this.threads = ClientThreads.of(system);
     this.route = route;
+    this.recipes = RecipeSettings.of(system.settings().config());
+    this.updates = new KeyUpdates(recipes.combineUpdates());
     this.limit =
         new InFlightLimit(
             settings.maxInFlight(),
@@ -112,14 +132,15 @@ final class ClientCalls implements AutoCloseable {
                   + " (pekko.remote.artery.advanced.maximum-frame-size; for a separate actor system"
                   + " of the client, below sampo.client)"));
     }
-    var numbering = request.nature() == ClientRequest.Nature.WRITE ? writer : null;
+    var numbering = request.isWrite() ? writer : null;
     var call = new ClientCall<>(threads, settings, route, request, numbering, observed);
+    var examination = history.examination(request);
     if (UNLIMITED.contains(request.kind())) {
-      return start(call, null);
+      return start(call, examination, null);
     }
     var place = limit.enter(request.bytes().size(), () -> beginAfterWait(call));
     return place != null
-        ? start(call, place)
+        ? start(call, examination, place)
         : CompletableFuture.failedFuture(new ClientException.TooManyInFlight(limit.describeFull()));
   }
 
@@ -136,7 +157,8 @@ final class ClientCalls implements AutoCloseable {
   /// and the writes that the client waits for. Otherwise a callback that sends the next request
   /// would wait for the limit, and the members would still apply a delayed copy of this write after
   /// the next one.
-  private <R> CompletionStage<R> start(ClientCall<R> call, InFlightLimit.@Nullable Place place) {
+  private <R> CompletionStage<R> start(
+      ClientCall<R> call, Consumer<R> examination, InFlightLimit.@Nullable Place place) {
     calls.add(call);
     var heard = new CompletableFuture<R>();
     call.start()
@@ -146,6 +168,9 @@ final class ClientCalls implements AutoCloseable {
               call.endWrite();
               if (place != null) {
                 limit.leave(place);
+              }
+              if (failure == null) {
+                examination.accept(response);
               }
               ClientThreads.complete(heard, response, failure);
               limit.startWaiting();
@@ -161,6 +186,14 @@ final class ClientCalls implements AutoCloseable {
   /// The read-modify-write calls that wait for their requests.
   KeyUpdates updates() {
     return updates;
+  }
+
+  HistoryChanges history() {
+    return history;
+  }
+
+  RecipeSettings recipes() {
+    return recipes;
   }
 
   boolean isClosed() {

@@ -178,6 +178,23 @@ record ClientRequest<R>(
     return ops.stream().allMatch(RequestOp::hasRequestRange);
   }
 
+  boolean isWrite() {
+    return nature == Nature.WRITE;
+  }
+
+  /// Whether the revision of the response is certainly at least that of every earlier response.
+  boolean isLinearizable() {
+    if (kind != AskProtocol.Kind.RANGE) {
+      return isWrite();
+    }
+    try {
+      var range = RangeRequest.parseFrom(bytes);
+      return !range.getSerializable() && range.getRevision() <= 0;
+    } catch (InvalidProtocolBufferException impossible) {
+      throw new IllegalStateException("this class has encoded the request", impossible);
+    }
+  }
+
   /// @throws InvalidProtocolBufferException if the bytes are not a response of this type
   R parse(ByteString response) throws InvalidProtocolBufferException {
     return parser.parseFrom(response);

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.WriteId;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// Numbers the writes of a client, so that it can send a write again without a second effect (Raft
 /// thesis §6.3). Thread-safe.

@@ -103,7 +103,7 @@ final class EndpointRouter implements Route {
   public Route to(Member member) {
     return connections.entrySet().stream()
         .filter(entry -> member.getClientURLsList().contains(entry.getKey().toString()))
-        .map(entry -> new SingleRoute(entry.getValue(), this))
+        .map(entry -> new Route.Single(entry.getValue(), this))
         .findFirst()
         .orElseThrow(
             () ->

@@ -20,7 +20,7 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// The requests, the clock and the timers of a client's sessions. What follows these stages runs on
 /// the threads of the client, and what follows those of [SampoClient] on threads that an
@@ -95,9 +95,25 @@ record InnerClient(
     var timeout = Collections.min(List.of(atMost, LONGEST_TIMER));
     var attempt = Collections.min(List.of(settings.attemptTimeout(), timeout.dividedBy(ATTEMPTS)));
     var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+    long seen = calls.history().seen().revision();
     return calls
         .start(settings.withTimeouts(timeout, attempt), route, ClientRequest.of(request))
-        .thenApply(renewed -> Duration.ofSeconds(renewed.getTTL()));
+        .thenApply(
+            renewed -> {
+              if (renewed.getHeader().getRevision() < seen) {
+                checkHistory();
+              }
+              return Duration.ofSeconds(renewed.getTTL());
+            });
+  }
+
+  /// Gives [HistoryChanges] a linearizable response. An owner may send nothing but renewals, which
+  /// a member that lags serves too.
+  private void checkHistory() {
+    calls
+        .history()
+        .readableKey()
+        .ifPresent(key -> get(RangeRequest.newBuilder().setKey(key).setCountOnly(true).build()));
   }
 
   @Override

@@ -40,8 +40,8 @@ public final class KeySpace<K, V> {
     /// changes this is repeated every few seconds.
     record Complete<K, V>(long revision) implements Change<K, V> {}
 
-    /// Changes were lost by a compaction. The application must drop what it knows; all present keys
-    /// follow.
+    /// Changes were lost by a compaction, or the history of the cluster has changed. The
+    /// application must drop what it knows; all present keys follow.
     record Restarted<K, V>() implements Change<K, V> {}
 
     /// The knowledge of the application may be out of date, and the watch goes on:
@@ -262,7 +262,7 @@ public final class KeySpace<K, V> {
   ///
   /// Concurrent updates of one key by one client, through any key space or [Counter], are applied
   /// in the order of their calls and share one write. Each caller gets its own result, but a watch
-  /// sees only the last of them.
+  /// sees only the last of them, unless `sampo.client.combine-updates` is off.
   ///
   /// The client's timeout covers the whole call. An update that fails with
   /// [ClientException.TimedOut] is not written. One that fails with

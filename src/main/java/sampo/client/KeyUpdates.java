@@ -17,7 +17,7 @@ import java.util.function.Function;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.mvccpb.KeyValue;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// The read-modify-write calls of one client ([KeySpace#update]). Those of one key do not compete,
 /// but run in rounds of two requests. Thread-safe.
@@ -139,6 +139,14 @@ final class KeyUpdates {
   /// rounds.
   private final Map<ByteString, Set<Update<?>>> waiting = new HashMap<>();
 
+  /// The most updates in one round.
+  private final long perRound;
+
+  /// @param combines whether updates may share a round
+  KeyUpdates(boolean combines) {
+    this.perRound = combines ? Long.MAX_VALUE : 1;
+  }
+
   /// Changes a key.
   ///
   /// @param change gets the present value; it may run several times, on the threads for callbacks
@@ -184,7 +192,11 @@ final class KeyUpdates {
 
   /// The updates of the next round; if there are none, the rounds of the key end.
   private synchronized List<Update<?>> take(ByteString key) {
-    var wanted = waiting.getOrDefault(key, Set.of()).stream().filter(Update::isWanted).toList();
+    var wanted =
+        waiting.getOrDefault(key, Set.of()).stream()
+            .filter(Update::isWanted)
+            .limit(perRound)
+            .toList();
     if (wanted.isEmpty()) {
       waiting.remove(key);
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 ///    not change that: the process may have been suspended, and another owner may exist.
 final class LeaseKeeper {
 
-  private static final int KEPT_BACK = 10;
+  static final int KEPT_BACK = 10;
   private static final int RENEWALS = 3;
 
   /// The surroundings of a lease.

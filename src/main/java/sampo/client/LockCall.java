@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// One call of a recipe: its time limit, and the stage of its caller. The call has one [LockWaiter]
 /// in each session that it waits in. Thread-safe.
@@ -21,6 +21,8 @@ import sampo.threads.Failures;
 ///    takes longer than one attempt of a request.
 /// 4. A caller that completes or cancels its stage has abandoned the call, and its key is
 ///    withdrawn.
+///
+/// With `sampo.client.strict-lock-timeout`, steps 2 and 3 add nothing to the caller's time.
 ///
 /// @param <T> the result for the caller
 final class LockCall<T> {
@@ -63,7 +65,8 @@ final class LockCall<T> {
   /// @return the stage for the caller
   CompletableFuture<T> start() {
     var wait = client.countDown(atMost);
-    var limit = client.countDown(Collections.max(List.of(atMost, client.settings().timeout())));
+    var longest = Collections.max(List.of(atMost, client.settings().timeout()));
+    var limit = client.countDown(isStrict() ? atMost : longest);
     var forget = client.calls().atClose(() -> fail(new ClientException.Closed()));
     wait.thenRun(this::timeOver);
     limit.thenRun(() -> fail(notFree(obstacle)));
@@ -80,6 +83,11 @@ final class LockCall<T> {
         });
     stage.whenComplete((any, failure) -> withdrawIfAbandoned());
     return stage;
+  }
+
+  /// Whether `atMost` bounds the whole call. A call without any time could never succeed then.
+  private boolean isStrict() {
+    return client.calls().recipes().strictLockTimeout() && !atMost.isZero();
   }
 
   LockQueue queue() {
@@ -190,7 +198,7 @@ final class LockCall<T> {
       place.giveUp();
     }
     var withdrawn =
-        place == null || !place.hasEntered()
+        place == null || !place.hasEntered() || isStrict()
             ? CompletableFuture.completedFuture(null)
             : client.within(client.settings().attemptTimeout(), place.gone());
     withdrawn.thenRunAsync(() -> report(failure), client.threads().callbacks());

@@ -35,7 +35,9 @@ import sampo.etcd.mvccpb.KeyValue;
 /// @param kind the text between `NAME` and `/LEASE` that all keys of this recipe begin with
 /// @param places the number of keys of this kind that can have their turn at the same time
 /// @param call distinguishes the keys of one session; 0 if the session has only one
-record LockQueue(String name, String kind, int places, long call) {
+/// @param countsPlainKeys whether a key `NAME/LEASE`, as a semaphore of 0.2.0 has it, takes one
+///   place
+record LockQueue(String name, String kind, int places, long call, boolean countsPlainKeys) {
 
   private static final String WRITE = "/write";
   private static final int PAGE = 500;
@@ -44,6 +46,8 @@ record LockQueue(String name, String kind, int places, long call) {
   /// name, such as those of the name `NAME/7`.
   private static final Pattern RECIPE =
       Pattern.compile("/(-?\\p{XDigit}+|(read|write)/.*)", Pattern.DOTALL);
+
+  private static final Pattern PLAIN = Pattern.compile("/-?\\p{XDigit}+");
 
   /// The reason why a key does not have its turn.
   ///
@@ -57,30 +61,30 @@ record LockQueue(String name, String kind, int places, long call) {
 
   /// A lock or an election.
   static LockQueue exclusive(String name) {
-    return new LockQueue(name, "", 1, 0);
+    return new LockQueue(name, "", 1, 0, false);
   }
 
   /// @throws IllegalArgumentException if there are no places
-  static LockQueue semaphore(String name, int places) {
+  static LockQueue semaphore(String name, int places, boolean countsPlainKeys) {
     if (places < 1) {
       throw new IllegalArgumentException("a semaphore has at least one place, not " + places);
     }
     return places == 1
         ? exclusive(name)
-        : new LockQueue(name, WRITE + "/" + places + "-places", places, 0);
+        : new LockQueue(name, WRITE + "/" + places + "-places", places, 0, countsPlainKeys);
   }
 
   static LockQueue reader(String name) {
-    return new LockQueue(name, "/read", Integer.MAX_VALUE, 0);
+    return new LockQueue(name, "/read", Integer.MAX_VALUE, 0, false);
   }
 
   static LockQueue writer(String name) {
-    return new LockQueue(name, WRITE, 1, 0);
+    return new LockQueue(name, WRITE, 1, 0, false);
   }
 
   /// This recipe with a key that no other call of the session has: `.../call-N/LEASE`.
   LockQueue forCall(long number) {
-    return new LockQueue(name, kind.isEmpty() ? WRITE : kind, places, number);
+    return new LockQueue(name, kind.isEmpty() ? WRITE : kind, places, number, countsPlainKeys);
   }
 
   /// The key without `/LEASE`.
@@ -134,12 +138,13 @@ record LockQueue(String name, String kind, int places, long call) {
       begun = begun == 0 ? page.getHeader().getRevision() : begun;
       for (KeyValue older : page.getKvsList()) {
         var key = older.getKey();
-        if (places > 1 && key.startsWith(ownKind)) {
+        if (places > 1 && (key.startsWith(ownKind) || (countsPlainKeys && endsAs(PLAIN, key)))) {
           sharers.add(key);
           if (sharers.size() == places) {
-            return found(sharers.get(0), ownKind, KeyRange.endOfPrefix(ownKind));
+            var shared = countsPlainKeys ? utf8(name + "/") : ownKind;
+            return found(sharers.get(0), shared, KeyRange.endOfPrefix(shared));
           }
-        } else if (places == 1 || isOfRecipe(key)) {
+        } else if (places == 1 || endsAs(RECIPE, key)) {
           return found(key, key, ByteString.EMPTY);
         }
       }
@@ -149,8 +154,8 @@ record LockQueue(String name, String kind, int places, long call) {
           : CompletableFuture.completedStage(Optional.empty());
     }
 
-    private boolean isOfRecipe(ByteString key) {
-      return RECIPE.matcher(key.substring(utf8(name).size()).toStringUtf8()).matches();
+    private boolean endsAs(Pattern end, ByteString key) {
+      return end.matcher(key.substring(utf8(name).size()).toStringUtf8()).matches();
     }
 
     private CompletionStage<Optional<Obstacle>> found(

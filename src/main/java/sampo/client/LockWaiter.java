@@ -14,12 +14,13 @@ import sampo.etcd.LockRecipe.Ticket;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
-import sampo.threads.Failures;
+import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.util.threads.Failures;
 
 /// The place of a [LockCall] in the queue of a lock or an election ([LockRecipe]). Thread-safe.
 ///
 /// 1. A transaction adds a key with the session's lease to the queue. It is retried until its
-///    outcome is known.
+///    outcome is known. An earlier attempt may still take effect later ([OrphanedKeys]).
 /// 2. While older keys are in the way ([LockQueue]), the client watches until one is deleted. Of
 ///    the places of one session and recipe only the first watches, so that a deletion causes few
 ///    requests however many callers wait.
@@ -99,19 +100,11 @@ final class LockWaiter {
       }
       phase = Phase.ENTERING;
     }
-    var enter = queue.enter(session.lease(), call.value());
     var attempts = new AtomicInteger();
-    // Also a caller that has given up must know whether its key exists.
-    retried(
-            () -> {
-              attempts.incrementAndGet();
-              return client.txn(enter);
-            },
-            session::isAlive)
+    create(attempts, session.orphans().isSuspected(queue))
         .whenComplete(
-            (response, failure) -> {
+            (found, failure) -> {
               if (failure == null) {
-                var found = Ticket.of(queue.directory(), session.lease(), response);
                 // A key that a retry finds may be that of an earlier attempt.
                 entered(found, found.before() != null && attempts.get() == 1);
               } else {
@@ -121,7 +114,39 @@ final class LockWaiter {
             });
   }
 
+  /// Also a caller that has given up must know whether its key exists.
+  ///
+  /// @param replaces whether a key that exists may be the orphan of an earlier call. That has the
+  ///   earlier call's value, and its deletion may be on the way.
+  private CompletionStage<Ticket> create(AtomicInteger attempts, boolean replaces) {
+    return retried(() -> attemptToCreate(attempts), session::isAlive)
+        .thenApply(response -> Ticket.of(queue.directory(), session.lease(), response))
+        .thenCompose(
+            found -> {
+              if (!replaces || found.before() == null) {
+                return CompletableFuture.completedStage(found);
+              }
+              var deletion = LockRecipe.leave(found.key(), found.revision());
+              return retried(() -> client.txn(deletion), session::isAlive)
+                  .thenCompose(done -> create(attempts, true));
+            });
+  }
+
+  private CompletionStage<TxnResponse> attemptToCreate(AtomicInteger attempts) {
+    attempts.incrementAndGet();
+    return client
+        .txn(queue.enter(session.lease(), call.value()))
+        .whenComplete(
+            (response, failure) -> {
+              if (failure != null
+                  && Failures.cause(failure) instanceof ClientException.OutcomeUnknown) {
+                session.orphans().suspect(queue);
+              }
+            });
+  }
+
   private void entered(Ticket found, boolean isOfOthers) {
+    client.calls().history().mayRead(found.key());
     boolean hasGivenUp;
     synchronized (this) {
       ticket = found;

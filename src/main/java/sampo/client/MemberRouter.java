@@ -2,6 +2,7 @@ package sampo.client;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,7 +27,7 @@ import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
-import sampo.threads.JvmShutdown;
+import sampo.util.threads.JvmShutdown;
 
 /// Chooses the member for each request of a client: the leader if it is reachable. Thread-safe.
 ///
@@ -53,6 +54,20 @@ final class MemberRouter implements Route {
     /// Whether a response comes from this cluster. The first response decides which cluster it is.
     boolean knows(ResponseHeader header) {
       return cluster == 0 || cluster == header.getClusterId();
+    }
+
+    /// Whether another cluster has a quorum at exactly the addresses of this one, as after a
+    /// restore. This one can then have none.
+    boolean isReplacedBy(MemberListResponse list, StatusResponse status) {
+      return !knows(list.getHeader())
+          && status.getLeader() != 0
+          && peerUrls(members.values()).equals(peerUrls(list.getMembersList()));
+    }
+
+    private static Set<String> peerUrls(Collection<Member> members) {
+      return members.stream()
+          .flatMap(member -> member.getPeerURLsList().stream())
+          .collect(Collectors.toSet());
     }
 
     ClusterView with(MemberListResponse list) {
@@ -217,8 +232,11 @@ final class MemberRouter implements Route {
   private boolean note(MemberListResponse list, StatusResponse status) {
     var before =
         view.getAndUpdate(
-            known -> known.knows(list.getHeader()) ? known.with(list).with(status) : known);
-    if (!before.knows(list.getHeader())) {
+            known -> {
+              var base = known.isReplacedBy(list, status) ? ClusterView.EMPTY : known;
+              return base.knows(list.getHeader()) ? base.with(list).with(status) : known;
+            });
+    if (!before.knows(list.getHeader()) && !before.isReplacedBy(list, status)) {
       return false;
     }
     for (var member : list.getMembersList()) {
@@ -251,7 +269,7 @@ final class MemberRouter implements Route {
 
   @Override
   public Route to(Member member) {
-    return new SingleRoute(connectionTo(member), this);
+    return new Route.Single(connectionTo(member), this);
   }
 
   /// Members keep nothing for a watch between two requests.

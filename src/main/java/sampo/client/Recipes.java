@@ -18,7 +18,7 @@ import java.util.function.Function;
 ///   election wait for *every* older key below `NAME/`, so keep other keys and names out of it.
 /// - `atMost` bounds the wait for other owners, and may have any length. With zero or less, a call
 ///   gets a lock that is free. While no member responds, a call retries until both `atMost` and the
-///   timeout of a request are over.
+///   timeout of a request are over, unless `sampo.client.strict-lock-timeout` is on.
 /// - To give up earlier, cancel the stage's [CompletionStage#toCompletableFuture]. A call that
 ///   fails or is cancelled leaves the queue.
 ///
@@ -112,7 +112,8 @@ public abstract sealed class Recipes permits Session, RenewingSession {
   /// @param places the number of places. Callers with different numbers exclude each other.
   /// @throws IllegalArgumentException if there are no places
   public CompletionStage<HeldLock> semaphore(String name, int places, Duration atMost) {
-    return lock(LockQueue.semaphore(name, places), atMost);
+    boolean countsPlainKeys = inner.calls().recipes().semaphoresCountPlainKeys();
+    return lock(LockQueue.semaphore(name, places, countsPlainKeys), atMost);
   }
 
   /// As [#semaphore(String, int, Duration)], without a time limit.

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// A [Session] that is replaced by a new one whenever it is lost, and that all threads of an
 /// application can share; see [SampoClient#session]. Thread-safe.

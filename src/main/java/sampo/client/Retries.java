@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.net.RetryPolicy;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// Repeats requests whose failure may pass.
 final class Retries {

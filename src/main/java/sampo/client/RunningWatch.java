@@ -13,7 +13,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.client.transport.ClientThreads;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// A watch that passes its updates to a callback, until it is closed. Thread-safe.
 ///

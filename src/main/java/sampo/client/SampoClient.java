@@ -329,7 +329,11 @@ public final class SampoClient implements AutoCloseable {
 
   /// Lists all present pairs of the keys, and then watches them. The source begins with a
   /// [WatchUpdate.Listed], and is otherwise that of [#watch(WatchCreateRequest)]. A cache that
-  /// applies all updates is never out of date without knowing it.
+  /// applies all updates learns when it may be out of date.
+  ///
+  /// After a restore from a backup, the source lists again if the cluster has another id, a lower
+  /// revision than the client has seen, or has compacted that revision. It cannot detect a restore
+  /// that has kept the id and whose revision has already reached the old one.
   ///
   /// @param request its start revision has no effect
   public Source<WatchUpdate, NotUsed> listAndWatch(WatchCreateRequest request) {

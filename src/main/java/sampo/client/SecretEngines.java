@@ -6,8 +6,8 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import sampo.client.transport.PeerSecret;
-import sampo.text.HostNames;
 import sampo.tls.LiveTls;
+import sampo.util.text.HostNames;
 import scala.Option;
 
 /// TLS for the remoting of an application, with the secret that members share. Remoting creates it

@@ -13,7 +13,8 @@ import sampo.etcd.etcdserverpb.LeaseRevokeResponse;
 /// A session ends when it or its client is closed, when its lease is gone, or when no renewal has
 /// succeeded for nine tenths of its time to live, by the local monotonic clock ([System#nanoTime]).
 /// So its owner knows of the end before the lease can have expired at the members, and has the last
-/// tenth to stop its work. An ended session never comes back to life.
+/// tenth to stop its work. It also ends when its client detects that the cluster was restored from
+/// a backup. An ended session never comes back to life.
 ///
 /// The clock cannot help an owner that checks the session, is suspended, and then writes to a
 /// resource. Nor does it run in a virtual machine that is suspended. The resource must therefore
@@ -25,11 +26,13 @@ public final class Session extends Recipes {
 
   private final LeaseKeeper keeper;
   private final SessionQueues queues = new SessionQueues();
+  private final OrphanedKeys orphans;
   private @Nullable CompletableFuture<LeaseRevokeResponse> revocation;
 
   private Session(SampoClient client, InnerClient inner, LeaseKeeper keeper) {
     super(client, inner);
     this.keeper = keeper;
+    this.orphans = new OrphanedKeys(inner, keeper, queues);
   }
 
   /// Opens a session. The stage runs on the threads of the client.
@@ -40,9 +43,19 @@ public final class Session extends Recipes {
             keeper -> {
               var session = new Session(client, inner, keeper);
               keeper.ended().thenRun(inner.calls().atClose(keeper::end));
+              var history = inner.calls().history();
+              keeper.ended().thenRun(history.atChange(() -> session.endAfterRestore(ttl)));
               keeper.ended().thenRun(() -> session.queues.all().forEach(LockWaiter::sessionEnded));
               return session;
             });
+  }
+
+  /// A restore has taken back keys that calls own, and has brought back keys that they have
+  /// deleted. Those would block their queues as long as the lease lives. As after a lost renewal,
+  /// the owners have a tenth of the time to live to stop their work.
+  private void endAfterRestore(Duration ttl) {
+    keeper.end();
+    inner().after(ttl.dividedBy(LeaseKeeper.KEPT_BACK), this::revoke);
   }
 
   /// Opens a session for the application, and closes it if the application cancels the stage.
@@ -119,6 +132,10 @@ public final class Session extends Recipes {
 
   SessionQueues queues() {
     return queues;
+  }
+
+  OrphanedKeys orphans() {
+    return orphans;
   }
 
   /// Runs a step of the client when the session has ended.

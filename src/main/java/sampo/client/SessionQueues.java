@@ -53,6 +53,12 @@ final class SessionQueues {
     return related;
   }
 
+  /// Whether a place has the key that the session has in this queue, or is about to create it.
+  synchronized boolean hasKeyOf(LockQueue queue) {
+    var directory = queue.directory();
+    return related(queue).stream().anyMatch(place -> place.queue().directory().equals(directory));
+  }
+
   private List<LockWaiter> named(String name) {
     return byName.getOrDefault(name, List.of());
   }

@@ -68,6 +68,11 @@ final class WatchRequests implements WatchSteps.Requests {
   }
 
   @Override
+  public long historyChanges() {
+    return calls.history().seen().changes();
+  }
+
+  @Override
   public WatchSteps.Requests open() {
     return new WatchRequests(calls.nextWatch(), threads, settings, route, calls);
   }

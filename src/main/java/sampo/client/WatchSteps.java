@@ -16,7 +16,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// A watch as a series of requests. Each step sends one request when the consumer wants the next
 /// update, and its answer is the update. The position of the watch is known to the client only, so
@@ -27,6 +27,9 @@ import sampo.threads.Failures;
 /// 3. When the next events are compacted, it lists all pairs in pages of one revision, and
 ///    continues with step 2 after that revision.
 /// 4. When no member serves a request, the watch waits, and sends the same request again.
+/// 5. After that, and when a member is behind the watch, it reads the newest revision. If this or a
+///    page shows that the history has changed ([SeenHistory]), it lists as in step 3.
+/// 6. So it does when any other response to the client has shown that ([HistoryChanges]).
 final class WatchSteps {
 
   /// The most pairs that a page has at first, and later.
@@ -36,6 +39,8 @@ final class WatchSteps {
 
   /// The size that pages approach when values are large.
   private static final long PAGE_BYTES = 2 << 20;
+
+  private static final long UNKNOWN = -1;
 
   /// The requests that a watch sends, which are those of [SampoClient].
   interface Requests {
@@ -48,6 +53,11 @@ final class WatchSteps {
 
     /// Completes after the time that the client waits after an interruption.
     CompletionStage<?> pause();
+
+    /// The number of [HistoryChanges] that the client has detected.
+    default long historyChanges() {
+      return 0;
+    }
 
     /// The requests of one run of a watch, which ends with [#close].
     default Requests open() {
@@ -74,10 +84,19 @@ final class WatchSteps {
   /// @param from the first key of the next page
   private record Pages(long revision, ByteString from, int limit) implements State {}
 
+  /// The history may have changed; if it has not, the watch continues with `next`.
+  ///
+  /// @param hasPolled whether a member has just responded without events, which is an update
+  private record Doubted(Changes next, boolean hasPolled) implements State {}
+
   private record Paused(State next) implements State {}
 
   private final WatchCreateRequest request;
   private final Requests requests;
+  private final SeenHistory seen = new SeenHistory();
+
+  /// The changes of the history before the position of this watch; [#UNKNOWN] while it has none.
+  private volatile long historyChanges = UNKNOWN;
 
   private WatchSteps(WatchCreateRequest request, Requests requests) {
     this.request = request;
@@ -101,6 +120,7 @@ final class WatchSteps {
 
   /// Waits for an update, without a stream.
   ///
+  /// @param request starts right after a revision that the caller has read
   /// @param isLast is asked about each update
   /// @return fails as a watch does
   static CompletionStage<WatchUpdate> first(
@@ -108,7 +128,8 @@ final class WatchSteps {
     var found = new CompletableFuture<WatchUpdate>();
     var run = requests.open();
     var steps = new WatchSteps(request, run);
-    steps.seek(new Changes(request.getStartRevision(), 0), isLast, found);
+    steps.seen.noteRevision(request.getStartRevision() - 1);
+    steps.seek(steps.firstChanges(), isLast, found);
     return found.whenComplete((update, failure) -> run.close());
   }
 
@@ -129,7 +150,11 @@ final class WatchSteps {
 
   private State firstChanges() {
     long start = request.getStartRevision();
-    return start == 0 ? Begin.BEGIN : new Changes(start, 0);
+    if (start == 0) {
+      return Begin.BEGIN;
+    }
+    historyChanges = requests.historyChanges();
+    return new Changes(start, 0);
   }
 
   private State firstPage() {
@@ -145,31 +170,75 @@ final class WatchSteps {
         .handle(
             (next, failure) ->
                 failure == null
-                    ? CompletableFuture.completedStage(next)
+                    ? CompletableFuture.completedStage(unlessOutdated(next))
                     : afterFailure(state, Failures.cause(failure)))
         .thenCompose(next -> next);
+  }
+
+  private Pair<State, WatchUpdate> unlessOutdated(Pair<State, WatchUpdate> next) {
+    long detected = requests.historyChanges();
+    if (historyChanges == UNKNOWN) {
+      historyChanges = detected;
+    }
+    return historyChanges == detected ? next : historyChanged();
   }
 
   private CompletionStage<Pair<State, WatchUpdate>> answer(State state) {
     if (state instanceof Changes changes) {
       return requests
           .events(request.toBuilder().setStartRevision(changes.next).build(), changes.received)
-          .thenApply(response -> changed(changes, response));
+          .thenCompose(response -> polled(changes, response));
+    } else if (state instanceof Doubted doubted) {
+      return requests.range(newestRevision()).thenCompose(newest -> checked(doubted, newest));
     } else if (state instanceof Pages pages) {
       return requests.range(page(pages)).thenApply(found -> listed(pages, found));
     } else if (state instanceof Paused paused) {
       return requests.pause().thenCompose(passed -> step(paused.next));
     }
-    return requests.range(newestRevision()).thenApply(WatchSteps::begun);
+    return requests.range(newestRevision()).thenApply(this::begun);
   }
 
   private RangeRequest newestRevision() {
     return RangeRequest.newBuilder().setKey(key()).setKeysOnly(true).build();
   }
 
-  private static Pair<State, WatchUpdate> begun(RangeResponse newest) {
+  private Pair<State, WatchUpdate> begun(RangeResponse newest) {
+    seen.note(newest.getHeader());
     long revision = newest.getHeader().getRevision();
     return Pair.create(new Changes(revision + 1, 0), new WatchUpdate.Progress(revision));
+  }
+
+  private CompletionStage<Pair<State, WatchUpdate>> polled(Changes before, WatchResponse response) {
+    var header = response.getHeader();
+    if (seen.isOfOtherCluster(header)) {
+      return CompletableFuture.completedStage(historyChanged());
+    }
+    seen.noteCluster(header);
+    if (header.getRevision() >= before.next) {
+      seen.note(header);
+    } else if (response.getEventsCount() == 0
+        && response.getCompactRevision() == 0
+        && seen.isContradictedBy(header)) {
+      return step(new Doubted(before, true));
+    }
+    return CompletableFuture.completedStage(changed(before, response));
+  }
+
+  private CompletionStage<Pair<State, WatchUpdate>> checked(Doubted doubted, RangeResponse newest) {
+    if (seen.isContradictedBy(newest.getHeader())) {
+      return CompletableFuture.completedStage(historyChanged());
+    }
+    var progress = new WatchUpdate.Progress(doubted.next.next - 1);
+    return doubted.hasPolled
+        ? CompletableFuture.completedStage(Pair.create(doubted.next, progress))
+        : step(doubted.next);
+  }
+
+  /// Nobody knows where the histories part, so the changes of every revision may be missing.
+  private Pair<State, WatchUpdate> historyChanged() {
+    seen.forget();
+    historyChanges = requests.historyChanges();
+    return Pair.create(firstPage(), new WatchUpdate.Compacted(1));
   }
 
   private Pair<State, WatchUpdate> changed(Changes before, WatchResponse response) {
@@ -195,7 +264,11 @@ final class WatchSteps {
         .build();
   }
 
-  private static Pair<State, WatchUpdate> listed(Pages pages, RangeResponse found) {
+  private Pair<State, WatchUpdate> listed(Pages pages, RangeResponse found) {
+    if (seen.isContradictedBy(found.getHeader())) {
+      return historyChanged();
+    }
+    seen.note(found.getHeader());
     long revision = pages.revision == 0 ? found.getHeader().getRevision() : pages.revision;
     boolean isLast = !found.getMore();
     return Pair.create(
@@ -229,10 +302,15 @@ final class WatchSteps {
         return CompletableFuture.completedStage(
             Pair.create(firstPage(), new WatchUpdate.Compacted(pages.revision + 1)));
       }
+      if (failure instanceof EtcdException rejected
+          && rejected.error() == EtcdError.FUTURE_REVISION) {
+        return CompletableFuture.completedStage(historyChanged());
+      }
     }
+    State next = state instanceof Changes changes ? new Doubted(changes, false) : state;
     return failure instanceof RuntimeException known && Retries.isRetryable(known)
         ? CompletableFuture.completedStage(
-            Pair.create(new Paused(state), new WatchUpdate.Interrupted(known)))
+            Pair.create(new Paused(next), new WatchUpdate.Interrupted(known)))
         : CompletableFuture.failedStage(failure);
   }
 }

@@ -30,10 +30,12 @@ public sealed interface WatchUpdate {
   ///   serve now
   record Interrupted(RuntimeException cause) implements WatchUpdate {}
 
-  /// A compaction has removed changes that were not delivered. The application must drop what it
-  /// knows of the watched keys: the next updates are [Listed], with all present pairs.
+  /// A compaction has removed changes that were not delivered, or the history of the cluster has
+  /// changed, as after a restore. The application must drop what it knows of the watched keys: the
+  /// next updates are [Listed], with all present pairs.
   ///
-  /// @param revision the first revision whose changes may be missing
+  /// @param revision the first revision whose changes may be missing. It is 1 for another history,
+  ///   whose revisions may be lower than those that were delivered.
   record Compacted(long revision) implements WatchUpdate {}
 
   /// Some of the pairs of all watched keys, ordered by key. If the list is compacted before it is

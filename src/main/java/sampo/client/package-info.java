@@ -19,7 +19,7 @@
 /// | `LockCall`, `SessionQueues` | one call of a recipe; all those of a session |
 /// | `LockWaiter`, `LockQueue`, `Candidates` | the keys of locks, semaphores and elections |
 /// | `ClientCalls`, `InFlightLimit` | the requests in flight, and those that wait for their turn |
-/// | `ClientCall` | one request in flight, with its retries and its timeout |
+/// | `ClientCall`, `CallOutcome` | one request in flight, with its retries; how it ends |
 /// | `MemberRouter`, `EndpointRouter` | the known members; which one gets the next request |
 /// | `SecretEngines` | TLS with the secret of the members |
 @NullMarked

@@ -4,9 +4,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import sampo.destination.Destination;
-import sampo.destination.Encryption;
-import sampo.destination.Location;
+import sampo.backup.destination.Destination;
+import sampo.backup.destination.Encryption;
+import sampo.backup.destination.Location;
+import sampo.backup.destination.ServerSideEncryption;
 
 /// The backups that a member saves automatically.
 ///
@@ -15,12 +16,24 @@ import sampo.destination.Location;
 /// @param interval the time between two backups (`--backup-interval`)
 /// @param keep which backups stay
 /// @param continuous whether the changes between backups are archived (`--backup-continuous`)
+/// @param atStore the encryption that a bucket is asked for (`--backup-sse`)
 public record BackupSettings(
     @Nullable Location location,
     Encryption encryption,
     Duration interval,
     Keep keep,
-    boolean continuous) {
+    boolean continuous,
+    ServerSideEncryption atStore) {
+
+  /// With the encryption that is the bucket's default.
+  public BackupSettings(
+      @Nullable Location location,
+      Encryption encryption,
+      Duration interval,
+      Keep keep,
+      boolean continuous) {
+    this(location, encryption, interval, keep, continuous, ServerSideEncryption.DEFAULT);
+  }
 
   /// @throws InvalidSettings if a value is wrong
   public BackupSettings {
@@ -38,6 +51,9 @@ public record BackupSettings(
   /// @param weekly the same for weeks (`--backup-keep-weekly`)
   public record Keep(int newest, Duration period, int daily, int weekly) {
 
+    /// Leaves retention to the bucket (`--backup-delete=false`).
+    public static final Keep ALL = newest(Integer.MAX_VALUE);
+
     /// @throws InvalidSettings if a value is wrong
     public Keep {
       if (newest < 1) {
@@ -49,6 +65,11 @@ public record BackupSettings(
       }
     }
 
+    /// Whether the member deletes any file.
+    public boolean deletes() {
+      return !equals(ALL);
+    }
+
     /// Keeps a number of backups, and no others.
     public static Keep newest(int count) {
       return new Keep(count, Duration.ZERO, 0, 0);
@@ -57,7 +78,7 @@ public record BackupSettings(
 
   /// Opens the [#location], which must be set, without accessing it yet.
   public Destination open() {
-    return Objects.requireNonNull(location).open(encryption);
+    return Objects.requireNonNull(location).open(encryption, atStore);
   }
 
   /// The location as another process of this machine can open it; empty if there is none.

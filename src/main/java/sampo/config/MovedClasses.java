@@ -22,10 +22,12 @@ final class MovedClasses {
           Map.entry("actors.PeerMessage", "actors.peers"),
           Map.entry("sampo.raft.remoting.PeerInstrument", "sampo.remoting.peerport"),
           Map.entry("sampo.raft.remoting.RemotingLogFilter", "sampo.remoting.peerport"),
-          Map.entry("sampo.raft.wire.JournalSerializer", "sampo.wire"),
-          Map.entry("sampo.raft.wire.RaftSerializer", "sampo.wire"),
+          Map.entry("sampo.raft.wire.JournalSerializer", "sampo.remoting.wire"),
+          Map.entry("sampo.raft.wire.RaftSerializer", "sampo.remoting.wire"),
           Map.entry("sampo.remoting.PeerInstrument", "sampo.remoting.peerport"),
-          Map.entry("sampo.remoting.RemotingLogFilter", "sampo.remoting.peerport"));
+          Map.entry("sampo.remoting.RemotingLogFilter", "sampo.remoting.peerport"),
+          Map.entry("sampo.wire.JournalSerializer", "sampo.remoting.wire"),
+          Map.entry("sampo.wire.RaftSerializer", "sampo.remoting.wire"));
 
   private MovedClasses() {}
 

@@ -11,7 +11,7 @@ import java.util.Properties;
 /// it has the version of the application.
 public final class SampoVersion {
 
-  /// Such as `0.3.0` or `0.3.0-SNAPSHOT`; `unknown` if repackaging has dropped the resource.
+  /// Such as `0.4.0` or `0.4.0-SNAPSHOT`; `unknown` if repackaging has dropped the resource.
   public static final String CURRENT = read();
 
   private SampoVersion() {}

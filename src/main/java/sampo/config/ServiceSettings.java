@@ -9,4 +9,11 @@ public record ServiceSettings(
     WatchSettings watch,
     IntegritySettings integrity,
     MembershipSettings membership,
-    BackupSettings backups) {}
+    BackupSettings backups) {
+
+  /// These settings for a member that gives all others up.
+  ServiceSettings forced() {
+    return new ServiceSettings(
+        requests, connections, http, space, watch, integrity, membership.forced(), backups);
+  }
+}

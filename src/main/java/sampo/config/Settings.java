@@ -3,7 +3,6 @@ package sampo.config;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -85,9 +84,8 @@ public record Settings(
     if (name.isBlank()) {
       throw new InvalidSettings("--name is empty");
     }
-    int port = initialAdvertisePeerUrls.getFirst().port();
     listenPeerUrls =
-        listenPeerUrls.stream().sorted(Comparator.comparing(url -> url.port() != port)).toList();
+        ListenPeerUrls.chosenFirst(listenPeerUrls, initialAdvertisePeerUrls.getFirst());
     requireOwnSockets(listenClientUrls, listenPeerUrls, service);
     requireAdvertisedAsListed(initialCluster.urls(name), initialAdvertisePeerUrls);
     requireOnePeerUrl(initialCluster);
@@ -105,6 +103,19 @@ public record Settings(
     }
     requireTimes(heartbeatInterval, electionTimeout);
     service.backups().requireOutside(dataDir);
+    requireRecoverable(service, initialClusterState);
+  }
+
+  private static void requireRecoverable(ServiceSettings service, ClusterState state) {
+    boolean restores = service.membership().restore().automatic();
+    if (restores && service.backups().location() == null) {
+      throw new InvalidSettings("--auto-restore needs --backup-dir");
+    }
+    if ((restores || service.membership().survivor() != null) && !state.joinsByItself()) {
+      throw new InvalidSettings(
+          "--auto-restore and --continue-from need --initial-cluster-state=auto, with which a"
+              + " member asks the others whether they have data");
+    }
   }
 
   /// These settings for a cluster that began with a snapshot ([InitialCluster#origin]).
@@ -121,7 +132,7 @@ public record Settings(
 
   /// These settings with another state of the cluster.
   public Settings in(ClusterState state) {
-    return with(initialCluster, state);
+    return with(initialCluster, state, service);
   }
 
   /// These settings with other peer URLs of this member.
@@ -133,11 +144,16 @@ public record Settings(
             members, initialCluster.token(), initialCluster.origin(), initialCluster.identity()));
   }
 
-  private Settings with(InitialCluster cluster) {
-    return with(cluster, initialClusterState);
+  /// These settings with `--force-new-cluster`.
+  public Settings forced() {
+    return with(initialCluster, initialClusterState, service.forced());
   }
 
-  private Settings with(InitialCluster cluster, ClusterState state) {
+  private Settings with(InitialCluster cluster) {
+    return with(cluster, initialClusterState, service);
+  }
+
+  private Settings with(InitialCluster cluster, ClusterState state, ServiceSettings service) {
     return new Settings(
         name,
         dataDir,

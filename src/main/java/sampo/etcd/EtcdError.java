@@ -297,4 +297,9 @@ public enum EtcdError {
   public static Optional<EtcdError> ofText(String text) {
     return Optional.ofNullable(BY_TEXT.get(text));
   }
+
+  /// The text of the error in the `cancel_reason` of a watch, where etcd may put a whole status.
+  public static String textOfCancelReason(String reason) {
+    return reason.replaceFirst("(?s)^.*? desc = ", "");
+  }
 }

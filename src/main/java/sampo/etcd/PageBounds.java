@@ -13,7 +13,7 @@ import java.util.List;
 /// writes wait meanwhile. Pages that all extend to the last key would take quadratic time. So a
 /// range covers only the next two prefixes of some length. A full page shows the length at which a
 /// prefix has about a page of keys, and a short page shortens it.
-public final class PageBounds {
+final class PageBounds {
 
   /// A range of so many pages, or so many keys, is not worth dividing.
   private static final int FEW_PAGES = 3;
@@ -31,12 +31,16 @@ public final class PageBounds {
   private long remaining;
 
   /// @param end the end of the scan, as `range_end`
-  public PageBounds(ByteString end) {
+  PageBounds(ByteString end) {
     this.end = end;
   }
 
+  ByteString end() {
+    return end;
+  }
+
   /// The `range_end` of the page that starts at a key.
-  public ByteString endOfPage(ByteString from, long limit) {
+  ByteString endOfPage(ByteString from, long limit) {
     if (prefixBits == 0 || remaining <= Math.max(FEW_KEYS, FEW_PAGES * limit)) {
       return end;
     }
@@ -55,7 +59,7 @@ public final class PageBounds {
   /// Learns from a page.
   ///
   /// @param count the number of all keys in its range
-  public void update(
+  void update(
       ByteString from, ByteString endOfPage, long limit, List<ByteString> keys, long count) {
     remaining = (endOfPage.equals(end) ? count : remaining) - keys.size();
     emptyPages = keys.isEmpty() ? emptyPages + 1 : 0;

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import sampo.threads.Threads;
+import sampo.util.threads.Threads;
 
 /// The child process that runs members for the tests of this JVM, with their class path and a JDK
 /// 25. All members share it, so only the first one waits for its startup.

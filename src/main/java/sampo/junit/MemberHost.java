@@ -14,7 +14,7 @@ import sampo.cli.process.Logging;
 import sampo.config.InvalidSettings;
 import sampo.config.LogSettings;
 import sampo.junit.ChildJvm.Request;
-import sampo.threads.Threads;
+import sampo.util.threads.Threads;
 
 /// The program of the child process; [ChildJvm] has the protocol.
 final class MemberHost {

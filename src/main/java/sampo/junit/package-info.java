@@ -4,7 +4,7 @@
 /// The application brings `junit-jupiter-api` itself.
 ///
 /// Tests may run on Java 17. Only `EmbeddedMember` and `MemberHost` need Java 25, so the other
-/// classes know these two only by name (`junit.classes` in `pom.xml`).
+/// classes know these two only by name (`junit.classes` in `modules/server/pom.xml`).
 @NullMarked
 package sampo.junit;
 

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 /// | large request | half of its first window | its answer is taken | the client waits |
 ///
 /// The first three last as long as their clients like, so they have a part of the memory for
-/// themselves. When little of the rest is left, a connection is closed whose client holds much and
+/// themselves. When nothing of the rest is left, a connection is closed whose client holds much and
 /// has read nothing for [#STALL]. One whose client does read is closed only as a last resort: the
 /// responses to writes cannot wait, and may take the memory far above its limit.
 public final class ClientMemory {
@@ -45,6 +45,9 @@ public final class ClientMemory {
   /// The memory of a call with its headers, a small request and a small answer.
   public static final int CALL_BYTES = 4 << 10;
 
+  /// A request or response up to this size is part of [#CALL_BYTES].
+  public static final int TINY_BYTES = 1 << 10;
+
   private static final double FOR_LASTING = 0.25;
 
   /// The part of the memory of lasting things that only connections may use, so that health checks
@@ -54,6 +57,22 @@ public final class ClientMemory {
 
   /// The part of the memory of calls that large reads may use.
   private static final double FOR_LARGE_READS = 0.7;
+
+  /// The part of the memory of calls that responses fill without a claim. With the claims of one
+  /// connection that is less than tight, so its further calls wait and are not rejected.
+  private static final double FOR_UNCLAIMED = 0.3;
+
+  /// The part of the memory of calls up to which a connection holds little.
+  private static final double LITTLE = 0.01;
+
+  /// The part of the memory of calls that streams of responses fill before their messages are as
+  /// small as they get.
+  private static final double FOR_STREAMS = 0.5;
+
+  /// A message of a stream takes at most one of so many parts of what is left of that.
+  private static final int STREAM_PARTS = 8;
+
+  private static final long MIN_MESSAGE_BYTES = 32 << 10;
 
   /// A connection is not ended for less than this part of the memory of calls.
   private static final double MIN_TO_CLOSE = 0.02;
@@ -111,6 +130,28 @@ public final class ClientMemory {
   /// The most bytes that clients can hold now, except those of large requests.
   public long limit() {
     return calls.limit() + lasting.limit();
+  }
+
+  /// Whether a connection that holds this much is served while memory is tight.
+  boolean isLittle(long bytes) {
+    return bytes <= calls.limit() * LITTLE;
+  }
+
+  /// The size for the next message of a stream that can choose it. Many streams get small messages
+  /// instead of waiting for each other, because their client may read them in any order.
+  public long messageBytes() {
+    long left = (long) (calls.limit() * FOR_STREAMS) - calls.held();
+    return Math.max(MIN_MESSAGE_BYTES, left / STREAM_PARTS);
+  }
+
+  /// The size of the largest response that may be built now without a claim.
+  ///
+  /// @param usual that size while there is much memory
+  public int unclaimedBytes(int usual) {
+    if (calls.isTight()) {
+      return TINY_BYTES;
+    }
+    return calls.taken() > calls.limit() * FOR_UNCLAIMED ? CALL_BYTES : usual;
   }
 
   /// The most connections, if there is nothing else that lasts.
@@ -189,7 +230,7 @@ public final class ClientMemory {
   /// Closes the stalled connection that leaves most memory waiting.
   void relieve(long now) {
     long last = lastRelief.get();
-    if (now - last < RELIEF_INTERVAL || !lastRelief.compareAndSet(last, now)) {
+    if (!calls.isFull() || now - last < RELIEF_INTERVAL || !lastRelief.compareAndSet(last, now)) {
       return;
     }
     long limit = calls.limit();

@@ -9,19 +9,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The calls of one connection that wait for their client: until it has sent a request, or has read
-/// an answer. A call takes memory until then, so a connection ends whose client takes too long for
-/// one of them. When memory is scarce, the time is shorter, and [ClientMemory] ends a connection
-/// that holds much and has stalled.
+/// a response. A call takes memory until then, so a connection ends that makes no progress for
+/// [#TIMEOUT] while a call waits. When memory is scarce, the time is shorter.
+///
+/// Progress is judged by the bytes of the whole connection, because its calls share it in any order
+/// and at any speed. It is one of [Uploads#STEPS] parts of the bytes that wait, so no call needs
+/// more than as many timeouts, and none gets more.
 ///
 /// Only the event loop of the connection uses an instance, except for the methods of
 /// [ClientMemory.Connection].
 public final class ClientWaits implements ClientMemory.Connection {
 
-  /// How long a client may take for a small message.
+  /// How long a connection may make no progress.
   static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-  /// The least rate at which a large message must be read, in bytes per second.
-  static final int MIN_RATE = 256 << 10;
 
   /// The time is divided by this number when memory is scarce.
   static final int HURRY = 6;
@@ -31,25 +31,29 @@ public final class ClientWaits implements ClientMemory.Connection {
   /// The time between two checks. It is also the unit of time, so that a call needs no clock.
   private static final Duration TICK = Duration.ofSeconds(5);
 
+  /// Fewer bytes may be control frames and rejections, which need no reader.
+  private static final int STALL_BYTES = 16 << 10;
+
   /// A call that waits, in a list of all that do. A list with links of its own removes a call from
   /// its middle at once and without a search.
   public final class Wait {
     private final long since;
-    private final long ticks;
     private final long bytes;
     private final boolean lasting;
     private @Nullable Wait before;
     private @Nullable Wait after;
 
-    private Wait(long since, long ticks, long bytes, boolean lasting) {
+    private Wait(long since, long bytes, boolean lasting) {
       this.bytes = bytes;
       this.since = since;
-      this.ticks = ticks;
       this.lasting = lasting;
     }
 
     private boolean isOver(boolean scarce) {
-      return tick - since > (scarce ? ticks / HURRY : ticks) && (scarce || !lasting);
+      long timeout = TIMEOUT.dividedBy(TICK) / (scarce ? HURRY : 1);
+      long age = tick - since;
+      boolean isIdle = age > timeout && tick - progressTick >= timeout;
+      return (isIdle || age > timeout * Uploads.STEPS) && (scarce || !lasting);
     }
 
     /// The client has done its part, or the call has been cancelled.
@@ -63,9 +67,6 @@ public final class ClientWaits implements ClientMemory.Connection {
       if (after != null) {
         after.before = before;
       }
-      if (bytes > ClientMemory.CALL_BYTES || first == null) {
-        progress.setRelease(progress.getPlain() + 1);
-      }
     }
   }
 
@@ -78,8 +79,13 @@ public final class ClientWaits implements ClientMemory.Connection {
   private final AtomicLong waitingBytes = new AtomicLong();
   private volatile boolean ending;
 
-  /// Counts the responses that the client has read. It is sampled, so that a call needs no clock.
-  private final AtomicLong progress = new AtomicLong();
+  /// The memory of the calls that do not last, besides [#waitingBytes].
+  private long held;
+
+  private final Traffic traffic;
+  private long trafficAtTick;
+  private long trafficAtProgress;
+  private long progressTick;
 
   private long sampledProgress = -1;
   private long sampledNanos;
@@ -88,6 +94,7 @@ public final class ClientWaits implements ClientMemory.Connection {
   public ClientWaits(Channel connection, ClientMemory memory) {
     this.connection = connection;
     this.memory = memory;
+    this.traffic = Traffic.of(connection);
     memory.add(this);
     connection.closeFuture().addListener(_ -> memory.remove(this));
   }
@@ -99,7 +106,7 @@ public final class ClientWaits implements ClientMemory.Connection {
 
   @Override
   public synchronized long stalledNanos(long now) {
-    long current = progress.get();
+    long current = traffic.written() / STALL_BYTES;
     if (current != sampledProgress) {
       sampledProgress = current;
       sampledNanos = now;
@@ -123,9 +130,7 @@ public final class ClientWaits implements ClientMemory.Connection {
   /// @param bytes the size of the answer; 0 for a request
   /// @param lasting whether the client may be slow unless memory is scarce
   public Wait begin(long bytes, boolean lasting) {
-    // A response shares the connection with those that are being sent already.
-    long seconds = TIMEOUT.toSeconds() + (bytes + waitingBytes.get()) / MIN_RATE;
-    var wait = new Wait(tick, seconds / TICK.toSeconds(), bytes + ClientMemory.CALL_BYTES, lasting);
+    var wait = new Wait(tick, bytes + ClientMemory.CALL_BYTES, lasting);
     waitingBytes.addAndGet(wait.bytes);
     if (first != null) {
       first.before = wait;
@@ -137,6 +142,16 @@ public final class ClientWaits implements ClientMemory.Connection {
       scheduleTick();
     }
     return wait;
+  }
+
+  /// Counts memory that a call of this connection has taken; negative when it returns it.
+  public void hold(long bytes) {
+    held += bytes;
+  }
+
+  /// Whether the calls of this connection hold little. Idle streams do not count.
+  public boolean holdsLittle() {
+    return memory.isLittle(held + waitingBytes.get());
   }
 
   /// Closes the socket without waiting for the calls of the connection to end. The first handler is
@@ -152,16 +167,27 @@ public final class ClientWaits implements ClientMemory.Connection {
     var _ = connection.eventLoop().schedule(this::check, TICK.toSeconds(), TimeUnit.SECONDS);
   }
 
+  /// On a slow link, a socket takes bytes in large steps, and sends them in between.
+  private void noteProgress() {
+    long bytes = traffic.moved();
+    if (bytes - trafficAtProgress > waitingBytes.get() / Uploads.STEPS) {
+      trafficAtProgress = bytes;
+      progressTick = tick;
+    } else if (bytes == trafficAtTick && traffic.hasSentWithin(TICK)) {
+      progressTick = tick;
+    }
+    trafficAtTick = bytes;
+  }
+
   private void check() {
     tick++;
     if (first == null || !connection.isOpen()) {
       ticking = false;
       return;
     }
+    noteProgress();
+    memory.relieve(System.nanoTime());
     boolean scarce = memory.calls().isScarce();
-    if (scarce) {
-      memory.relieve(System.nanoTime());
-    }
     for (var wait = first; wait != null; wait = wait.after) {
       if (wait.isOver(scarce)) {
         LOGGER.info(

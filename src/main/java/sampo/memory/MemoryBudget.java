@@ -32,16 +32,13 @@ public final class MemoryBudget {
   /// The part of the limit above which the rest is kept for clients that hold little.
   private static final double TIGHT = 0.85;
 
-  /// The part of the limit above which clients that neither read nor send are looked for.
-  private static final double AMPLE = 0.75;
-
   /// The most that the claims of one connection hold, unless it has only one. More would not make a
   /// connection faster.
   private static final long MAX_SHARE_BYTES = 32L << 20;
 
   private final LongSupplier limit;
   private final LongSupplier claimLimit;
-  private final Runnable low;
+  private final Runnable exceeded;
   private final Map<Flow, Account> accounts = new HashMap<>();
 
   /// The first waiting claim of each connection that is within its share.
@@ -49,7 +46,7 @@ public final class MemoryBudget {
 
   private final SequencedSet<Runnable> awaitingRoom = new LinkedHashSet<>();
   private volatile long held;
-  private long claimed;
+  private volatile long claimed;
   private int waiting;
   private long delayed;
   private long waitedNanos;
@@ -63,9 +60,9 @@ public final class MemoryBudget {
 
   /// @param limit the most bytes; it may change at any time, which affects later grants only
   /// @param claimLimit the most bytes of all claims together; the rest is left for what is taken
-  /// @param low called after memory was taken when little is left; it must be short
-  public MemoryBudget(LongSupplier limit, LongSupplier claimLimit, Runnable low) {
-    this.low = low;
+  /// @param exceeded called after memory was taken above the limit; it must be short
+  public MemoryBudget(LongSupplier limit, LongSupplier claimLimit, Runnable exceeded) {
+    this.exceeded = exceeded;
     this.limit = limit;
     this.claimLimit = claimLimit;
   }
@@ -107,6 +104,18 @@ public final class MemoryBudget {
       }
     }
 
+    /// Returns the memory of a granted claim to other connections. Until [#release] it still counts
+    /// in the share of its own, which thus has no more in progress than before.
+    void suspend() {
+      List<Runnable> next;
+      synchronized (MemoryBudget.this) {
+        count(-bytes);
+        state = State.SUSPENDED;
+        next = grantNext();
+      }
+      next.forEach(Runnable::run);
+    }
+
     /// Returns the memory, or stops to wait for it. A second call has no effect.
     ///
     /// @return whether the claim was open until now
@@ -116,12 +125,13 @@ public final class MemoryBudget {
         if (state == State.RELEASED) {
           return false;
         }
-        if (state == State.GRANTED) {
-          count(this, -bytes);
-        } else {
+        if (state == State.WAITING) {
           waiting--;
           account.waiting.remove(this);
           var _ = turn != null && turns.remove(turn);
+        } else {
+          count(state == State.GRANTED ? -bytes : 0);
+          account.holds -= bytes;
         }
         state = State.RELEASED;
         if (--account.open == 0) {
@@ -138,6 +148,7 @@ public final class MemoryBudget {
   private enum State {
     WAITING,
     GRANTED,
+    SUSPENDED,
     RELEASED
   }
 
@@ -183,14 +194,15 @@ public final class MemoryBudget {
   }
 
   private void grant(Claim claim) {
-    count(claim, claim.bytes);
+    count(claim.bytes);
+    claim.account.holds += claim.bytes;
     claim.state = State.GRANTED;
   }
 
-  private void count(Claim claim, long bytes) {
+  private void count(long bytes) {
     add(bytes);
-    claimed += bytes;
-    claim.account.holds += bytes;
+    long now = claimed + bytes;
+    claimed = now;
   }
 
   private synchronized long add(long bytes) {
@@ -230,8 +242,8 @@ public final class MemoryBudget {
   public boolean take(long bytes) {
     long now = add(bytes);
     long most = limit();
-    if (now > most * AMPLE) {
-      low.run();
+    if (now > most) {
+      exceeded.run();
     }
     return now <= most;
   }
@@ -296,6 +308,11 @@ public final class MemoryBudget {
   /// The bytes that are taken and those of all granted claims.
   public long held() {
     return held;
+  }
+
+  /// The bytes that are taken. An estimate while a claim is granted or released.
+  long taken() {
+    return held - claimed;
   }
 
   /// The number of claims that wait.

@@ -79,9 +79,6 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
   /// The most bytes of large requests that are in progress at a time.
   private static final long MAX_REQUEST_BYTES = 16L << 20;
 
-  /// The bytes of a request that a client may send before there is memory for it.
-  private static final int UNFINISHED_REQUEST_BYTES = 64 << 10;
-
   /// The plan for the memory of this process.
   ///
   /// @param config has sizes or percentages
@@ -188,10 +185,11 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
   ///
   /// @param index the current bytes of the index
   /// @param largest the size limit of a request
-  /// @param timeout how long a large request may take to arrive
+  /// @param timeout how long a gRPC request may make no progress
   public ClientMemory clients(LongSupplier index, int largest, Duration timeout) {
     long limit = requestLimit(largest);
-    int unfinished = (int) (direct * DIRECT_FOR_UNFINISHED_REQUESTS / UNFINISHED_REQUEST_BYTES);
+    // A member with a small heap has little memory beside it, whatever the JVM would allow.
+    long unfinished = (long) (Math.min(direct, heap) * DIRECT_FOR_UNFINISHED_REQUESTS);
     long heapShare = shared();
     long floor = floorForClients();
     long directShare = (long) (direct * DIRECT_FOR_CLIENTS);

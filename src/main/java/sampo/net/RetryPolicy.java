@@ -49,7 +49,7 @@ public enum RetryPolicy {
     boolean isBroken = status.getCode() == Status.Code.UNKNOWN && status.getCause() != null;
     return isRetryable(
         isBroken ? Code.UNAVAILABLE : Code.values()[status.getCode().value()],
-        EtcdError.ofText(String.valueOf(status.getDescription())).orElse(null));
+        GrpcErrors.of(status).orElse(null));
   }
 
   /// Whether a request that a member has rejected with this code and error is retried.

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import sampo.api.ConnectionLimit;
 import sampo.api.EventLoops;
 import sampo.api.MemberServices;
+import sampo.api.dashboard.DashboardSettings;
+import sampo.api.dashboard.ReportRequests;
 import sampo.api.grpc.GrpcServer;
 import sampo.api.grpc.call.InFlightCalls;
 import sampo.api.grpc.port.Port;
@@ -21,8 +23,8 @@ import sampo.config.HttpSettings;
 import sampo.config.HttpUrl;
 import sampo.config.ThreadCount;
 import sampo.memory.ClientMemory;
-import sampo.metrics.GrpcMetrics;
-import sampo.metrics.SlowCalls;
+import sampo.monitoring.metrics.GrpcMetrics;
+import sampo.monitoring.metrics.SlowCalls;
 import sampo.node.components.Certificates;
 import sampo.node.components.CloseStack;
 import sampo.node.components.MemberComponents;
@@ -73,10 +75,19 @@ final class ClientPorts implements AutoCloseable {
     open.add(http);
     try {
       var besideGrpc = settings.besideGrpc() ? http.connections() : null;
+      var reports =
+          new ReportRequests(member, services.members()::list, parts.instruments().reports());
+      boolean hasReports = DashboardSettings.of(parts.config().file(), List.of()).enabled();
       var grpc =
           open.add(
               GrpcServer.start(
-                  port(parts, limit), member, services, metrics, inFlight, besideGrpc));
+                  port(parts, limit),
+                  member,
+                  services,
+                  metrics,
+                  inFlight,
+                  besideGrpc,
+                  hasReports ? reports::call : null));
       var ports = new ClientPorts(grpc, open.add(new HttpPorts()), http, inFlight);
       ports.listen(settings.httpUrls(), parts.certificates(), http.connections(), limit);
       var monitors = new ConnectionLimit(MONITORS);

@@ -32,7 +32,7 @@ import sampo.remoting.peerport.PeerContacts;
 import sampo.service.request.LeaderHistory;
 import sampo.storage.BackendException;
 import sampo.storage.IoFailure;
-import sampo.threads.Threads;
+import sampo.util.threads.Threads;
 
 /// The store and the actors of one member: everything below its services.
 public final class Core {

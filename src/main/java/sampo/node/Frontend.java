@@ -19,16 +19,18 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import sampo.api.EventLoops;
 import sampo.api.MemberServices;
 import sampo.api.pekko.AskServer;
+import sampo.backup.file.EtcdBackup;
 import sampo.config.ThreadCount;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.Member;
-import sampo.insight.Delays;
-import sampo.metrics.ProcessMetrics;
-import sampo.metrics.PromotionMetrics;
+import sampo.monitoring.insight.Delays;
+import sampo.monitoring.metrics.ProcessMetrics;
+import sampo.monitoring.metrics.PromotionMetrics;
 import sampo.node.components.CloseStack;
 import sampo.node.components.MemberAuth;
 import sampo.node.components.MemberComponents;
 import sampo.node.observe.EtcdLog;
+import sampo.node.observe.ImpairmentChecks;
 import sampo.node.observe.InsightMetrics;
 import sampo.node.observe.MemberInsight;
 import sampo.node.observe.MemberMetrics;
@@ -50,9 +52,8 @@ import sampo.service.request.RaftRequests;
 import sampo.service.request.RequestTimeouts;
 import sampo.state.apply.RefusedEntries;
 import sampo.state.auth.Passwords;
-import sampo.state.backup.EtcdBackup;
 import sampo.state.watch.Hub;
-import sampo.threads.Threads;
+import sampo.util.threads.Threads;
 
 /// The running services of a member, with their threads and ports.
 public final class Frontend {
@@ -119,7 +120,7 @@ public final class Frontend {
     observe(parts, hub, delays(member, requests, hub, passwords), timeouts);
     open.add(requests::stop);
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
-    startBackups(parts, member, requests, open);
+    startBackups(parts, member, requests, services, open);
     requireRootUser(parts, member, services, timeouts);
     serveRemoting(core.actors().system(), member, services);
     register(parts, member, requests, maintenance.size(), services.maintenance(), hub);
@@ -204,9 +205,14 @@ public final class Frontend {
 
   /// Starts the thread that saves backups by schedule, if there is a folder for them.
   private static void startBackups(
-      MemberComponents parts, MemberContext member, RaftRequests requests, CloseStack open) {
+      MemberComponents parts,
+      MemberContext member,
+      RaftRequests requests,
+      MemberServices services,
+      CloseStack open) {
     if (parts.settings().service().backups().location() != null) {
-      open.add(MemberBackups.start(parts, member, requests::confirm, () -> members(parts)));
+      var backups = open.add(MemberBackups.start(parts, member, requests, () -> members(parts)));
+      services.history().saveBackupsWith(backups::request);
     }
   }
 
@@ -335,6 +341,7 @@ public final class Frontend {
         new AutoCompaction(
             member, parts.config().retention(), services.kv()::compact, System::nanoTime);
     return RequestTimeouts.start(requests, parts.leaderHistory(), TIMEOUT_CHECKS)
+        .with("the check for impairments", new ImpairmentChecks(parts, core.actors())::tick)
         .with("the transfer of leadership", transfers::observe)
         .with("automatic compaction", compaction::tick)
         .with("the alarm of the quota", () -> quota.tick(requests))

@@ -24,7 +24,7 @@ import sampo.api.http.HttpLimits;
 import sampo.api.http.MemberHealth;
 import sampo.api.http.Routes;
 import sampo.api.http.StreamEndpoint;
-import sampo.metrics.GrpcMetrics;
+import sampo.monitoring.metrics.GrpcMetrics;
 import sampo.node.components.MemberComponents;
 import sampo.service.request.MemberContext;
 
@@ -92,7 +92,8 @@ final class HttpServices implements AutoCloseable {
   /// The paths for monitoring, and the web page if it is on.
   private static Routes routes(
       MemberComponents parts, MemberContext member, MemberServices services) {
-    var health = new MemberHealth(member, services.kv(), services.maintenance());
+    var health =
+        new MemberHealth(member, services.kv(), services.maintenance(), parts.disk()::isFull);
     var routes = Routes.of(health, parts.instruments().registry(), member.bulkReads());
     var settings =
         DashboardSettings.of(parts.config().file(), parts.settings().service().http().hosts());
@@ -110,8 +111,12 @@ final class HttpServices implements AutoCloseable {
         session ->
             settings.gateway()
                 && member.permissions().areEnforced()
-                && parts.certificates().nameUser(session);
-    return new AccessRules(Set.copyOf(settings.hosts()), Set.copyOf(settings.cors()), refused);
+                && parts.certificates().userOf(session) != null;
+    return new AccessRules(
+        Set.copyOf(settings.hosts()),
+        Set.copyOf(settings.cors()),
+        refused,
+        parts.certificates()::userOf);
   }
 
   /// Drops the responses that arrive after the executor has stopped: their clients are gone.

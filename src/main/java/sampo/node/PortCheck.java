@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
+import sampo.storage.SystemError;
 
 /// Checks whether a member can listen at its URLs.
 public final class PortCheck {
@@ -67,19 +68,15 @@ public final class PortCheck {
     }
   }
 
-  /// Java reports the cause as a text of the operating system only.
   private static String explain(HttpUrl url, IOException failure) {
-    String text = String.valueOf(failure.getMessage());
-    String what =
-        switch (text) {
-          case "Address already in use" ->
-              "another process listens there: stop it, or choose another port";
-          case "Cannot assign requested address" ->
-              "this is no address of this machine: choose one, or 0.0.0.0 for all";
-          case "Permission denied" ->
-              "this user may not listen at ports below 1024: choose another port";
-          default -> text;
-        };
+    String what = String.valueOf(failure.getMessage());
+    if (SystemError.ADDRESS_IN_USE.isReportedBy(failure)) {
+      what = "another process listens there: stop it, or choose another port";
+    } else if (SystemError.ADDRESS_NOT_AVAILABLE.isReportedBy(failure)) {
+      what = "this is no address of this machine: choose one, or 0.0.0.0 for all";
+    } else if (SystemError.PERMISSION_DENIED.isReportedBy(failure) && !url.isUnixSocket()) {
+      what = "this user may not listen at ports below 1024: choose another port";
+    }
     return "cannot listen at %s: %s".formatted(url, what);
   }
 

@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import sampo.client.SampoClient;
-import sampo.threads.JvmShutdown;
+import sampo.util.threads.JvmShutdown;
 import scala.concurrent.ExecutionContext;
 import scala.runtime.BoxedUnit;
 

@@ -2,7 +2,7 @@ package sampo.raft;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import sampo.protocol.Coded;
+import sampo.util.Coded;
 
 /// An entry of the Raft log.
 ///

@@ -39,8 +39,8 @@ public sealed interface Progress {
   /// The progress after entries up to `lastIndex` were sent.
   ///
   /// @param lastIndex less than `nextIndex` for a message without entries
-  /// @param messages the number of messages; several for the parts of a large entry
-  Progress sent(long lastIndex, int messages);
+  /// @param slots the share of [Replicating#MAX_IN_FLIGHT] that the entries take
+  Progress sent(long lastIndex, int slots);
 
   /// The progress after the peer has accepted all entries up to `index`.
   Progress accepted(long index);
@@ -83,7 +83,7 @@ public sealed interface Progress {
     }
 
     @Override
-    public Progress sent(long lastIndex, int messages) {
+    public Progress sent(long lastIndex, int slots) {
       return new Probing(nextIndex, matchIndex, true);
     }
 
@@ -107,12 +107,11 @@ public sealed interface Progress {
     }
   }
 
-  /// Sends entries before the earlier ones are accepted. The number of messages in flight is
-  /// limited: entries that are appended while the limit is reached are sent together in the next
-  /// message, so that messages grow with the load.
+  /// Sends entries before the earlier ones are accepted. A window of slots limits both the messages
+  /// and the bytes in flight: a message takes slots by its size, at least one.
   final class Replicating implements Progress {
 
-    /// The last index of each message in flight.
+    /// For each slot in use, the last index of its message.
     private final ArrayDeque<Long> inFlight;
 
     private final long nextIndex;
@@ -128,8 +127,9 @@ public sealed interface Progress {
       return new Replicating(matchIndex + 1, matchIndex, new ArrayDeque<>());
     }
 
-    /// The maximum number of messages in flight to one peer.
-    public static final int MAX_IN_FLIGHT = 4;
+    /// The slots of one peer. With a small message every 5 ms, they last for a round trip of 640
+    /// ms.
+    public static final int MAX_IN_FLIGHT = 128;
 
     @Override
     public long nextIndex() {
@@ -152,11 +152,11 @@ public sealed interface Progress {
     }
 
     @Override
-    public Replicating sent(long lastIndex, int messages) {
+    public Replicating sent(long lastIndex, int slots) {
       if (lastIndex < nextIndex) {
         return this;
       }
-      for (int i = 0; i < Math.min(messages, MAX_IN_FLIGHT); i++) {
+      for (int i = 0; i < Math.min(slots, MAX_IN_FLIGHT); i++) {
         inFlight.addLast(lastIndex);
       }
       return new Replicating(lastIndex + 1, matchIndex, inFlight);
@@ -184,6 +184,11 @@ public sealed interface Progress {
       return this;
     }
 
+    /// Whether at least half of the slots are in use.
+    public boolean isHalfFull() {
+      return inFlight.size() >= MAX_IN_FLIGHT / 2;
+    }
+
     /// The progress while the next entries are read from the journal.
     public CatchingUp reading() {
       return new CatchingUp(this);
@@ -191,7 +196,13 @@ public sealed interface Progress {
 
     @Override
     public String toString() {
-      return "Replicating[next=" + nextIndex + ", match=" + matchIndex + ", " + inFlight + "]";
+      return "Replicating[next="
+          + nextIndex
+          + ", match="
+          + matchIndex
+          + ", "
+          + inFlight.size()
+          + " slots]";
     }
   }
 
@@ -222,8 +233,8 @@ public sealed interface Progress {
     }
 
     @Override
-    public Progress sent(long lastIndex, int messages) {
-      return then.sent(lastIndex, messages);
+    public Progress sent(long lastIndex, int slots) {
+      return then.sent(lastIndex, slots);
     }
 
     @Override
@@ -258,7 +269,7 @@ public sealed interface Progress {
     }
 
     @Override
-    public Progress sent(long lastIndex, int messages) {
+    public Progress sent(long lastIndex, int slots) {
       return this;
     }
 

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -78,10 +79,12 @@ public final class Replication {
   }
 
   /// The other voter with the highest match index, which is the best target of a leadership
-  /// transfer; null if there is no other voter.
-  public @Nullable MemberId furthest() {
+  /// transfer; null if there is no such voter.
+  ///
+  /// @param responds whether a voter may be chosen
+  public @Nullable MemberId furthest(Predicate<MemberId> responds) {
     return membership.voters().stream()
-        .filter(voter -> !voter.equals(self))
+        .filter(voter -> !voter.equals(self) && responds.test(voter))
         .max(Comparator.comparing(voter -> of(voter).matchIndex()))
         .orElse(null);
   }

@@ -12,6 +12,10 @@ public final class StallDetector {
   /// election timeout this is longer than any request waits.
   private static final int MOST = 10;
 
+  /// The bytes in flight for which a leader waits one check longer, because a slow link is no
+  /// stall. With the default election timeout this is 128 kbit/s.
+  private static final int BYTES_PER_CHECK = 16_000;
+
   private long storedIndex = -1;
   private long wantedIndex;
   private int checks;
@@ -20,13 +24,14 @@ public final class StallDetector {
   ///
   /// @param quorumIndex the last index that a quorum has stored
   /// @param lastIndex the last index of the leader's log
+  /// @param awaitedBytes what must reach a peer before it can store more
   /// @return whether there was no progress for too long
-  public boolean lasts(long quorumIndex, long lastIndex) {
+  public boolean lasts(long quorumIndex, long lastIndex, long awaitedBytes) {
     boolean stands = quorumIndex == storedIndex && quorumIndex < wantedIndex;
     checks = stands ? checks + 1 : 0;
     storedIndex = quorumIndex;
     wantedIndex = lastIndex;
-    return checks >= MOST;
+    return checks >= MOST + awaitedBytes / BYTES_PER_CHECK;
   }
 
   /// The number of checks without progress.

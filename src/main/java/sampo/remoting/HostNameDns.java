@@ -8,7 +8,7 @@ import org.apache.pekko.io.InetAddressDnsResolver;
 import org.apache.pekko.io.SimpleDnsCache;
 import org.apache.pekko.io.SimpleDnsManager;
 import org.apache.pekko.io.dns.DnsProtocol;
-import sampo.text.HostNames;
+import sampo.util.text.HostNames;
 import scala.PartialFunction;
 import scala.runtime.BoxedUnit;
 

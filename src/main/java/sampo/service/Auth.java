@@ -59,7 +59,7 @@ import sampo.state.auth.AuthState;
 import sampo.state.auth.JwtTokens;
 import sampo.state.auth.Passwords;
 import sampo.state.auth.SimpleTokens;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// etcd's Auth service (https://etcd.io/docs/latest/op-guide/authentication/rbac/) without a
 /// transport: turns auth on and off, exchanges passwords for tokens, and administers users, roles

@@ -12,7 +12,7 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.service.request.MemberContext;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// Compacts old revisions automatically
 /// (https://etcd.io/docs/latest/op-guide/maintenance/#auto-compaction).

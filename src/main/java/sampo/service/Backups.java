@@ -12,11 +12,11 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import sampo.backup.file.EtcdBackup;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.SnapshotResponse;
-import sampo.protocol.LimitExceeded;
 import sampo.service.request.Caller;
 import sampo.service.request.Headers;
 import sampo.service.request.MemberContext;
@@ -25,7 +25,7 @@ import sampo.service.request.RaftRequests;
 import sampo.service.request.RequestListener;
 import sampo.service.request.ResponseStream;
 import sampo.state.auth.AccessCheck;
-import sampo.state.backup.EtcdBackup;
+import sampo.util.LimitExceeded;
 
 /// Sends backups of the whole store to clients (Snapshot of etcd's Maintenance service). The client
 /// writes the bytes of all messages to a file. The last message contains the SHA-256 digest of all
@@ -80,7 +80,7 @@ final class Backups {
   }
 
   RequestListener<SnapshotRequest> open(ResponseStream<SnapshotResponse> client, Caller caller) {
-    return new Stream(caller, Pump.of(client, caller, member, true));
+    return new Stream(caller, Pump.workingAhead(client, caller, member));
   }
 
   private static void requireRoot(AccessCheck check) {

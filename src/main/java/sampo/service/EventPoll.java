@@ -26,9 +26,6 @@ import sampo.state.watch.WatchStream;
 /// Everything runs on the thread of the caller.
 final class EventPoll implements ResponseSink {
 
-  /// Separates the gRPC status from the text of etcd's error in the reason of a cancellation.
-  private static final String BEFORE_TEXT = " desc = ";
-
   private final MemberContext member;
   private final Headers headers;
   private final WatchStream stream;
@@ -91,8 +88,7 @@ final class EventPoll implements ResponseSink {
   }
 
   private static RuntimeException reason(String text) {
-    int before = text.indexOf(BEFORE_TEXT);
-    return EtcdError.ofText(before < 0 ? text : text.substring(before + BEFORE_TEXT.length()))
+    return EtcdError.ofText(EtcdError.textOfCancelReason(text))
         .<RuntimeException>map(EtcdError::exception)
         .orElseGet(() -> new IllegalArgumentException(text));
   }

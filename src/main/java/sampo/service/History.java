@@ -4,14 +4,19 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import sampo.history.HistoryException;
-import sampo.history.Moment;
-import sampo.history.wire.FindRevisionRequest;
-import sampo.history.wire.FindRevisionResponse;
-import sampo.history.wire.TimeMarksRequest;
-import sampo.history.wire.TimeMarksResponse;
+import sampo.backup.history.ClockReading;
+import sampo.backup.history.HistoryException;
+import sampo.backup.history.Moment;
+import sampo.backup.history.WallClock;
+import sampo.backup.history.wire.FindRevisionRequest;
+import sampo.backup.history.wire.FindRevisionResponse;
+import sampo.backup.history.wire.SaveBackupRequest;
+import sampo.backup.history.wire.SaveBackupResponse;
+import sampo.backup.history.wire.TimeMarksRequest;
+import sampo.backup.history.wire.TimeMarksResponse;
 import sampo.raft.proposal.DeferredRead;
 import sampo.service.request.Caller;
 import sampo.service.request.Headers;
@@ -32,6 +37,8 @@ public final class History {
   private final RaftRequests raftRequests;
   private final String backupLocation;
   private final Headers headers;
+  private volatile LongFunction<SaveBackupResponse> backups =
+      _ -> SaveBackupResponse.getDefaultInstance();
 
   /// @param backupLocation empty if this member saves no backups
   public History(MemberContext member, RaftRequests raftRequests, String backupLocation) {
@@ -56,14 +63,18 @@ public final class History {
 
   private FindRevisionResponse find(@Nullable Moment moment, boolean isRoot) {
     var view = member.views().get();
-    Instant now = Instant.now();
+    ClockReading now = WallClock.SYSTEM.read();
     var response =
         FindRevisionResponse.newBuilder()
-            .setNowMillis(now.toEpochMilli())
+            .setNowMillis(now.millis())
             .setOldestRevision(Math.max(1, view.compactRevision()))
+            .setLineage(view.lineage().toBytes())
             .setBackupLocation(isRoot ? backupLocation : "");
     try {
-      response.setRevision(moment == null ? 0 : view.times().revisionAt(moment, now));
+      if (moment != null) {
+        var found = view.times().find(moment, now);
+        response.setRevision(found.revision()).setWarning(found.warning());
+      }
     } catch (HistoryException unknown) {
       response.setProblem(String.valueOf(unknown.getMessage())).setTooOld(unknown.isTooOld());
     }
@@ -82,6 +93,21 @@ public final class History {
           }
           return response.build();
         });
+  }
+
+  /// @param byTicket begins a backup for the ticket 0, and otherwise tells how far that one is
+  public void saveBackupsWith(LongFunction<SaveBackupResponse> byTicket) {
+    backups = byTicket;
+  }
+
+  public CompletableFuture<SaveBackupResponse> saveBackup(
+      SaveBackupRequest request, Caller caller) {
+    return raftRequests.admit(
+        caller,
+        AccessCheck::requireRoot,
+        _ ->
+            CompletableFuture.completedFuture(
+                backups.apply(request.getTicket()).toBuilder().setHeader(headers.now()).build()));
   }
 
   private boolean isRoot(Caller caller) {

@@ -9,7 +9,7 @@ import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveResponse;
 import sampo.service.request.RequestListener;
 import sampo.service.request.ResponseStream;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// One stream of LeaseKeepAlive. Several renewals may be in flight, but the responses are sent in
 /// the order of the requests.

@@ -39,7 +39,7 @@ import sampo.state.auth.RequestRules;
 import sampo.state.mvcc.LateReads;
 import sampo.state.mvcc.View;
 import sampo.state.mvcc.read.StoreRead;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// etcd's KV service (https://etcd.io/docs/latest/learning/api/#key-value-api) without a transport.
 ///
@@ -63,9 +63,6 @@ public final class Kv {
     /// arrived.
     default void answered(long nanos) {}
   }
-
-  /// A response up to this size is part of the memory of its call.
-  private static final int TINY_BYTES = 1 << 10;
 
   private final MemberContext member;
   private final RaftRequests raftRequests;
@@ -122,7 +119,7 @@ public final class Kv {
   /// Reads a range in several chunks, of which only one is in memory at a time.
   public RequestListener<RangeRequest> rangeStream(
       ResponseStream<RangeStreamResponse> client, Caller caller) {
-    return new RangeStream(member, raftRequests, client, caller);
+    return new RangeStream(member, raftRequests, this::range, client, caller);
   }
 
   /// Writes one key.
@@ -234,7 +231,7 @@ public final class Kv {
   @SuppressWarnings("unchecked") // the postponed read is the one that has called this method
   private <R> R readSmall(Read<R> read, Caller caller, long received) {
     long began = System.nanoTime();
-    int maxBytes = member.memory().calls().isTight() ? TINY_BYTES : LargeRead.CHUNK_BYTES;
+    int maxBytes = member.memory().unclaimedBytes(LargeRead.CHUNK_BYTES);
     var response =
         read.mayBeSmall
             ? member.views().get().readSmall(read.query, member.limits().inlineReadKeys(), maxBytes)

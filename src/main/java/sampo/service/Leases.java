@@ -4,6 +4,7 @@ import actors.Lessor;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import sampo.etcd.EtcdError;
@@ -215,8 +216,20 @@ public final class Leases {
     return new KeepAlives(
         client,
         caller.thread(),
-        request -> keepAliveOnce(request, caller),
+        request -> failingFastIfImpaired(keepAliveOnce(request, caller)),
         context.maxWaitingPerStream);
+  }
+
+  /// A withdrawn member serves a stream that comes back, because its client may have no other
+  /// endpoint. But etcd's Go client also comes back by chance, and stays until the stream fails.
+  /// That must happen long before its lease expires.
+  private <T> CompletableFuture<T> failingFastIfImpaired(CompletableFuture<T> response) {
+    if (member.withdrawal().isImpaired()) {
+      long nanos = member.limits().electionTimeout().toNanos();
+      CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
+          .execute(() -> response.completeExceptionally(EtcdError.TIMEOUT.exception()));
+    }
+    return response;
   }
 
   private CompletableFuture<LeaseAnswer> ask(LeaseQuestion question) {

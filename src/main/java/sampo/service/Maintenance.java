@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import sampo.backup.file.EtcdBackup;
 import sampo.config.SampoVersion;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdVersion;
@@ -28,8 +29,8 @@ import sampo.etcd.etcdserverpb.MoveLeaderResponse;
 import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.SnapshotResponse;
 import sampo.etcd.etcdserverpb.StatusResponse;
-import sampo.metrics.StoreMetrics;
-import sampo.metrics.StoreMetrics.Work;
+import sampo.monitoring.metrics.StoreMetrics;
+import sampo.monitoring.metrics.StoreMetrics.Work;
 import sampo.raft.MemberId;
 import sampo.raft.proposal.DeferredRead;
 import sampo.raft.proposal.wire.Proposal;
@@ -40,7 +41,6 @@ import sampo.service.request.RaftRequests;
 import sampo.service.request.RequestListener;
 import sampo.service.request.ResponseStream;
 import sampo.state.auth.AccessCheck;
-import sampo.state.backup.EtcdBackup;
 import sampo.state.mvcc.KeyHash;
 
 /// etcd's Maintenance service without a transport: the status of a member, and requests of

@@ -29,7 +29,7 @@ import sampo.etcd.etcdserverpb.MemberRemoveRequest;
 import sampo.etcd.etcdserverpb.MemberRemoveResponse;
 import sampo.etcd.etcdserverpb.MemberUpdateRequest;
 import sampo.etcd.etcdserverpb.MemberUpdateResponse;
-import sampo.metrics.PromotionMetrics;
+import sampo.monitoring.metrics.PromotionMetrics;
 import sampo.raft.MemberId;
 import sampo.raft.Quorum;
 import sampo.raft.proposal.DeferredRead;
@@ -42,7 +42,7 @@ import sampo.service.request.MemberContext;
 import sampo.service.request.Permissions;
 import sampo.service.request.RaftRequests;
 import sampo.state.auth.AccessCheck;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// etcd's Cluster service without a transport: the members of the cluster.
 ///

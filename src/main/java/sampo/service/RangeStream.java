@@ -1,12 +1,15 @@
 package sampo.service;
 
+import com.google.protobuf.CodedOutputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeRequest.SortTarget;
+import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.RangeStreamResponse;
 import sampo.raft.proposal.DeferredRead;
 import sampo.raft.proposal.RequestChecks;
@@ -20,6 +23,7 @@ import sampo.service.request.RequestListener;
 import sampo.service.request.ResponseStream;
 import sampo.state.auth.RequestRules;
 import sampo.state.mvcc.RangePages;
+import sampo.util.threads.Failures;
 
 /// One call of RangeStream (since etcd 3.7), which returns a large range in several chunks. All
 /// chunks are read at the same revision.
@@ -27,7 +31,11 @@ import sampo.state.mvcc.RangePages;
 /// 1. Unless the range is serializable, wait for a read index.
 /// 2. Check the permissions and select the revision. They are checked again before each chunk.
 /// 3. Read and send one chunk after the other, at the speed of the client ([Pump]). The first chunk
-///    is small, so that the client receives it early. The others are as large as a request may be.
+///    is small, so that the client receives it early. The others are as large as a request may be,
+///    and smaller while clients hold much memory.
+///
+/// A sort target without an order needs all keys before the first chunk. Such a range is read as by
+/// Range, within the memory for large reads, and then sent in chunks.
 final class RangeStream implements RequestListener<RangeRequest> {
 
   private static final int FIRST_CHUNK_KEYS = 10;
@@ -35,22 +43,29 @@ final class RangeStream implements RequestListener<RangeRequest> {
   private final MemberContext member;
   private final Permissions permissions;
   private final RaftRequests raftRequests;
+  private final BiFunction<RangeRequest, Caller, CompletableFuture<RangeResponse>> wholeRange;
   private final Headers headers;
   private final Caller caller;
   private final Pump<RangeStreamResponse> pump;
+
+  /// Completes when the call has ended, which frees the memory of a sorted range.
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
   private boolean asked;
 
   RangeStream(
       MemberContext member,
       RaftRequests raftRequests,
+      BiFunction<RangeRequest, Caller, CompletableFuture<RangeResponse>> wholeRange,
       ResponseStream<RangeStreamResponse> client,
       Caller caller) {
     this.member = member;
     this.permissions = member.permissions();
     this.raftRequests = raftRequests;
+    this.wholeRange = wholeRange;
     this.headers = new Headers(member);
     this.caller = caller;
-    this.pump = Pump.of(client, caller, member, false);
+    this.pump = Pump.counted(client, caller, member, RangeStreamResponse::getSerializedSize);
   }
 
   @Override
@@ -63,6 +78,10 @@ final class RangeStream implements RequestListener<RangeRequest> {
       check(request);
     } catch (EtcdException refused) {
       pump.fail(refused);
+      return;
+    }
+    if (needsSorting(request)) {
+      sort(request);
       return;
     }
     var begin = new DeferredRead<>(() -> begin(request), caller.thread());
@@ -78,14 +97,33 @@ final class RangeStream implements RequestListener<RangeRequest> {
   }
 
   private Chunks begin(RangeRequest request) {
-    Runnable permitted =
-        permissions.admitStream(caller, check -> RequestRules.check(check, request));
+    Runnable permitted = admit(request);
     return new Chunks(RangePages.of(member.views().get(), request), permitted);
+  }
+
+  private Runnable admit(RangeRequest request) {
+    return permissions.admitStream(caller, check -> RequestRules.check(check, request));
+  }
+
+  private void sort(RangeRequest request) {
+    var holder = new Caller(caller.thread(), caller.identity(), ended::thenRun);
+    var read = wholeRange.apply(request, holder.from(caller.address()));
+    var _ = ended.thenRun(() -> read.cancel(false));
+    var _ =
+        read.thenApplyAsync(whole -> new SortedChunks(whole, admit(request)), caller.thread())
+            .whenCompleteAsync(
+                (chunks, failure) -> {
+                  start(chunks, failure == null ? null : Failures.cause(failure));
+                  if (failure != null) {
+                    ended.complete(null);
+                  }
+                },
+                caller.thread());
   }
 
   private static void check(RangeRequest request) {
     RequestChecks.check(request);
-    if (!isInKeyOrder(request)) {
+    if (!hasSupportedOrder(request)) {
       throw EtcdError.RANGE_STREAM_SORTED.exception();
     }
     if (request.getMinModRevision() != 0
@@ -96,18 +134,27 @@ final class RangeStream implements RequestListener<RangeRequest> {
     }
   }
 
-  /// Chunks are read in key order. A sort target without an order sorts too, unless the response
-  /// has one key at most.
-  private static boolean isInKeyOrder(RangeRequest request) {
-    boolean byKey = request.getSortTarget() == SortTarget.KEY;
+  /// These are the orders that etcd accepts.
+  private static boolean hasSupportedOrder(RangeRequest request) {
     return switch (request.getSortOrder()) {
-      case NONE -> byKey || request.getRangeEnd().isEmpty() || request.getCountOnly();
-      case ASCEND -> byKey;
+      case NONE -> true;
+      case ASCEND -> request.getSortTarget() == SortTarget.KEY;
       case DESCEND, UNRECOGNIZED -> false;
     };
   }
 
-  private void start(@Nullable Chunks chunks, @Nullable Throwable failure) {
+  private static boolean needsSorting(RangeRequest request) {
+    return request.getSortTarget() != SortTarget.KEY
+        && !request.getRangeEnd().isEmpty()
+        && !request.getCountOnly();
+  }
+
+  private long chunkBytes() {
+    return Math.min(member.limits().maxRequestBytes(), member.memory().messageBytes());
+  }
+
+  private void start(
+      Pump.@Nullable Source<RangeStreamResponse> chunks, @Nullable Throwable failure) {
     if (failure != null) {
       pump.fail(failure);
     } else if (chunks != null) {
@@ -126,6 +173,47 @@ final class RangeStream implements RequestListener<RangeRequest> {
   @Override
   public void gone() {
     pump.gone();
+    ended.complete(null);
+  }
+
+  private final class SortedChunks implements Pump.Source<RangeStreamResponse> {
+    private final RangeResponse whole;
+    private final Runnable permitted;
+    private int sent;
+    private boolean isDone;
+
+    SortedChunks(RangeResponse whole, Runnable permitted) {
+      this.whole = whole;
+      this.permitted = permitted;
+    }
+
+    @Override
+    public List<RangeStreamResponse> next() {
+      if (isDone) {
+        return List.of();
+      }
+      permitted.run();
+      int first = sent;
+      long room = chunkBytes();
+      while (sent < whole.getKvsCount()) {
+        room -=
+            CodedOutputStream.computeMessageSize(
+                RangeResponse.KVS_FIELD_NUMBER, whole.getKvs(sent));
+        if (room < 0 && sent > first) {
+          break;
+        }
+        sent++;
+      }
+      isDone = sent == whole.getKvsCount();
+      var chunk = isDone ? whole.toBuilder().clearKvs() : RangeResponse.newBuilder();
+      chunk.addAllKvs(whole.getKvsList().subList(first, sent));
+      return List.of(RangeStreamResponse.newBuilder().setRangeResponse(chunk).build());
+    }
+
+    @Override
+    public void close() {
+      ended.complete(null);
+    }
   }
 
   private final class Chunks implements Pump.Source<RangeStreamResponse> {
@@ -146,7 +234,7 @@ final class RangeStream implements RequestListener<RangeRequest> {
       permitted.run();
       int maxKeys = begun ? Integer.MAX_VALUE : FIRST_CHUNK_KEYS;
       begun = true;
-      var page = pages.next(maxKeys, member.limits().maxRequestBytes());
+      var page = pages.next(maxKeys, chunkBytes());
       if (page.hasHeader()) {
         page.setHeader(headers.at(page.getHeader().getRevision()));
       }

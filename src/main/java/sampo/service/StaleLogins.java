@@ -15,7 +15,7 @@ import sampo.etcd.etcdserverpb.AuthenticateResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.service.request.Permissions;
 import sampo.state.auth.StaleTokens;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// The logins that allow a stale check of their password (`allow_stale`), so that operators can
 /// diagnose and back up a member that has no leader. Thread-safe.

@@ -8,7 +8,7 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
-import sampo.insight.Trace;
+import sampo.monitoring.insight.Trace;
 import sampo.service.request.Caller;
 import sampo.service.request.Headers;
 import sampo.service.request.MemberContext;
@@ -18,7 +18,7 @@ import sampo.service.request.ResponseStream;
 import sampo.state.watch.Hub;
 import sampo.state.watch.ResponseSink;
 import sampo.state.watch.WatchStream;
-import sampo.threads.Worker;
+import sampo.util.threads.Worker;
 
 /// etcd's Watch service (https://etcd.io/docs/latest/learning/api/#watch-api) without a transport.
 ///

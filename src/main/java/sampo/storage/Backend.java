@@ -1,6 +1,7 @@
 package sampo.storage;
 
 import com.google.protobuf.MessageLite;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,10 @@ public interface Backend extends AutoCloseable {
   /// Sets the receiver of all later failures. It is called on the thread of the failed call, before
   /// that call raises its exception. After a failure no answer of this backend can be relied on.
   default void onFailure(Consumer<BackendException> listener) {}
+
+  /// Sets the receiver of stalls. It gets true once a write has taken the time `after`, and false
+  /// when that write has ended. It is called on any thread, and must not block.
+  default void onStall(Duration after, Consumer<Boolean> listener) {}
 
   /// Reports that rows are readable but cannot be what was written.
   ///

@@ -1,5 +1,6 @@
 package sampo.storage;
 
+import java.io.IOException;
 import java.nio.file.Path;
 
 /// The files of the store cannot be opened, read or written, or are damaged. The message is one
@@ -28,7 +29,22 @@ public final class BackendException extends RuntimeException {
 
   /// The failure of LevelDB or of the operating system at some files.
   static BackendException of(Path files, Exception cause) {
-    return new BackendException(IoFailure.explain(files, cause), cause);
+    Exception known = IoFailure.of(cause) == IoFailure.OTHER ? examined(files, cause) : cause;
+    return new BackendException(IoFailure.explain(files, known), known);
+  }
+
+  /// The native library reports a read beyond the end of a table like a failure of the operating
+  /// system. The checksums of the table decide.
+  private static Exception examined(Path files, Exception cause) {
+    Path table = IoFailure.tableIn(cause).map(files::resolve).orElse(null);
+    try {
+      return table == null || LevelDbCheck.hasIntactBlocks(table)
+          ? cause
+          : new CorruptFile(table, "is corrupt: it is incomplete, or fails a checksum");
+    } catch (IOException | InternalError unreadable) {
+      cause.addSuppressed(unreadable);
+      return cause;
+    }
   }
 
   /// The kind of failure.

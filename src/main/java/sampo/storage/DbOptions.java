@@ -35,6 +35,11 @@ final class DbOptions {
         .writeBufferSize(WRITE_BUFFER_BYTES);
   }
 
+  /// The maximum number of open tables that some options allow.
+  static int openTables(Options options) {
+    return options.maxOpenFiles() - OTHER_FILES;
+  }
+
   /// The options for a volume of a [RecordLog]. All its rows fit into the memory of LevelDB, so
   /// that it writes no tables while the volume grows.
   static Options ofVolume(long volumeBytes) {

@@ -9,11 +9,14 @@ import java.nio.file.NotDirectoryException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
-/// Why files cannot be used. Java and LevelDB report most causes only as a text of the operating
-/// system, and an operator needs the cause and what to do.
+/// Why files cannot be used. Java and LevelDB report most causes only as a text, and an operator
+/// needs the cause and what to do. This is the only class that reads such texts.
 ///
-/// The order matters: texts about damage are the least specific.
+/// [#DAMAGED] makes a member replace its files, so it needs proof: a failed checksum, a missing
+/// file of a database, or LevelDB's status for corruption. An unknown text is [#OTHER].
 public enum IoFailure {
   NO_SPACE(
       "the disk of %s is full: free some space and start the member again",
@@ -33,19 +36,21 @@ public enum IoFailure {
       "%s is in use by another process: stop it, or give another --data-dir",
       "resource temporarily unavailable", "already held by process", "unable to acquire lock"),
   NOT_A_FOLDER("%s is not a directory: give another --data-dir", "not a directory"),
-  DAMAGED(
-      "%s is damaged",
-      "corrupt",
-      "checksum",
-      "manifest",
-      "descriptor",
-      "current file",
-      "table",
-      "no such file",
-      "does not exist",
-      // LevelDB has found a place outside of a file in its index.
-      "invalid argument"),
+  DAMAGED("%s is damaged"),
   OTHER("%s cannot be used");
+
+  /// The native library passes the type of a status as the beginning of its text. It has the status
+  /// "Invalid argument" for a table without a valid end.
+  private static final Pattern CORRUPTION =
+      Pattern.compile(
+          "Corruption: .*|Invalid argument: (not an sstable .*|file is too short to be an sstable)",
+          Pattern.DOTALL);
+
+  /// A table or a manifest that does not exist, in the words of either library.
+  private static final Pattern MISSING =
+      Pattern.compile(".*/(\\d+\\.sst|MANIFEST-\\d+)(: | \\()No such file or directory\\)?");
+
+  private static final Pattern TABLE = Pattern.compile("/(\\d+\\.sst): ");
 
   private final String words;
 
@@ -57,9 +62,9 @@ public enum IoFailure {
     this.signs = List.of(signs);
   }
 
-  /// The trouble that an exception, or one of its causes, reports.
+  /// The trouble that an exception, or one of its causes, reports. The innermost one knows best.
   public static IoFailure of(Throwable failure) {
-    return causes(failure).stream()
+    return causes(failure).reversed().stream()
         .map(IoFailure::ofOne)
         .filter(trouble -> trouble != OTHER)
         .findFirst()
@@ -71,19 +76,29 @@ public enum IoFailure {
       case AccessDeniedException _ -> NOT_PERMITTED;
       case NotDirectoryException _, FileAlreadyExistsException _ -> NOT_A_FOLDER;
       case OverlappingFileLockException _ -> IN_USE;
-      case NoSuchFileException _ -> DAMAGED;
+      case CorruptFile _ -> DAMAGED;
+      case BackendException known -> known.trouble();
       case FileSystemException other -> ofText(String.valueOf(other.getReason()));
       default -> ofText(String.valueOf(cause.getMessage()));
     };
   }
 
-  private static IoFailure ofText(String text) {
+  private static IoFailure ofText(String message) {
+    String text = SystemError.inEnglish(message);
+    if (CORRUPTION.matcher(text).matches() || MISSING.matcher(text).matches()) {
+      return DAMAGED;
+    }
     // Paths are left out: the name of a file such as LOCK says nothing about the cause.
     String lower = text.replaceAll("(^|\\s)(/[^/:\\s]+)+", " ").toLowerCase(Locale.ROOT);
     return List.of(values()).stream()
         .filter(trouble -> trouble.signs.stream().anyMatch(lower::contains))
         .findFirst()
         .orElse(OTHER);
+  }
+
+  /// The name of the table that the native library has failed to read, if its text has one.
+  static Optional<String> tableIn(Throwable failure) {
+    return TABLE.matcher(text(failure)).results().map(found -> found.group(1)).findFirst();
   }
 
   private static List<Throwable> causes(Throwable failure) {
@@ -98,7 +113,10 @@ public enum IoFailure {
   ///
   /// @param place the path of the files, or a name for them
   public static String explain(Object place, Throwable failure) {
-    return "%s: %s".formatted(of(failure).words.formatted(place), text(failure));
+    IoFailure trouble = of(failure);
+    boolean isMissing = trouble == OTHER && failure instanceof NoSuchFileException;
+    String words = trouble.words + (isMissing ? ", because a file does not exist" : "");
+    return "%s: %s".formatted(words.formatted(place), text(failure));
   }
 
   /// The first line of what the library or the operating system has said.

@@ -10,8 +10,13 @@ import org.iq80.leveldb.impl.DbImpl;
 import org.iq80.leveldb.util.Slices;
 
 /// Opens a database with the Java implementation of LevelDB, for platforms without the native
-/// library. It is slower. Each implementation opens the files of the other ([TableSizes]).
+/// library. It is slower. Each implementation opens the files of the other ([Preflight]).
 public final class JavaLevelDb {
+
+  static {
+    // Writes through memory maps fail with an `Error` on a full disk.
+    System.setProperty("leveldb.mmap", "false");
+  }
 
   private JavaLevelDb() {}
 
@@ -27,25 +32,12 @@ public final class JavaLevelDb {
   /// @param openTables the maximum number of open tables, each of which needs a descriptor
   public static Backend open(Path directory, int openTables) {
     return LevelDb.open(
-        (files, options) -> withLimit(openFiles(files, options), files, openTables),
-        directory,
-        DbOptions.of(openTables),
-        JavaLevelDb::compact);
+        JavaLevelDb::openFiles, directory, DbOptions.of(openTables), JavaLevelDb::compact);
   }
 
-  private static DbImpl openFiles(File directory, Options options) throws IOException {
-    TableSizes.distrust(directory);
-    return new DbImpl(options, directory);
-  }
-
-  private static DB withLimit(DbImpl db, File directory, int openTables) throws IOException {
-    try {
-      OpenTables.install(db, directory, openTables);
-      return db;
-    } catch (IOException | RuntimeException failed) {
-      db.close();
-      throw failed;
-    }
+  private static DB openFiles(File directory, Options options) throws IOException {
+    Preflight.forJava(directory.toPath());
+    return GuardedDb.open(directory, options);
   }
 
   /// Opens or creates the database of a volume of a [RecordLog].

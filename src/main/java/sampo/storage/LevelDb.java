@@ -6,6 +6,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.fusesource.leveldbjni.internal.JniDB;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBException;
 import org.iq80.leveldb.DBIterator;
@@ -35,6 +37,10 @@ final class LevelDb implements Backend {
   /// file at that very moment, so after this many failures the file is really missing.
   private static final int MAX_ATTEMPTS = 10;
 
+  /// On macOS a sync of the native library leaves the data in the cache of the drive. That of Java
+  /// empties the cache.
+  private static final boolean IS_MAC = System.getProperty("os.name", "").startsWith("Mac");
+
   /// Opens or creates a database with one of the implementations.
   interface Factory {
     DB open(File directory, Options options) throws IOException;
@@ -50,10 +56,16 @@ final class LevelDb implements Backend {
   private final DB db;
   private final Compactor compactor;
   private final UnsyncedLogs logs;
+  private final @Nullable ManifestGuard guard;
+  private final WriteStalls stalls = new WriteStalls();
   private final StampedLock closing = new StampedLock();
   private final Set<DbCursor> cursors = ConcurrentHashMap.newKeySet();
   private volatile Consumer<BackendException> failures = _ -> {};
   private boolean closed;
+
+  /// The failure of a write. The log may then end with a part of a record, or lack bytes that a
+  /// later sync does not write again, so no write may follow.
+  private @Nullable BackendException writeFailure;
 
   /// Whether the last write was not synced.
   private boolean hasUnsynced;
@@ -63,6 +75,11 @@ final class LevelDb implements Backend {
   private long writtenBytes;
 
   LevelDb(Path directory, DB db, Compactor compactor) {
+    this(directory, db, compactor, null);
+  }
+
+  private LevelDb(Path directory, DB db, Compactor compactor, @Nullable ManifestGuard guard) {
+    this.guard = guard;
     this.directory = directory;
     this.db = db;
     this.compactor = compactor;
@@ -75,15 +92,17 @@ final class LevelDb implements Backend {
     }
     try {
       Directories.create(directory);
+      Preflight.requireReadableLogs(directory);
       DB db = factory.open(directory.toFile(), options);
       try {
         // LevelDB has created a new log, and does not sync its entry.
         Directories.sync(directory);
+        var guard = db instanceof JniDB ? ManifestGuard.of(directory) : null;
+        return new LevelDb(directory, db, compactor, guard);
       } catch (IOException e) {
         db.close();
         throw e;
       }
-      return new LevelDb(directory, db, compactor);
     } catch (IOException | RuntimeException e) {
       throw BackendException.of(directory, e);
     }
@@ -101,6 +120,11 @@ final class LevelDb implements Backend {
   @Override
   public void onFailure(Consumer<BackendException> listener) {
     failures = listener;
+  }
+
+  @Override
+  public void onStall(Duration after, Consumer<Boolean> listener) {
+    stalls.report(after, listener);
   }
 
   @Override
@@ -157,26 +181,44 @@ final class LevelDb implements Backend {
 
   @Override
   public void write(Rows rows, boolean sync) {
+    if (writeFailure != null) {
+      throw writeFailure;
+    }
     long stamp = enter();
     try (WriteBatch batch = db.createWriteBatch()) {
       var sink = new BatchSink(batch);
       rows.into(sink);
-      writtenBytes += sink.bytes;
-      var options = new WriteOptions().sync(sync);
-      if (sink.bytes < PrefilledPages.UNIT_BYTES) {
-        db.write(batch, options);
-      } else {
-        PrefilledPages.during(sync ? writtenBytes : Long.MAX_VALUE, () -> db.write(batch, options));
-      }
-      if (sync && hasUnsynced) {
-        // LevelDB in Java ignores a write without changes.
-        logs.sync(sink.bytes > 0);
-      }
-      hasUnsynced = !sync;
+      write(batch, sink.bytes, sync);
     } catch (IOException | DBException e) {
       throw failed(e);
     } finally {
       closing.unlockRead(stamp);
+    }
+  }
+
+  private void write(WriteBatch batch, long bytes, boolean sync) {
+    writtenBytes += bytes;
+    var options = new WriteOptions().sync(sync);
+    stalls.begin();
+    try {
+      if (guard != null) {
+        guard.check();
+      }
+      if (bytes < PrefilledPages.UNIT_BYTES) {
+        db.write(batch, options);
+      } else {
+        PrefilledPages.during(sync ? writtenBytes : Long.MAX_VALUE, () -> db.write(batch, options));
+      }
+      if (sync && (hasUnsynced || (IS_MAC && db instanceof JniDB))) {
+        // LevelDB in Java ignores a write without changes.
+        logs.sync(bytes > 0);
+      }
+      hasUnsynced = !sync;
+    } catch (IOException | RuntimeException e) {
+      writeFailure = failed(e);
+      throw writeFailure;
+    } finally {
+      stalls.end();
     }
   }
 
@@ -215,13 +257,22 @@ final class LevelDb implements Backend {
   @Override
   public void scan(byte[] from, Visitor visitor) {
     long stamp = enter();
-    try (DBIterator rows = db.iterator(SCAN)) {
+    try (DBIterator rows = iterator()) {
       seek(rows, from);
       boolean unused = visit(rows, visitor);
     } catch (IOException e) {
       throw failed(e);
     } finally {
       closing.unlockRead(stamp);
+    }
+  }
+
+  /// LevelDB in Java opens tables for an iterator.
+  private DBIterator iterator() {
+    try {
+      return db.iterator(SCAN);
+    } catch (RuntimeException e) {
+      throw failed(e);
     }
   }
 
@@ -257,7 +308,7 @@ final class LevelDb implements Backend {
   public Cursor cursor() {
     long stamp = enter();
     try {
-      var cursor = new DbCursor(db.iterator(SCAN));
+      var cursor = new DbCursor(iterator());
       cursors.add(cursor);
       return cursor;
     } finally {
@@ -270,7 +321,7 @@ final class LevelDb implements Backend {
     long stamp = enter();
     try {
       compactor.compact(db, from, to);
-    } catch (DBException e) {
+    } catch (RuntimeException e) {
       throw failed(e);
     } finally {
       closing.unlockRead(stamp);
@@ -347,7 +398,9 @@ final class LevelDb implements Backend {
       if (!closed) {
         closed = true;
         cursors.forEach(DbCursor::release);
-        db.close();
+        try (guard) {
+          db.close();
+        }
       }
     } catch (IOException e) {
       throw failed(e);

@@ -42,10 +42,19 @@ public final class LevelDbCheck {
 
   /// Whether a table is complete, and all its checksums are right.
   public static boolean isIntactTable(Path path) throws IOException {
+    return isIntactTable(path, true);
+  }
+
+  /// Whether a table is as LevelDB has written it, whatever its rows were before.
+  static boolean hasIntactBlocks(Path path) throws IOException {
+    return isIntactTable(path, false);
+  }
+
+  private static boolean isIntactTable(Path path, boolean withRows) throws IOException {
     try (FileChannel file = FileChannel.open(path);
         Arena arena = Arena.ofConfined()) {
       var bytes = file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), arena);
-      return new LevelDbCheck(bytes.asByteBuffer()).isIntact();
+      return new LevelDbCheck(bytes.asByteBuffer()).isIntact(withRows);
     } catch (IndexOutOfBoundsException
         | BufferUnderflowException
         | IllegalArgumentException malformed) {
@@ -60,11 +69,12 @@ public final class LevelDbCheck {
     }
   }
 
-  private boolean isIntact() {
+  private boolean isIntact(boolean withRows) {
+    Entries rows = withRows ? this::isIntactRow : (_, _, _) -> true;
     ByteBuffer footer = table.slice(table.limit() - FOOTER_BYTES, FOOTER_BYTES);
     return table.getLong(table.limit() - Long.BYTES) == MAGIC
         && isIntactBlock(footer, (_, _, _) -> true)
-        && isIntactBlock(footer, (_, _, handle) -> isIntactBlock(handle, this::isIntactRow));
+        && isIntactBlock(footer, (_, _, handle) -> isIntactBlock(handle, rows));
   }
 
   /// @param handle has the position and the size of the block next

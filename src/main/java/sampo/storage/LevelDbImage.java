@@ -8,16 +8,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import org.iq80.leveldb.impl.FileChannelLogWriter;
-import org.iq80.leveldb.impl.FileMetaData;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.iq80.leveldb.impl.Filename;
-import org.iq80.leveldb.impl.VersionEdit;
-import org.iq80.leveldb.util.Slices;
 
 /// A consistent set of the files of an open LevelDB database, as hard links in another directory.
 ///
@@ -34,23 +32,18 @@ import org.iq80.leveldb.util.Slices;
 /// Only one thread at a time may use it.
 public final class LevelDbImage {
 
-  /// An attempt fails only if a compaction ends at that very moment.
-  private static final int MAX_ATTEMPTS = 100;
+  /// An attempt fails only while a compaction ends. On a busy machine its thread can be suspended
+  /// in the middle of a record, so the attempts have pauses, and last for seconds in all.
+  private static final int MAX_ATTEMPTS = 5000;
+
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final Path database;
   private final Path links;
   private final String manifest;
   private final Set<String> linked = new HashSet<>();
 
-  private record Table(int level, FileMetaData file) {}
-
-  /// The tables by their numbers, according to the records up to [#manifestBytes].
-  private final Map<Long, Table> tables = new TreeMap<>();
-
-  private long manifestBytes;
-  private long oldestLog;
-  private long lastSequence;
-  private long nextNumber;
+  private final Manifest content = new Manifest();
 
   /// The length of each log of the image, by its number.
   private final NavigableMap<Long, Long> logs = new TreeMap<>();
@@ -71,15 +64,21 @@ public final class LevelDbImage {
 
   /// Links all files that the current rows need. No write may run meanwhile.
   public void take() throws IOException {
+    take(() -> LockSupport.parkNanos(PAUSE_NANOS));
+  }
+
+  /// @param pause runs after each attempt that has failed
+  void take(Runnable pause) throws IOException {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       if (readManifest() && linkTables()) {
         linkLogs();
-        long log = oldestLog;
+        long log = content.oldestLog();
         // A compaction that has ended since may have added tables.
-        if (logs.containsKey(log) && readManifest() && oldestLog == log && linkTables()) {
+        if (logs.containsKey(log) && readManifest() && content.oldestLog() == log && linkTables()) {
           return;
         }
       }
+      pause.run();
     }
     throw new IOException("the files in " + database + " are not those that its manifest names");
   }
@@ -92,55 +91,29 @@ public final class LevelDbImage {
   /// @return the name and the length of each file. A log may be longer; the rest does not count
   public Map<String, Long> finish() throws IOException {
     var files = new LinkedHashMap<String, Long>();
-    var edit = new VersionEdit();
-    for (Table table : tables.values()) {
-      FileMetaData file = table.file();
-      String name = Filename.tableFileName(file.getNumber());
+    for (long table : List.copyOf(content.tables().keySet())) {
+      String name = Filename.tableFileName(table);
       long size = Files.size(links.resolve(name));
       files.put(name, size);
-      edit.addFile(table.level(), file.getNumber(), size, file.getSmallest(), file.getLargest());
+      content.resize(table, size);
     }
     logs.forEach((number, length) -> files.put(Filename.logFileName(number), length));
-    long number = Math.max(nextNumber, logs.lastKey() + 1);
-    edit.setComparatorName("leveldb.BytewiseComparator");
-    edit.setLogNumber(oldestLog);
-    edit.setPreviousLogNumber(0);
-    edit.setLastSequenceNumber(lastSequence);
-    edit.setNextFileNumber(number + 1);
+    long number = Math.max(content.nextNumber(), logs.lastKey() + 1);
     Path own = Files.createFile(links.resolve(Filename.descriptorFileName(number)));
-    var writer = new FileChannelLogWriter(own.toFile(), number);
-    try {
-      writer.addRecord(edit.encode(), false);
-    } finally {
-      writer.close();
-    }
+    content.write(own, number);
     files.put(Filename.descriptorFileName(number), Files.size(own));
     return files;
   }
 
   /// @return false if the manifest has bytes after its last whole record
   private boolean readManifest() throws IOException {
-    try (FileChannel file = FileChannel.open(database.resolve(manifest))) {
-      var records = new LogFile(file);
-      manifestBytes = records.read(manifestBytes, this::apply);
-      return records.length() == manifestBytes;
-    }
-  }
-
-  private void apply(byte[] record) {
-    var edit = new VersionEdit(Slices.wrappedBuffer(record));
-    edit.getDeletedFiles().values().forEach(tables::remove);
-    edit.getNewFiles()
-        .forEach((level, file) -> tables.put(file.getNumber(), new Table(level, file)));
-    oldestLog = Objects.requireNonNullElse(edit.getLogNumber(), oldestLog);
-    lastSequence = Objects.requireNonNullElse(edit.getLastSequenceNumber(), lastSequence);
-    nextNumber = Objects.requireNonNullElse(edit.getNextFileNumber(), nextNumber);
+    return content.read(database.resolve(manifest));
   }
 
   /// @return false if a table is missing
   private boolean linkTables() throws IOException {
     boolean complete = true;
-    for (long number : tables.keySet()) {
+    for (long number : content.tables().keySet()) {
       complete &= link(Filename.tableFileName(number));
     }
     return complete;
@@ -152,7 +125,7 @@ public final class LevelDbImage {
       for (Path log : all) {
         String name = log.getFileName().toString();
         long number = Filename.parseFileName(log.toFile()).getFileNumber();
-        if (number >= oldestLog && link(name)) {
+        if (number >= content.oldestLog() && link(name)) {
           try (FileChannel file = FileChannel.open(links.resolve(name))) {
             logs.put(number, new LogFile(file).length());
           }

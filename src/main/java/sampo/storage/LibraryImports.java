@@ -21,8 +21,8 @@ import java.util.List;
 /// Replaces functions that a loaded native library calls by methods in Java.
 ///
 /// The library calls a function through an entry in its table of imported functions. This class
-/// finds the entry in the ELF file and replaces the address in it. It is for Linux on x86-64, the
-/// only platform of Linux with a native library of LevelDB.
+/// finds the entry in the ELF file and replaces the address in it. It is for Linux on x86-64 and
+/// ARM64, whose tables have the same layout.
 ///
 /// An application may bring another build of the library. So an entry is written only if Linux says
 /// that it is in writable memory of this file; a hardened build protects its table.

@@ -61,6 +61,22 @@ final class LogFile {
     return end;
   }
 
+  /// Whether no fragment was begun after a position. It reads only one block.
+  ///
+  /// @param end a result of [#read]
+  boolean endsAt(long end) throws IOException {
+    int at = (int) (end % BLOCK_BYTES);
+    boolean fits = at <= BLOCK_BYTES - HEADER_BYTES;
+    var _ = load(end - at + (fits ? 0 : BLOCK_BYTES));
+    int header = fits ? at : 0;
+    for (int i = header; i < Math.min(header + HEADER_BYTES, block.limit()); i++) {
+      if (block.get(i) != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// The length without the zeros after the last fragment. It reads only the end of the file.
   long length() throws IOException {
     long size = file.size();

@@ -8,7 +8,7 @@ import org.iq80.leveldb.DB;
 import org.iq80.leveldb.Options;
 
 /// Opens a database with the native library of LevelDB (JNI). It is faster than [JavaLevelDb] and
-/// is available for Linux, macOS and Windows on x86.
+/// is available for Linux and macOS on x86 and ARM64, and for Windows on x86.
 public final class NativeLevelDb {
 
   private NativeLevelDb() {}
@@ -29,8 +29,33 @@ public final class NativeLevelDb {
   }
 
   private static DB openFiles(File directory, Options options) throws IOException {
-    TableSizes.correct(directory);
-    return JniDBFactory.factory.open(directory, options);
+    Path files = directory.toPath();
+    if (!Preflight.isOfNativeLibrary(files)) {
+      var _ = prepares(files);
+    }
+    try {
+      return JniDBFactory.factory.open(directory, options);
+    } catch (IOException failed) {
+      // The check takes time, and its lock would release one that this process holds.
+      IoFailure verdict = IoFailure.of(failed);
+      boolean isPrepared =
+          verdict == IoFailure.DAMAGED
+              ? prepares(files)
+              : verdict == IoFailure.OTHER && Preflight.forNativeLibrary(files);
+      if (!isPrepared) {
+        throw failed;
+      }
+      return JniDBFactory.factory.open(directory, options);
+    }
+  }
+
+  /// Whether [Preflight] changes anything. Corruption is left to the library to report.
+  private static boolean prepares(Path files) throws IOException {
+    try {
+      return Preflight.forNativeLibrary(files);
+    } catch (CorruptFile _) {
+      return false;
+    }
   }
 
   /// Opens or creates the database of a volume of a [RecordLog].

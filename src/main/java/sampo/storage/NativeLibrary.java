@@ -1,11 +1,13 @@
 package sampo.storage;
 
+import com.google.common.hash.Hashing;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
 import org.fusesource.hawtjni.runtime.Library;
 import org.fusesource.leveldbjni.JniDBFactory;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// By itself, LevelDB's Java part would write a new copy into the temporary folder at each start,
 /// and a member that is killed would leave it there.
+///
+/// The jar of LevelDB JNI has builds for x86 only. Those for ARM64 are in Sampo's own jar, under
+/// other names, so that they work beside whatever LevelDB JNI an application has (see
+/// modules/server/pom.xml).
 public final class NativeLibrary {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
@@ -23,8 +29,12 @@ public final class NativeLibrary {
   /// Where LevelDB's Java part looks for the library first.
   private static final String FOLDER = "library.leveldbjni.path";
 
-  /// Whether LevelDB in Java writes through memory maps, which fail with an `Error` on a full disk.
-  private static final String JAVA_MAPS = "leveldb.mmap";
+  /// The SHA-256 of the builds for ARM64 that were examined, by operating system. Others have built
+  /// them, so no other content is loaded.
+  static final Map<String, String> ARM64 =
+      Map.of(
+          "linux", "147950fea5a1dd619012bc654f50ed9df206fe012afad64def8075c33a567a40",
+          "osx", "91eca32693e64f83cc049587e1ecc9dfe1d6e57d6284605fb1164eb82e46d340");
 
   /// Whether the library can be used; null before the first attempt to load it.
   @SuppressWarnings("NonFinalStaticField") // set once; a library cannot be unloaded
@@ -56,24 +66,39 @@ public final class NativeLibrary {
           "the native library of LevelDB cannot be used here, so LevelDB in Java is, which is"
               + " slower: {}",
           why.getMessage());
-      System.setProperty(JAVA_MAPS, "false");
       return false;
     }
   }
 
   /// Writes the library from the jar, unless the file has the same content.
   private static void unpack(Library library, Path file) throws IOException {
-    String name = library.getPlatformSpecifcResourcePath();
-    try (InputStream in = JniDBFactory.class.getClassLoader().getResourceAsStream(name)) {
+    byte[] content =
+        System.getProperty("os.arch", "").equals("aarch64")
+            ? forArm64(Library.getOperatingSystem())
+            : resource(JniDBFactory.class, library.getPlatformSpecifcResourcePath());
+    if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
+      Files.createDirectories(file.toAbsolutePath().getParent());
+      Files.deleteIfExists(file);
+      Files.write(file, content);
+    }
+  }
+
+  /// The build for an operating system on ARM64.
+  static byte[] forArm64(String system) throws IOException {
+    String name = "sampo/storage/" + system + "-arm64/libleveldbjni.";
+    byte[] content = resource(NativeLibrary.class, name + (system.equals("osx") ? "jnilib" : "so"));
+    if (!Hashing.sha256().hashBytes(content).toString().equals(ARM64.get(system))) {
+      throw new IOException("the build for ARM64 in the jar is not the expected one");
+    }
+    return content;
+  }
+
+  private static byte[] resource(Class<?> owner, String name) throws IOException {
+    try (InputStream in = owner.getResourceAsStream("/" + name)) {
       if (in == null) {
         throw new FileNotFoundException("there is none for this platform (" + name + ")");
       }
-      byte[] content = in.readAllBytes();
-      if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
-        Files.createDirectories(file.toAbsolutePath().getParent());
-        Files.deleteIfExists(file);
-        Files.write(file, content);
-      }
+      return in.readAllBytes();
     }
   }
 
@@ -83,6 +108,7 @@ public final class NativeLibrary {
     if (Library.getOperatingSystem().equals("linux")) {
       var imports = new LibraryImports(file);
       AllocatedFiles.install(imports);
+      ManifestGuard.install(imports);
       var _ = BlockChecksum.install(imports);
     }
   }

@@ -6,9 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -158,7 +161,18 @@ public final class RecordLog implements AutoCloseable {
 
   /// The folders of the volumes in `directory`, in the order of their records.
   public static List<Path> volumes(Path directory) throws IOException {
-    return folders(directory).stream().filter(folder -> !isDeleted(folder)).sorted().toList();
+    return folders(directory).stream()
+        .filter(folder -> !isDeleted(folder))
+        .sorted(Comparator.comparing(folder -> inAsciiDigits(folder.getFileName().toString())))
+        .toList();
+  }
+
+  /// The name of an older volume may have the digits of a locale such as ar_EG.
+  static String inAsciiDigits(String name) {
+    return name.chars()
+        .map(one -> Character.isDigit(one) ? '0' + Character.digit(one, 10) : one)
+        .mapToObj(Character::toString)
+        .collect(Collectors.joining());
   }
 
   private static boolean isDeleted(Path folder) {
@@ -168,7 +182,7 @@ public final class RecordLog implements AutoCloseable {
   /// Whether LevelDB would begin a volume anew although it had records. A volume whose creation was
   /// interrupted had none.
   public static boolean hasLostRoot(Path volume) throws IOException {
-    if (Files.exists(volume.resolve(ROOT)) || !Files.exists(volume)) {
+    if (!Files.notExists(volume.resolve(ROOT)) || Files.notExists(volume)) {
       return false;
     }
     try (Stream<Path> files = Files.list(volume)) {
@@ -230,7 +244,7 @@ public final class RecordLog implements AutoCloseable {
 
   /// Creates a volume, and makes its files durable before anything is written to them.
   private Volume create(long first) throws IOException {
-    var volume = new Volume(directory.resolve("%019d".formatted(first)));
+    var volume = new Volume(directory.resolve(String.format(Locale.ROOT, "%019d", first)));
     var _ = volume.open();
     volumes.put(first, volume);
     return volume;

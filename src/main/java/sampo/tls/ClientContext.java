@@ -3,15 +3,16 @@ package sampo.tls;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/// TLS for a client, from files that are read once.
+/// TLS for a client, from files. A renewed certificate or CA applies to the next connection.
 ///
 /// @param keys the client's certificate with its key; empty for none
 /// @param trust the CAs of the servers
@@ -30,23 +31,40 @@ public record ClientContext(List<KeyManager> keys, TrustManager trust) {
     if ((certificate == null) != (key == null)) {
       throw new InvalidTls("--cert and --key must both be given");
     }
-    var paths = Stream.of(trusted, certificate, key).filter(Objects::nonNull).toList();
-    var read = Contexts.FileContents.of(paths);
     try {
-      TrustManager trust = new InsecureTrust();
-      if (!skipsVerification) {
-        var names = new AllowedNames(List.of(), List.of());
-        var cas = trusted == null ? null : read.pem(trusted).certificates();
-        trust = Trust.in(cas, List.of(), names);
+      if (skipsVerification) {
+        CertificateParser.useInHandshakes();
       }
+      TrustManager trust = skipsVerification ? new InsecureTrust() : trust(trusted);
       List<KeyManager> keys =
-          certificate == null || key == null
-              ? List.of()
-              : List.of(read.credentials(certificate, key).keyManagers());
+          certificate == null || key == null ? List.of() : List.of(keys(certificate, key));
       return new ClientContext(keys, trust);
     } catch (GeneralSecurityException unusable) {
       throw new InvalidTls(String.valueOf(unusable.getMessage()));
     }
+  }
+
+  private static Trust trust(@Nullable Path file) throws GeneralSecurityException {
+    var cas =
+        new Reloaded<>(
+            Stream.ofNullable(file).toList(),
+            read -> TrustedCas.of(file == null ? null : certificates(file, read)));
+    return new Trust(cas, List.of(), new AllowedNames(List.of(), List.of()));
+  }
+
+  private static List<X509Certificate> certificates(Path file, Contexts.FileContents read) {
+    var certificates = read.pem(file).certificates();
+    if (certificates.isEmpty()) {
+      throw new InvalidTls(file + " holds no certificate");
+    }
+    return certificates;
+  }
+
+  private static KeyManager keys(Path certificate, Path key) throws GeneralSecurityException {
+    return new ClientKeys(
+        new Reloaded<>(
+            List.of(certificate, key),
+            read -> (X509ExtendedKeyManager) read.credentials(certificate, key).keyManagers()[0]));
   }
 
   /// The common name in a certificate; empty if it has none.

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509CRL;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param server for connections that others open to this member
 /// @param client for connections that this member opens
-/// @param expiry when the server's certificate expires
+/// @param expiry when the server's certificate or its trusted CA expires
 /// @param fingerprints those of the secrets in the order of their lines; empty for certificates
 record Contexts(SSLContext server, SSLContext client, Instant expiry, List<String> fingerprints) {
 
@@ -81,29 +81,34 @@ record Contexts(SSLContext server, SSLContext client, Instant expiry, List<Strin
       ofClient = read.credentials(files.clientCertificate(), files.clientKey());
     }
     try {
+      var cas = skipsVerification ? null : cas(files.trusted(), read);
       TrustManager trust =
-          skipsVerification
+          cas == null
               ? new InsecureTrust()
-              : trust(files.trusted(), files.revoked(), read, names);
-      return new Contexts(
-          context(ofServer, trust), context(ofClient, trust), ofServer.expiry(), List.of());
+              : new Trust(() -> cas, crls(files.revoked(), read), names);
+      Instant ofCas = cas == null ? Instant.MAX : cas.expiry(ofServer.chain());
+      Instant expiry = ofCas.isBefore(ofServer.expiry()) ? ofCas : ofServer.expiry();
+      return new Contexts(context(ofServer, trust), context(ofClient, trust), expiry, List.of());
     } catch (GeneralSecurityException unusable) {
       throw new InvalidTls("%s: %s".formatted(files.certificate(), unusable.getMessage()));
     }
   }
 
-  private static Trust trust(
-      @Nullable Path trusted, @Nullable Path revoked, FileContents read, AllowedNames names)
+  private static TrustedCas cas(@Nullable Path trusted, FileContents read)
       throws GeneralSecurityException {
     var cas = trusted == null ? null : read.pem(trusted).certificates();
     if (cas != null && cas.isEmpty()) {
       throw new InvalidTls(trusted + " holds no certificate");
     }
+    return TrustedCas.of(cas);
+  }
+
+  private static List<X509CRL> crls(@Nullable Path revoked, FileContents read) {
     var crls = revoked == null ? null : read.pem(revoked).crls();
     if (crls != null && crls.isEmpty()) {
       throw new InvalidTls(revoked + " holds no list of revoked certificates");
     }
-    return Trust.in(cas, crls == null ? new ArrayList<>() : crls, names);
+    return crls == null ? List.of() : crls;
   }
 
   private static SSLContext context(Credentials credentials, TrustManager trust)

@@ -19,8 +19,8 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.threads.Threads;
-import sampo.threads.Worker;
+import sampo.util.threads.Threads;
+import sampo.util.threads.Worker;
 
 /// TLS for one side of a member: its clients or its peers. Certificate, key, CAs and revocation
 /// lists are reloaded when their files change, and apply to every connection that is opened after
@@ -235,7 +235,7 @@ public final class LiveTls implements AutoCloseable {
     return settings.source() instanceof CertificateSource.Secret;
   }
 
-  /// Time until the server's certificate expires; negative after that.
+  /// Time until the server's certificate or its CA expires; negative after that.
   public double secondsToExpiry() {
     return Duration.between(clock.instant(), contexts.expiry()).toMillis() / 1e3;
   }

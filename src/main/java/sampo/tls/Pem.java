@@ -19,12 +19,13 @@ import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.cert.X509CRLHolder;
-import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
-import sampo.text.TextDecoder;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemObjectParser;
+import sampo.util.text.TextDecoder;
 
 /// The contents of a PEM file, in their order. Text between the blocks is ignored. A file with a
 /// list of revoked certificates may also be in DER, which etcd requires.
@@ -38,7 +39,7 @@ record Pem(List<X509Certificate> certificates, List<PrivateKey> keys, List<X509C
   /// @throws InvalidTls if a block is malformed, or a key is encrypted or of an unsupported type
   static Pem parse(String name, byte[] bytes) {
     var pem = new Pem(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-    try (var parser = new PEMParser(new StringReader(TextDecoder.ofPem(bytes)))) {
+    try (var parser = new Parser(TextDecoder.ofPem(bytes))) {
       var factory = CertificateFactory.getInstance("X.509");
       if (isDer(bytes)) {
         pem.crls.add(crl(factory, bytes));
@@ -72,8 +73,8 @@ record Pem(List<X509Certificate> certificates, List<PrivateKey> keys, List<X509C
 
   private void take(Object block, CertificateFactory factory)
       throws IOException, GeneralSecurityException {
-    if (block instanceof X509CertificateHolder certificate) {
-      certificates.add(certificate(certificate, factory));
+    if (block instanceof PemObject certificate) {
+      certificates.add(CertificateParser.parse(certificate.getContent()));
     } else if (block instanceof X509CRLHolder crl) {
       crls.add((X509CRL) factory.generateCRL(new ByteArrayInputStream(crl.getEncoded())));
     } else if (block instanceof PrivateKeyInfo pkcs8) {
@@ -86,11 +87,16 @@ record Pem(List<X509Certificate> certificates, List<PrivateKey> keys, List<X509C
     }
   }
 
-  private static X509Certificate certificate(
-      X509CertificateHolder holder, CertificateFactory factory)
-      throws IOException, GeneralSecurityException {
-    return (X509Certificate)
-        factory.generateCertificate(new ByteArrayInputStream(holder.getEncoded()));
+  /// Returns a certificate as its [PemObject]. Bouncy Castle would reject one without an issuer.
+  private static final class Parser extends PEMParser {
+
+    @SuppressWarnings("unchecked") // the table of the library has no types
+    Parser(String text) {
+      super(new StringReader(text));
+      PemObjectParser unchanged = block -> block;
+      parsers.put(TYPE_CERTIFICATE, unchanged);
+      parsers.put(TYPE_X509_CERTIFICATE, unchanged);
+    }
   }
 
   private static PrivateKey key(PrivateKeyInfo key) throws IOException, GeneralSecurityException {

@@ -8,7 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import sampo.text.TextDecoder;
+import sampo.util.text.TextDecoder;
 
 /// The lines of a `--peer-secret-file`, however an editor has saved it.
 ///

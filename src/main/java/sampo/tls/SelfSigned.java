@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -15,6 +16,7 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
@@ -67,8 +69,8 @@ final class SelfSigned {
     }
   }
 
-  private static boolean isUsable(CertificateSource.Files files, Instant now) {
-    if (!Files.exists(files.certificate()) || !Files.exists(files.key())) {
+  private static boolean isUsable(CertificateSource.Files files, Instant now) throws IOException {
+    if (isUnwritten(files.certificate()) || isUnwritten(files.key())) {
       return false;
     }
     return Contexts.FileContents.of(files.all().toList())
@@ -77,6 +79,13 @@ final class SelfSigned {
         .isAfter(now.plus(MIN_VALIDITY));
   }
 
+  /// Whether a file is missing, or a power cut has left it empty or with zeros.
+  private static boolean isUnwritten(Path file) throws IOException {
+    byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    return Arrays.equals(bytes, new byte[bytes.length]);
+  }
+
+  /// The certificate goes first and comes last, so that no crash leaves it beside another key.
   private static void create(
       CertificateSource.Files files, List<String> hosts, int years, Instant now)
       throws IOException, GeneralSecurityException, OperatorCreationException {
@@ -84,6 +93,7 @@ final class SelfSigned {
     generator.initialize(new ECGenParameterSpec("secp256r1"));
     var pair = generator.generateKeyPair();
     var certificate = certificate(pair, hosts, years, now);
+    Files.deleteIfExists(files.certificate());
     write(files.key(), new JcaPKCS8Generator(pair.getPrivate(), null));
     write(files.certificate(), new JcaMiscPEMGenerator(certificate));
   }
@@ -112,7 +122,8 @@ final class SelfSigned {
     return new GeneralName(isAddress ? GeneralName.iPAddress : GeneralName.dNSName, host);
   }
 
-  /// Writes the file atomically, readable only by its owner.
+  /// Writes the file atomically, readable only by its owner. It gets its name only when its content
+  /// is on the disk.
   private static void write(Path file, Object pem) throws IOException {
     var text = new StringWriter();
     try (var writer = new JcaPEMWriter(text)) {
@@ -125,7 +136,7 @@ final class SelfSigned {
       Files.setPosixFilePermissions(
           fresh, Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE));
     }
-    Files.writeString(fresh, text.toString());
+    Files.writeString(fresh, text.toString(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 }

@@ -8,7 +8,9 @@
 /// - `Trust`, `AllowedNames`, `CommonName`: how certificates of the other side are verified
 /// - `SharedSecret`, `KeyTrust`: keys that both sides derive from a secret
 /// - `SelfSigned`, `InsecureTrust`: self-signed certificates
+/// - `CertificateParser`, `NamelessCertificate`: certificates without a subject
 /// - `ClientContext`: TLS for clients
+/// - `HandshakeFailure`: why a handshake has failed
 @NullMarked
 package sampo.tls;
 

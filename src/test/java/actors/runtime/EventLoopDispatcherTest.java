@@ -22,7 +22,8 @@ final class EventLoopDispatcherTest {
   @AutoClose
   private final EventLoopDispatcher executor =
       new EventLoopDispatcher(
-          Thread.ofPlatform().uncaughtExceptionHandler((_, e) -> caught.complete(e)).factory());
+          Thread.ofPlatform().uncaughtExceptionHandler((_, e) -> caught.complete(e)).factory(),
+          Sockets.NIO);
 
   @Test
   void aFatalErrorOfATaskIsReported() throws Exception {

@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import sampo.config.ApplicationConf;
@@ -68,8 +69,14 @@ final class DiskMember implements AutoCloseable {
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private final SnapshotTransfer actor;
 
+  /// @param takesProbe whether another member has announced that capability
   /// @param second the unit of the timeouts of a [FileFetch]
-  DiskMember(Setup setup, Supplier<Set<MemberId>> others, Peers<Rpc> peers, Duration second) {
+  DiskMember(
+      Setup setup,
+      Supplier<Set<MemberId>> others,
+      Predicate<MemberId> takesProbe,
+      Peers<Rpc> peers,
+      Duration second) {
     this.setup = setup;
     this.directory = DataDirectory.of(setup.dataDir());
     this.claimed =
@@ -93,6 +100,7 @@ final class DiskMember implements AutoCloseable {
     var files =
         new FileTransfer(
             others,
+            takesProbe,
             store::appliedIndex,
             new CommitLatency(System::nanoTime),
             sent,

@@ -6,6 +6,7 @@ import actors.snapshot.SnapshotTransfer.Chunk;
 import actors.snapshot.SnapshotTransfer.Fetch;
 import actors.snapshot.SnapshotTransfer.NoSnapshot;
 import actors.snapshot.SnapshotTransfer.Piece;
+import actors.snapshot.SnapshotTransfer.Probe;
 import actors.snapshot.SnapshotTransfer.RequestPieces;
 import actors.snapshot.SnapshotTransfer.Rpc;
 import com.google.protobuf.ByteString;
@@ -64,6 +65,8 @@ final class FileTransferTest {
   /// Returns what arrives of a message to a member.
   private volatile BiFunction<MemberId, Rpc, List<Rpc>> network = (_, message) -> List.of(message);
 
+  private volatile boolean announcesProbe = true;
+
   private Duration second = Duration.ofSeconds(1);
 
   private DiskMember start(MemberId id, boolean isNative, boolean hasFiles) {
@@ -76,7 +79,7 @@ final class FileTransferTest {
             running.keySet().stream()
                 .filter(id -> !id.equals(setup.id()))
                 .collect(Collectors.toSet());
-    var member = new DiskMember(setup, others, this::send, second);
+    var member = new DiskMember(setup, others, _ -> announcesProbe, this::send, second);
     running.put(setup.id(), member);
     return member;
   }
@@ -233,7 +236,7 @@ final class FileTransferTest {
   /// Whether a probe of the leader must wait, so that the follower responds in time on any machine.
   private boolean waitsForFollower(MemberId to, Rpc message) {
     return to.equals(LEADER)
-        && message instanceof RequestPieces
+        && message instanceof Probe
         && delivered(SnapshotTransfer.Status.class).stream()
             .noneMatch(status -> status.transferId() == message.transferId());
   }
@@ -253,6 +256,7 @@ final class FileTransferTest {
 
   @Test
   void membersWithoutFilesGetOnlyTheMessagesOfTheReleasedVersions() {
+    announcesProbe = false;
     fill(start(LEADER, true, false));
     start(FOLLOWER, true, false);
     startReceiver(true);
@@ -260,6 +264,19 @@ final class FileTransferTest {
     assertThat(delivered)
         .extracting(Sent::message)
         .hasOnlyElementsOfTypes(RequestPieces.class, Piece.class, NoSnapshot.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "false, true", "true, false"})
+  void theProbeIsThatOfRelease030UnlessTheOtherHasTheCapability(boolean has, boolean sendsFiles) {
+    announcesProbe = has;
+    start(LEADER, true, sendsFiles);
+    start(NEW, true, true);
+    fetchUntil(() -> member(NEW).hasReceived());
+    Rpc first = delivered.element().message();
+    long id = first.transferId();
+    assertThat(first).isEqualTo(has ? new Probe(NEW, id) : new RequestPieces(NEW, id, 1L << 62, 0));
+    assertThat(delivered(Piece.class).isEmpty()).isEqualTo(sendsFiles);
   }
 
   @Test
@@ -282,7 +299,7 @@ final class FileTransferTest {
             switch (message) {
               case Chunk chunk when chunk.from().equals(FOLLOWER) && chunk.file() == 2 ->
                   List.of(corrupt(chunk));
-              case RequestPieces _ when waitsForFollower(to, message) -> List.of();
+              case Probe _ when waitsForFollower(to, message) -> List.of();
               default -> List.of(message);
             };
     install();

@@ -56,7 +56,7 @@ final class Node {
   private Node() {}
 
   private static Config documented() throws IOException {
-    var page = Files.readString(Path.of("docs", "pekko.md"));
+    var page = Files.readString(Path.of("docs", "guides", "pekko.md"));
     int section = page.indexOf("## The lease of a Pekko cluster");
     int first = page.indexOf("```hocon", section) + "```hocon".length();
     return ConfigFactory.parseString(page.substring(first, page.indexOf("```", first)));

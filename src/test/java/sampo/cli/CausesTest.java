@@ -30,6 +30,8 @@ import sampo.config.flags.Flags;
 import sampo.tls.TestCa;
 
 /// Each client command names the cause and the remedy of each mistake in its connection.
+///
+/// Only this class finds a command that prints the error of a library in place of the cause.
 @Tag("slow")
 @Timeout(90)
 final class CausesTest {
@@ -141,7 +143,7 @@ final class CausesTest {
           {tls}                | {ca}                        | client certificate  | --cert
           {tls}                | {ca} {stranger}             | client certificate  | --cert
           {tls}                | --cacert={dir}/none.pem     | does not exist      | none.pem
-          127.0.0.1:1          | ''                          | Connection refused  | running
+          127.0.0.1:1          | ''                          | no member answers   | running
           unix://{dir}/none    | ''                          | no such socket      | running
           """)
   void eachCommandNamesCauseAndRemedy(String endpoint, String flags, String cause, String remedy)

@@ -25,7 +25,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 import process.fixture.Processes;
 
 /// `sampo` has every command, alias and flag of etcdctl and etcdutl 3.7, except those in the table
-/// of `docs/commands.md`, which has no others.
+/// of `docs/reference/commands.md`, which has no others.
 ///
 /// The real programs name them: commands and fixed arguments in their completion, aliases and flags
 /// in their help, and etcdctl's global flags, which its help hides, in `etcdctl options`. Each flag
@@ -33,7 +33,7 @@ import process.fixture.Processes;
 @Tag("process")
 final class CompletenessTest {
 
-  private static final Path TABLE = Path.of("docs/commands.md");
+  private static final Path TABLE = Path.of("docs/reference/commands.md");
   private static final String HEADING = "## What only etcdctl and etcdutl have";
 
   /// A line of help: ` -w, --write-out string set the format`.

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The differences from etcdctl that [Comparison] tolerates. Each has an example, which is its row
-/// in `docs/commands.md`, and with which the two programs must really differ.
+/// in `docs/reference/commands.md`, and with which the two programs must really differ.
 public enum Difference {
   REJECTION_CODE(Kind.OTHER_OUTPUT, "get a --order up"),
   AUTHENTICATION_CODE(Kind.OTHER_OUTPUT, "--user root:wrong get a"),

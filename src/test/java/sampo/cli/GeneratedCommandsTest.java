@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 import process.fixture.Processes;
 
 /// Generated commands do the same with `sampo` as with etcdctl 3.7, apart from the differences that
-/// `docs/commands.md` lists. See [Comparison].
+/// `docs/reference/commands.md` lists. See [Comparison]. Only this class finds a combination of
+/// flags whose effect differs from etcdctl's.
 ///
 /// `-Dprocess.newest-etcdctl` names the etcdctl; `ops/test --all` builds it.
 @Tag("process")
@@ -55,7 +56,7 @@ final class GeneratedCommandsTest {
 
   @Test
   void theManualListsTheToleratedDifferences() throws Exception {
-    var manual = Files.readString(Path.of("docs", "commands.md"));
+    var manual = Files.readString(Path.of("docs", "reference", "commands.md"));
     var examples =
         manual
             .substring(manual.indexOf("### Other output"))

@@ -19,7 +19,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Bytes;
-import process.fixture.Member;
 import process.fixture.TroubledMember;
 import sampo.api.http.TestHttpClient;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
@@ -90,9 +89,7 @@ final class HeavyClientTest {
         var metric =
             "sampo_client_delay_seconds\\{client=\"%s\",queue=\"response-memory\",user=\"\"} [1-9]"
                 .formatted(client);
-        await()
-            .atMost(Member.TIMEOUT)
-            .untilAsserted(() -> assertThat(delays(http)).containsPattern(metric));
+        await().untilAsserted(() -> assertThat(delays(http)).containsPattern(metric));
       }
       assertThat(run("top"))
           .contains("DELAYED CLIENTS")
@@ -105,9 +102,7 @@ final class HeavyClientTest {
       heavy.shutdownNow();
     }
     // Most lists have waited for a second, which is no work of the store.
-    await()
-        .atMost(Member.TIMEOUT)
-        .untilAsserted(() -> assertThat(queueSeconds()).isGreaterThan(30));
+    await().untilAsserted(() -> assertThat(queueSeconds()).isGreaterThan(30));
   }
 
   private static double queueSeconds() throws Exception {

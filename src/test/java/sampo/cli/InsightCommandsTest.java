@@ -11,7 +11,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import process.fixture.Member;
 import process.fixture.TroubledMember;
 import sampo.cli.RunInJvm.Ran;
 import sampo.client.SampoClient;
@@ -60,7 +59,6 @@ final class InsightCommandsTest {
   void aWatcherThatDoesNotReadIsFound() {
     try (var watcher = member.watchWithoutReading()) {
       Awaitility.await("the watcher is more than 1,000 revisions behind")
-          .atMost(Member.TIMEOUT)
           .until(
               () -> {
                 watcher.miss(member);

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import sampo.SampoNode;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Keys;
 import sampo.cli.kv.RangeChunks;
 import sampo.cli.output.FieldsOutput;
@@ -36,6 +35,7 @@ import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.junit.Sampo;
+import sampo.tools.client.Connection;
 
 /// `get` prints a range of any size in chunks, which together are the response to one request.
 @Sampo
@@ -137,6 +137,7 @@ final class LargeOutputTest {
     }
   }
 
+  /// Only this test finds a command that keeps the chunks that it has printed.
   @Test
   @Tag("process")
   @Tag("slow")

@@ -20,6 +20,7 @@ import sampo.cli.connect.Keys;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
+import sampo.fixture.SystemText;
 import sampo.junit.Sampo;
 
 /// The commands that run for long, or run other programs.
@@ -206,6 +207,7 @@ final class LongCommandsTest {
   void aWatchSaysWhyNoMemberAnswers() throws Exception {
     var ran = RunInJvm.run("127.0.0.1:1", 0, List.of("watch", "key"));
     assertThat(ran.exit()).isEqualTo(2);
-    assertThat(ran.err()).contains("no member answers at 127.0.0.1:1: Connection refused");
+    assertThat(ran.err())
+        .contains("no member answers at 127.0.0.1:1: " + SystemText.connectionRefused());
   }
 }

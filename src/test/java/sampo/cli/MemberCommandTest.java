@@ -64,7 +64,6 @@ final class MemberCommandTest {
   @BeforeEach
   void awaitTheNameOfTheMember() {
     Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
         .pollDelay(Duration.ZERO)
         .pollInSameThread()
         .until(() -> !id("started").isEmpty());

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import sampo.backup.history.wire.HistoryGrpc;
 import sampo.cli.RunInJvm.Ran;
 import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
@@ -54,15 +55,15 @@ import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.v3electionpb.ElectionGrpc;
 import sampo.etcd.v3lockpb.LockGrpc;
-import sampo.history.wire.HistoryGrpc;
-import sampo.insight.ClusterDiagnosis;
-import sampo.insight.Finding;
-import sampo.tools.probe.Login;
+import sampo.monitoring.insight.ClusterDiagnosis;
+import sampo.monitoring.insight.Finding;
+import sampo.tools.client.Login;
 
 /// The tools of an operator, with authentication on, while one cluster goes from healthy over a
 /// wrong peer secret to the loss of its quorum, and back. Each test continues where the last ended.
+/// `sampo.service.StaleLoginsTest` has the rules of these logins alone.
 @Tag("process")
-@Tag("slow")
+@Tag("long")
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init")
@@ -201,7 +202,7 @@ final class OutageTest {
                         one.id(),
                         one.severity(),
                         one.member(),
-                        one.text().replaceFirst("answer: .*\\. Start", "answer. Start"),
+                        one.text().replaceFirst("answer: .*(?=One more|No member)", "answer. "),
                         one.command()))
             .toList();
   }
@@ -272,19 +273,13 @@ final class OutageTest {
     secrets(NEW, NEW, OLD);
     awaitBothFind(false, "peer-secrets-differ");
     cluster.nodes.get(2).close();
-    awaitBothFind(false, "member-down m3", "no-spare-member");
+    awaitBothFind(false, "member-down m3");
     cluster.nodes.set(2, cluster.start(2));
     await(
         () -> {
-          var page = page(false);
-          assertThat(names(page))
-              .containsExactlyInAnyOrder("member-locked-out m3", "no-spare-member");
+          assertThat(names(page(false))).containsExactly("member-locked-out m3");
           // Only doctor can ask a member that its peers do not reach.
-          var doctor = doctor(false);
-          assertThat(doctor).containsAll(page);
-          assertThat(names(doctor))
-              .contains("peer-secrets-differ", "no-leader m3")
-              .doesNotContain("member-down m3");
+          assertThat(names(doctor(false))).containsExactly("peer-secrets-differ m3");
         });
     await(
         () -> {
@@ -299,7 +294,7 @@ final class OutageTest {
             assertThat(RunInJvm.run(both, 0, save).err()).as("prefers a current member").isEmpty());
     cluster.nodes.get(2).close();
     secrets(NEW, "short", NEW);
-    awaitBothFind(false, "member-down m3", "no-spare-member", "tls-files m2");
+    awaitBothFind(false, "member-down m3", "tls-files m2");
     secrets(NEW, NEW, NEW);
   }
 
@@ -316,11 +311,14 @@ final class OutageTest {
             "endpoint status",
             "member list --consistency=s",
             "top",
-            "snapshot save " + backup)) {
+            "snapshot save --allow-stale " + backup)) {
       var ran = as("root:pw", line);
       assertThat(ran.exit()).as("%s: %s", line, ran).isZero();
       assertThat(ran.out() + ran.err()).as(line).contains(STALE);
     }
+    var rejected = as("root:pw", "snapshot save " + backup);
+    assertThat(rejected.exit()).isOne();
+    assertThat(rejected.err()).contains("has no leader", "--allow-stale");
     var _ = cluster.ok("snapshot status " + backup);
     assertThat(Files.readString(backup, ISO_8859_1).contains(KEY)).isTrue();
     var all = as("root:pw", "status --cluster");
@@ -330,7 +328,7 @@ final class OutageTest {
     assertThat(doctor.exit()).isOne();
     assertThat(doctor.out()).contains("\"stale\":true");
     assertThat(doctor.err()).contains(STALE);
-    awaitBothFind(false, "no-leader m1", "no-spare-member", "member-down m2", "member-down m3");
+    await(() -> assertThat(names(page(false))).containsExactly("member-down m2", "member-down m3"));
     assertThat(json(get("session", token("root"))).get("stale").getAsBoolean()).isTrue();
   }
 

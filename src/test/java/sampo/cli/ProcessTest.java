@@ -54,7 +54,9 @@ final class ProcessTest {
   @Test
   void theLogNamesALimitOfMemoryThatTheHeapExceeds() {
     assertThat(MemoryLimit.note(512, 512, "512m")).contains("512 MiB", "752 MiB", "SAMPO_HEAP");
-    assertThat(MemoryLimit.note(256, 64, null)).contains("256 MiB", "304 MiB", "raise the limit");
+    assertThat(MemoryLimit.note(256, 96, null)).contains("256 MiB", "336 MiB", "raise the limit");
+    assertThatThrownBy(() -> MemoryLimit.note(200, 96, null))
+        .hasMessageContainingAll("at least 256 MiB", "only 200 MiB");
     assertThat(MemoryLimit.note(512, 272, null)).contains("272 MiB", "512 MiB", "SAMPO_HEAP");
     assertThat(MemoryLimit.note(512, 272, "272m")).isNull();
     assertThat(MemoryLimit.note(8192, 512, null)).isNull();

@@ -3,18 +3,19 @@ package sampo.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import process.fixture.Member;
 import sampo.SampoNode;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
@@ -23,8 +24,11 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// Writes a random history with compactions, restarts and changes of the leader, and compares
-/// `undo` to random times with a model. Compacted states come from the archive, which the command
-/// has to find. `-Dundo.seeds=N` runs more seeds.
+/// `undo` to random times and of single revisions with a model. Compacted states come from the
+/// archive, which the command has to find. `-Dundo.seeds=N` runs more seeds.
+///
+/// Only this class finds a wrong choice between the store and the archive after an unusual order of
+/// events.
 @Tag("slow")
 final class RandomUndoTest {
 
@@ -69,6 +73,7 @@ final class RandomUndoTest {
       for (int i = 0; i < 4; i++) {
         undo(cluster, random);
       }
+      takeBack(cluster, random);
     }
     awaitArchive(cluster);
     assertThat(cluster.ok("history k --since " + history.get(1).revision()))
@@ -85,7 +90,6 @@ final class RandomUndoTest {
 
   private static <T> T eventually(Callable<T> attempt) {
     return await()
-        .atMost(Member.TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInSameThread()
         .ignoreExceptions()
@@ -97,7 +101,6 @@ final class RandomUndoTest {
         "get k --from %s/backups --at %d"
             .formatted(cluster.directory, history.getLast().revision());
     await()
-        .atMost(Member.TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
         .pollInSameThread()
         .until(() -> cluster.run(read).err().contains("the archive in"));
@@ -151,12 +154,41 @@ final class RandomUndoTest {
                 each.revision() <= chosen
                     ? each.sent().isBefore(time.plusMillis(1))
                     : each.acknowledged().isAfter(time.minusSeconds(1)));
-    var past =
-        history.stream().filter(each -> each.revision() == chosen).findAny().orElseThrow().keys();
+    // Times are exact to a second, so that of an early write can mean the empty store.
+    Map<String, String> past =
+        chosen == 1
+            ? Map.of()
+            : history.stream()
+                .filter(each -> each.revision() == chosen)
+                .findAny()
+                .orElseThrow(() -> new AssertionError("the model lacks revision " + chosen))
+                .keys();
     var before = Map.copyOf(keys);
     past.forEach(revert ? keys::put : keys::putIfAbsent);
     keys.keySet().removeIf(key -> remove && !past.containsKey(key));
     assertThat(cluster.get("--prefix k")).isEqualTo(keys);
+    record(cluster, sent, before);
+  }
+
+  /// Takes back one revision. Each put has a new value, so the states show every write.
+  private void takeBack(UndoCluster cluster, Random random) throws Exception {
+    int chosen = 2 + random.nextInt(history.size() - 2);
+    Instant sent = Instant.now();
+    cluster.ok("undo k --yes --revision " + history.get(chosen).revision());
+    var before = Map.copyOf(keys);
+    var past = history.get(chosen - 1).keys();
+    var since = history.subList(chosen, history.size());
+    for (String key : Sets.union(past.keySet(), before.keySet())) {
+      if (since.stream().allMatch(each -> Objects.equals(each.keys().get(key), before.get(key)))) {
+        keys.compute(key, (_, _) -> past.get(key));
+      }
+    }
+    assertThat(cluster.get("--prefix k")).isEqualTo(keys);
+    record(cluster, sent, before);
+  }
+
+  private void record(UndoCluster cluster, Instant sent, Map<String, String> before)
+      throws Exception {
     if (!keys.equals(before)) {
       history.add(new Written(sent, Instant.now(), cluster.revision(), Map.copyOf(keys)));
     }

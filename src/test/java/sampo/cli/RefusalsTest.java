@@ -27,14 +27,16 @@ import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import sampo.SampoNode;
 import sampo.config.Settings;
-import sampo.config.flags.Flags;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Nodes;
 import sampo.tls.TestCa;
 
 /// A member that cannot start prints one line with the right cause and what to do.
 ///
 /// Each case spoils a copy of the data of a real member, or its flags. Nothing is replaced by a
 /// stub: the member would run if it could.
+///
+/// Only this class finds a failed startup that prints a stack trace or a wrong remedy.
 @Tag("process")
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -88,7 +90,7 @@ final class RefusalsTest {
     Files.writeString(folder.resolve("empty"), "");
     // Each start moves what the one before has written from the logs of LevelDB to its tables.
     for (int i = 0; i < 3; i++) {
-      try (var member = SampoNode.start(Flags.parse(sound.words().toArray(String[]::new)))) {
+      try (var member = Nodes.start(sound)) {
         var put = PutRequest.newBuilder().setKey(Bytes.of("key")).setValue(Bytes.of("value"));
         var _ = member.kv().put(put.build()).get();
       }
@@ -306,7 +308,7 @@ final class RefusalsTest {
   void aFolderInUseIsNamed() throws Exception {
     String shared = "--data-dir=" + folder.resolve("shared");
     var first = sound.with(shared);
-    try (var _ = SampoNode.start(Flags.parse(first.words().toArray(String[]::new)))) {
+    try (var _ = Nodes.start(first)) {
       var second = new MemberFlags("m1", folder, Ports.free(), Ports.free(), "", List.of());
       assertRefused(
           second.inCluster("m1=" + second.peerUrl()).with(shared),

@@ -25,7 +25,7 @@ import process.fixture.Ports;
 import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.SampoNode;
-import sampo.bolt.Samples;
+import sampo.backup.bolt.Samples;
 import sampo.config.InvalidSettings;
 import sampo.config.flags.Flags;
 import sampo.etcd.etcdserverpb.RangeRequest;
@@ -33,6 +33,9 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 
 /// Members start with the directories that run books restore, and never with an unfinished one. In
 /// the flags of these tests, `A` and `B` stand for the peer URLs of the members `a` and `b`.
+///
+/// Only this class finds a restored directory that a member rejects with its usual flags, or
+/// accepts although it is unfinished.
 @Tag("process")
 @Tag("slow")
 final class RestoredMemberTest {
@@ -108,7 +111,6 @@ final class RestoredMemberTest {
     var all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
     RangeResponse found =
         Awaitility.await()
-            .atMost(Member.TIMEOUT)
             .ignoreExceptions()
             .until(() -> member.kv().range(all).get(), RangeResponse::hasHeader);
     assertThat(found.getCount()).isEqualTo(5);
@@ -186,9 +188,7 @@ final class RestoredMemberTest {
     Process killed = new ProcessBuilder(words).start();
     Path unfinished = directory.resolve("a/member.restoring");
     try {
-      Awaitility.await()
-          .atMost(Member.TIMEOUT)
-          .until(() -> Files.exists(unfinished) || !killed.isAlive());
+      Awaitility.await().until(() -> Files.exists(unfinished) || !killed.isAlive());
       isRejected("a", "a", ALONE, "sampo snapshot restore");
     } finally {
       killed.destroyForcibly().waitFor();

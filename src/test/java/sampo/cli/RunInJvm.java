@@ -12,17 +12,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// Runs commands of `sampo` in this JVM, one at a time.
-final class RunInJvm {
+public final class RunInJvm {
 
   /// The output and the exit code of a command.
-  record Ran(int exit, String out, String err) {}
+  public record Ran(int exit, String out, String err) {}
 
   private RunInJvm() {}
 
   /// Runs a command for one member.
   ///
   /// @param enough the number of lines after which the command is interrupted; 0 to let it end
-  static Ran run(String endpoint, int enough, List<String> words) throws Exception {
+  public static Ran run(String endpoint, int enough, List<String> words) throws Exception {
     return run(endpoint, enough, () -> {}, words);
   }
 

@@ -86,7 +86,7 @@ final class SignalsTest {
   }
 
   private static void until(Callable<Boolean> condition) {
-    await().atMost(TIMEOUT).until(condition);
+    await().until(condition);
   }
 
   private long put(ByteString key, String value) {

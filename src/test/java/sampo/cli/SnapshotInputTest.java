@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import process.fixture.Processes;
 import process.fixture.Program;
-import sampo.bolt.Samples;
+import sampo.backup.bolt.Samples;
 
 /// `sampo snapshot` reads backups as people keep them. The real programs pack them.
 @Tag("process")
@@ -105,6 +105,7 @@ final class SnapshotInputTest {
     assertThat(data).doesNotExist();
   }
 
+  /// Only this test finds a command that reads its input twice, which a pipe does not allow.
   @Test
   @Tag("slow")
   void pipesAreRead() {

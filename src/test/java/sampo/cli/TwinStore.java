@@ -11,7 +11,6 @@ import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import sampo.SampoNode;
 import sampo.cli.text.RawText;
-import sampo.config.flags.Flags;
 import sampo.etcd.KeyRange;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.etcdserverpb.AuthDisableRequest;
@@ -40,10 +39,11 @@ import sampo.etcd.etcdserverpb.LeaseStatus;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.tools.probe.Login;
+import sampo.fixture.Nodes;
+import sampo.tools.client.Login;
 
-/// One of two members in this JVM that have the same IDs. While they get the same requests, their
-/// responses are equal to the byte.
+/// One of two [Nodes] that have the same IDs. While they get the same requests, their responses are
+/// equal to the byte.
 final class TwinStore implements AutoCloseable {
 
   /// Of the users `root` and `alice`.
@@ -69,7 +69,7 @@ final class TwinStore implements AutoCloseable {
     var flags =
         new MemberFlags("m", directory, port, Ports.free(), "m=" + peerUrl, List.of())
             .with("--initial-advertise-peer-urls=" + peerUrl, "--bcrypt-cost=4");
-    node = SampoNode.start(Flags.parse(flags.words().toArray(String[]::new)));
+    node = Nodes.start(flags);
     node.whenReady().toCompletableFuture().join();
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", port)

@@ -1,81 +1,35 @@
 package sampo.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import process.fixture.Folders;
-import process.fixture.Member;
-import process.fixture.MemberFlags;
-import process.fixture.Ports;
-import sampo.SampoNode;
 import sampo.cli.RunInJvm.Ran;
-import sampo.config.flags.Flags;
+import sampo.fixture.Nodes;
 
-/// A cluster for the tests of `history`, `undo` and `get --at`, and commands for it.
-final class UndoCluster implements AutoCloseable {
+/// Commands for the tests of `history`, `undo` and `get --at`, which run against [Nodes] or etcd.
+final class UndoCluster extends Nodes {
 
-  final Path directory = Folders.createInMemory("Undo-");
-  final List<SampoNode> nodes = new ArrayList<>();
   final List<String> endpoints = new ArrayList<>();
-  private final List<MemberFlags> flags = new ArrayList<>();
 
   /// A cluster that runs elsewhere.
   UndoCluster(String endpoint) throws IOException {
     endpoints.add(endpoint);
   }
 
-  /// Starts members in this JVM. `DIR` in a flag stands for [#directory], and `MEMBER` for the
-  /// name.
+  /// See [#startCluster].
   UndoCluster(int size, String... more) throws IOException, InterruptedException {
-    var own =
-        List.of(more).stream().map(flag -> flag.replace("DIR", directory.toString())).toList();
-    var members =
-        IntStream.rangeClosed(1, size)
-            .mapToObj(
-                i ->
-                    new MemberFlags(
-                        "m" + i,
-                        directory.resolve("m" + i),
-                        Ports.free(),
-                        Ports.free(),
-                        "",
-                        own.stream().map(flag -> flag.replace("MEMBER", "m" + i)).toList()))
-            .toList();
-    var peers =
-        members.stream()
-            .map(each -> each.name() + "=" + each.peerUrl())
-            .collect(Collectors.joining(","));
-    for (var member : members) {
-      flags.add(member.inCluster(peers).with("--bcrypt-cost=4"));
-      endpoints.add(member.clientUrl());
-      nodes.add(start(nodes.size()));
-    }
-    nodes.forEach(UndoCluster::awaitReady);
-  }
-
-  SampoNode start(int member) throws InterruptedException {
-    return SampoNode.start(Flags.parse(flags.get(member).words().toArray(String[]::new)));
-  }
-
-  String clientUrl(int member) {
-    return flags.get(member).clientUrl();
-  }
-
-  static void awaitReady(SampoNode node) {
-    await().atMost(Member.TIMEOUT).until(node.whenReady().toCompletableFuture()::isDone);
+    startCluster(size, more);
+    IntStream.range(0, size).mapToObj(this::clientUrl).forEach(endpoints::add);
   }
 
   /// Runs a command whose words are separated by spaces.
@@ -124,11 +78,5 @@ final class UndoCluster implements AutoCloseable {
 
   private static String text(JsonElement base64) {
     return new String(Base64.getDecoder().decode(base64.getAsString()), StandardCharsets.UTF_8);
-  }
-
-  @Override
-  public void close() {
-    nodes.parallelStream().forEach(SampoNode::close);
-    Folders.delete(directory);
   }
 }

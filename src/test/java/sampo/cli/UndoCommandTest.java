@@ -14,14 +14,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import process.fixture.Bytes;
-import process.fixture.Member;
+import sampo.backup.file.EtcdBackup;
 import sampo.etcd.etcdserverpb.PutRequest;
-import sampo.state.backup.EtcdBackup;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// `undo`, `history` and `get --at` against members in this JVM.
+///
+/// Only this class finds a command that misses the archive or the backups of a running member.
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
@@ -94,7 +95,7 @@ final class UndoCommandTest extends UndoScenarios {
   void archiveIsFoundAndAwaitedRightAfterCompaction() throws Exception {
     try (var c = new UndoCluster(1, "--backup-dir=DIR/backups", "--backup-continuous")) {
       String from = " --from " + c.directory.resolve("backups");
-      await().atMost(Member.TIMEOUT).until(() -> c.run("get any --at 1" + from).exit() == 0);
+      await().until(() -> c.run("get any --at 1" + from).exit() == 0);
       c.ok("put r/1 old");
       Instant time = between();
       c.ok("del r/1", "put other x");
@@ -114,7 +115,7 @@ final class UndoCommandTest extends UndoScenarios {
     String id = "%016x".formatted(header.get("cluster_id").getAsBigInteger());
     try (var c = new UndoCluster(1, "--backup-dir=" + backups, "--backup-continuous")) {
       String from = " --from " + backups;
-      await().atMost(Member.TIMEOUT).until(() -> c.run("get any --at 1" + from).exit() == 0);
+      await().until(() -> c.run("get any --at 1" + from).exit() == 0);
       String undo = "undo r/ --yes --to " + time;
       for (String line : List.of(undo, undo + from)) {
         assertThat(c.run(line).err()).contains("is older than what", id, from + " --cluster-id");
@@ -132,6 +133,7 @@ final class UndoCommandTest extends UndoScenarios {
         Files.write(file.toPath(), new byte[100]);
       }
     }
+    assertThat(c.ok("undo r/ --dry-run --to " + time)).contains("Note: ", ".changes", "stands in");
     var empty = c.run("history other --since " + time);
     assertThat(empty.exit()).isEqualTo(1);
     assertThat(empty.err())
@@ -140,6 +142,33 @@ final class UndoCommandTest extends UndoScenarios {
     var partial = c.run("history r/ --since " + time);
     assertThat(partial.exit()).isEqualTo(1);
     assertThat(partial.out()).contains("\"r/1\"");
+  }
+
+  /// The member runs without its archive for a while, and compacts what it writes then.
+  @Test
+  void gapHidesNeitherTheOtherChangesNorTheBackupBeforeIt() throws Exception {
+    try (var c = new UndoCluster(1, "--backup-dir=DIR/backups", "--backup-continuous")) {
+      String from = " --from " + c.directory.resolve("backups");
+      await().until(() -> c.run("get any --at 1" + from).exit() == 0);
+      c.ok("put g/before x");
+      c.restart(0, "--backup-continuous=false", "--backup-dir=" + c.directory.resolve("other"));
+      c.ok("put g/within x");
+      Instant inGap = between();
+      c.ok("del g/within", "put g/within z");
+      c.compact();
+      c.restart(0);
+      await().until(() -> c.run("get any --at 5" + from).err().contains("Source: the archive"));
+      c.ok("put g/after x", "del --prefix g/", "put other x");
+      c.compact();
+      var listed = c.run("history g/ --since 1h");
+      assertThat(listed.exit()).as("%s", listed).isZero();
+      assertThat(listed.out()).contains("g/before").containsPattern(" 7 +0 +3 ");
+      assertThat(listed.err()).contains("revisions 3 to 5 are not in the archive");
+      assertThat(c.ok("undo g/ --dry-run --to " + inGap))
+          .contains("Source: the backup of", "Note: ", "stands in");
+      assertThat(c.ok("undo g/ --yes --revision 7")).contains("the archive in", "Restored 3,");
+      assertThat(c.run("undo g/ --yes --revision 2").err()).contains("all changes since");
+    }
   }
 
   /// The disaster procedure runs `history` right after a restore.

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Cluster;
-import process.fixture.Member;
 
 /// `undo` and `history` with authentication and the audit log.
 @Tag("process")
@@ -54,7 +53,6 @@ final class UndoPermissionsTest {
       c.ok("undo p/ --user bob:pw" + to);
       assertThat(c.get("a z" + root)).isEqualTo(Map.of("p/1", "old"));
       await()
-          .atMost(Member.TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(Files.readString(audit))

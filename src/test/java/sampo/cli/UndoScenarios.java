@@ -52,6 +52,7 @@ abstract class UndoScenarios {
             "revision " + revision,
             "Restore 2 keys",
             "\"a/1\"",
+            "1 key with a lease",
             "\"a/3\"",
             "Keep 1 key, changed",
             "\"a/2\"",
@@ -74,6 +75,35 @@ abstract class UndoScenarios {
         .isEqualTo(Map.of("a/1", "old", "a/2", "old", "a/3", "old@" + live));
     c.ok("undo a/ --yes --revert-changed --remove-newer --to " + before);
     assertThat(c.get("--prefix a/")).isEqualTo(Map.of("a/2", "new", "a/5", "new"));
+  }
+
+  @Test
+  void oneDeletionIsTakenBackWithoutWhatWasDeletedSince() throws Exception {
+    var c = cluster();
+    String lease = hex(grant());
+    String lock = "h/lock/" + lease;
+    c.ok("put h/o/1 old", "put h/o/2 old", "put h/o/3 old", "put h/queued old");
+    c.ok("put %s held --lease=%s".formatted(lock, lease), "del --prefix h/o/");
+    long deletion = c.revision();
+    c.ok("del h/queued", "del " + lock, "put h/o/2 new", "put h/o/3 new", "del h/o/3");
+    assertThat(c.ok("undo h/ --yes --values --revision " + deletion))
+        .containsSubsequence(
+            "Restore 1 key",
+            "\"h/o/1\" then \"old\"\n",
+            "\"h/o/2\" then \"old\" now \"new\"\n",
+            "Keep 1 key deleted",
+            "\"h/o/3\"");
+    assertThat(c.get("--prefix h/")).isEqualTo(Map.of("h/o/1", "old", "h/o/2", "new"));
+    assertThat(c.ok("undo other/ --revision " + deletion)).contains("has written none");
+    assertThat(c.ok("undo h/ --yes --to " + deletion)).contains("Skip 1 key of locks", lock);
+    assertThat(c.get("--prefix h/")).containsKey("h/queued").doesNotContainKey(lock);
+    c.ok("undo h/ --yes --include-locks --to " + deletion);
+    assertThat(c.get(lock)).hasSize(1);
+    assertRejected("undo h/ --revision 14:01", "is not a revision");
+    assertRejected("undo h/ --revision 2-999999", "in the future");
+    assertRejected("undo h/ --revision 2 --to 1", "excludes");
+    c.compact();
+    assertRejected("undo h/ --revision " + deletion, "give --to " + (deletion - 1));
   }
 
   /// While the user reads the preview, its source is compacted and a key is written.

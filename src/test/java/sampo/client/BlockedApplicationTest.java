@@ -142,9 +142,18 @@ final class BlockedApplicationTest {
   @Test
   void callbacksThatBlockDoNotHoldUpOthers() {
     blockAll();
+    var test = Thread.currentThread();
     for (var client : clients()) {
       for (int i = 0; i < 20; i++) {
-        client.get("a").thenRun(this::awaitEnd);
+        client
+            .get("a")
+            .thenRun(
+                () -> {
+                  // A stage that is already complete runs its callback on the caller's thread.
+                  if (Thread.currentThread() != test) {
+                    awaitEnd();
+                  }
+                });
       }
       var inside = new CompletableFuture<Void>();
       client

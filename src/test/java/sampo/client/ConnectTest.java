@@ -83,7 +83,7 @@ final class ConnectTest {
     assertIsClosed(client.openSession(LONG));
     assertIsClosed(client.watch("closed", _ -> {}).started());
     // Idle threads of an open client would stay for ever.
-    await().atMost(LONG).until(() -> threadsSince(before), List::isEmpty);
+    await().until(() -> threadsSince(before), List::isEmpty);
   }
 
   @Test
@@ -117,7 +117,7 @@ final class ConnectTest {
       get(watch.started());
       var values = IntStream.range(0, 20).mapToObj(String::valueOf).toList();
       values.forEach(value -> get(numbers.put("n", value)));
-      await().atMost(LONG).until(() -> seen, values::equals);
+      await().until(() -> seen, values::equals);
       watch.close();
       watch.close();
       get(watch.ended());
@@ -234,6 +234,6 @@ final class ConnectTest {
         .isInstanceOf(InvalidTls.class);
     assertThatThrownBy(builder().contactPoints(ENDPOINT).peerSecretFile(file)::connect)
         .isInstanceOf(InvalidTls.class);
-    await().atMost(LONG).until(() -> threadsSince(before), List::isEmpty);
+    await().until(() -> threadsSince(before), List::isEmpty);
   }
 }

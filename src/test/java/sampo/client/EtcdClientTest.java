@@ -50,7 +50,6 @@ final class EtcdClientTest extends GrpcClientRules {
       assertThat(take(updates, 1)).hasSize(1);
       cluster.member(0).pause();
       Awaitility.await()
-          .atMost(LONG)
           .ignoreExceptions()
           .until(() -> get(other.put("suspended", "2")).getHeader().getRevision() > first);
       assertThat(take(updates, 1).getFirst().getKv().getValue()).isEqualTo(bytes("2"));
@@ -70,10 +69,7 @@ final class EtcdClientTest extends GrpcClientRules {
       var writer = next.writeLock("prices", LONG);
       var printer = next.semaphore("printers", 1, LONG);
       cluster.member(0).kill();
-      Awaitility.await()
-          .atMost(LONG)
-          .ignoreExceptions()
-          .until(() -> isRevoked(client, lost.lease()));
+      Awaitility.await().ignoreExceptions().until(() -> isRevoked(client, lost.lease()));
       assertThat(get(writer).isHeld()).isTrue();
       assertThat(get(printer).isHeld()).isTrue();
     } finally {

@@ -69,7 +69,6 @@ final class FailoverTest {
       get(client.members());
       long id = leader.status().getHeader().getMemberId();
       Awaitility.await("a put reaches the leader")
-          .atMost(Duration.ofSeconds(30))
           .until(() -> get(client.put("a", "1")).getHeader().getMemberId() == id);
     }
   }
@@ -134,6 +133,7 @@ final class FailoverTest {
   }
 
   @Test
+  @Tag("long")
   void aCompactionDuringAnInterruptionIsToldAndAFreshListFollows() {
     var leader = cluster.awaitLeader();
     try (var client = client(leader, Duration.ofSeconds(1), Duration.ofSeconds(30))) {

@@ -117,6 +117,45 @@ final class GrpcClientTest extends GrpcClientRules {
     }
   }
 
+  /// The second member stands for the first one after a restore.
+  @Test
+  void anObserverFindsTheLeaderOfAnotherHistory() {
+    try (var restored = new ClientPort();
+        var direct = SampoClient.create(application, settings(List.of(urlOf(restored))))) {
+      get(direct.put("boss/2", "restored"));
+      var first = SampoClient.create(application, settings());
+      for (int i = 0; i < 3; i++) {
+        get(first.put("boss/1", "lost"));
+      }
+      first.close();
+      restored.member().loseLeader();
+      var both = settings(List.of(urlOf(port), urlOf(restored)));
+      try (var client = SampoClient.create(application, both)) {
+        var leaders =
+            client
+                .observeLeader("boss")
+                .map(leader -> leader.getValue().toStringUtf8())
+                .runWith(Sink.queue(1), application);
+        assertThat(get(leaders.pull())).contains("lost");
+        restored.member().cluster().elect(restored.member());
+        port.close();
+        assertThat(get(leaders.pull())).contains("restored");
+      }
+    }
+  }
+
+  @Test
+  void aWatchThatStartsInTheFutureIsNoSignOfARestore() {
+    try (var client = SampoClient.create(application, settings())) {
+      var updates = client.watch(from("a", 4)).runWith(Sink.queue(1), application);
+      assertThat(get(updates.pull())).contains(new WatchUpdate.Progress(3));
+      for (int i = 0; i < 3; i++) {
+        get(client.put("a", "" + i));
+      }
+      assertThat(take(updates, 1).getFirst().getKv().getModRevision()).isEqualTo(4);
+    }
+  }
+
   private String startedWatches() {
     return port.scrape()
         .lines()

@@ -9,7 +9,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import process.fixture.Ports;
 import sampo.api.ask.AskProtocol;
@@ -21,7 +20,6 @@ import sampo.client.transport.RemotingMember;
 
 /// An application that restarts at the same address does not take an answer to its earlier process
 /// for the answer to its own question.
-@Tag("slow")
 final class LateAnswerTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

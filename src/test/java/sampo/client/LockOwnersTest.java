@@ -82,7 +82,9 @@ final class LockOwnersTest {
         .isZero();
   }
 
+  /// `torture.ClientRunsTest` has locks under other faults.
   @Test
+  @Tag("long")
   void aSessionAndItsLockSurviveANewLeader() throws Exception {
     try (var client = SampoClient.create(application, contact())) {
       var session = get(client.openSession(Duration.ofSeconds(15)));

@@ -5,6 +5,8 @@ import org.junit.jupiter.api.Tag;
 import sampo.junit.Sampo;
 
 /// The recipes on a real member, with one client over gRPC and one over Pekko remoting.
+///
+/// Only this class finds a recipe that breaks its model on Sampo, or between the two transports.
 @Sampo
 @Tag("slow")
 final class MemberRecipesTest extends RecipeRules {

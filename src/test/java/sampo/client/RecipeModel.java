@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// One seeded run of recipes on a real cluster, compared with a model: a list of the calls on each
 /// name. A call has its turn if all calls before it are of the same recipe, and fewer than that has

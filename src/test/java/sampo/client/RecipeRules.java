@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// The rules of locks, sessions, updates and key spaces, for any real cluster.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -103,7 +103,7 @@ public final class SampoClientTest {
   /// The members were added in the same term, which no response tells.
   @Test
   void aClientGoesOnWithMembersThatWereAddedAfterItsStart() {
-    remove(two);
+    cluster.remove(two);
     var settings =
         new ClientSettings(
             List.of(one.address()),
@@ -120,16 +120,10 @@ public final class SampoClientTest {
               () ->
                   get(client.get("a")).getCount() == 1
                       && added.count(AskProtocol.Kind.MEMBER_LIST) > 0);
-      remove(one);
-      cluster.elect(added.id);
+      cluster.remove(one);
       assertThat(get(client.get("a")).getKvs(0).getValue()).isEqualTo(bytes("1"));
       get(client.put("b", "2"));
     }
-  }
-
-  private void remove(TinyMember member) {
-    cluster.members.remove(member);
-    member.close();
   }
 
   @Test

@@ -1,14 +1,10 @@
 package sampo.client;
 
-import actors.RaftStatus;
-import actors.RoleName;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.Address;
@@ -24,28 +20,11 @@ import sampo.api.MemberServices;
 import sampo.api.ask.AskProtocol;
 import sampo.api.pekko.AskServer;
 import sampo.config.ApplicationConf;
-import sampo.etcd.etcdserverpb.Member;
-import sampo.metrics.Metrics;
-import sampo.metrics.PromotionMetrics;
-import sampo.raft.MemberId;
-import sampo.raft.proposal.PendingReplies;
-import sampo.raft.proposal.RequestIds;
-import sampo.raft.proposal.TimeoutCause;
-import sampo.service.LeaderTransfers;
-import sampo.service.Leases;
-import sampo.service.Maintenance;
-import sampo.service.Members;
-import sampo.service.Watches;
-import sampo.service.request.BulkReads;
-import sampo.service.request.MemberContext;
-import sampo.service.request.Permissions;
-import sampo.service.request.RaftRequests;
-import sampo.service.request.RequestLimits;
-import sampo.state.auth.Passwords;
-import sampo.state.backup.EtcdBackup;
+import sampo.fixture.JvmMember;
 
-/// A member without Raft, in an actor system of its own. Its [AskServer] and its services are the
-/// real ones.
+/// The remoting port of a [JvmMember]: the shipped [AskServer] in an actor system of its own,
+/// behind a guard that loses or rejects the requests that a test chooses. After [#close] clients no
+/// longer reach the member, but its peers do.
 public final class TinyMember implements AutoCloseable {
 
   static final int FRAME = 1 << 20;
@@ -60,14 +39,16 @@ public final class TinyMember implements AutoCloseable {
   /// itself or leave it without an answer.
   volatile Predicate<AskProtocol.Ask> guard = _ -> true;
 
-  private final TinyCluster cluster;
+  private final JvmMember member;
   private volatile @Nullable ActorRef<AskProtocol.Ask> server;
 
   TinyMember(TinyCluster cluster, long id, Config config) {
-    this.cluster = cluster;
     this.id = id;
     this.system = ActorSystem.create(Behaviors.empty(), "sampo", config);
-    var _ = system.systemActorOf(guarded(keeper()), AskProtocol.NAME, Props.empty());
+    member = cluster.publish(id, "http://" + address());
+    member.readInline();
+    var keeper = AskServer.create(services(), cluster.memory.calls(), FRAME - (4 << 10));
+    var _ = system.systemActorOf(guarded(keeper), AskProtocol.NAME, Props.empty());
   }
 
   static Config config(String provider, int port) {
@@ -113,81 +94,8 @@ public final class TinyMember implements AutoCloseable {
     serve(new AskProtocol.Ask(ask.kind(), ask.request(), nobody, ask.token(), ask.write()));
   }
 
-  private Behavior<AskProtocol.Ask> keeper() {
-    return AskServer.create(services(), cluster.memory.calls(), FRAME - (4 << 10));
-  }
-
   public MemberServices services() {
-    var context =
-        new MemberContext(
-            cluster.id,
-            id,
-            this::status,
-            cluster.store::view,
-            new BulkReads(Runnable::run, 100),
-            RequestLimits.defaults(),
-            new Permissions(cluster.authStore, cluster.authStore.tokens()),
-            cluster.memory);
-    var replies =
-        new PendingReplies(
-            new RequestIds(id, 1),
-            1000,
-            Duration.ofMinutes(5),
-            TimeoutCause.UNKNOWN,
-            System::nanoTime);
-    var raftRequests =
-        new RaftRequests(context, replies, message -> cluster.hear(message, replies));
-    var maintenanceContext =
-        new Maintenance.Context(
-            new Maintenance.StoreSize(() -> 0, () -> 0, 0),
-            List::of,
-            List::of,
-            List::of,
-            new LeaderTransfers(context, _ -> {}, System::nanoTime),
-            () -> new EtcdBackup(cluster.store),
-            Duration.ofSeconds(60),
-            (_, _) -> {},
-            () -> {});
-    return MemberServices.of(
-        new MemberServices.Context(
-            context,
-            raftRequests,
-            () -> CompletableFuture.completedFuture(null),
-            _ -> {},
-            cluster.hub,
-            Watches.MIN_PROGRESS_INTERVAL,
-            new Leases.Context(cluster.leases, cluster::hear, replies::newPositiveId, 1),
-            cluster::list,
-            new Members.Rules(
-                false, 1, _ -> true, _ -> true, () -> 0, new PromotionMetrics(new Metrics())),
-            maintenanceContext,
-            new Passwords(new Passwords.Limits(4, 1, 100, 100)),
-            ""));
-  }
-
-  private RaftStatus status() {
-    long leader = cluster.leader;
-    return new RaftStatus(
-        new MemberId(id),
-        leader == id ? RoleName.LEADER : RoleName.FOLLOWER,
-        cluster.term,
-        leader == 0 ? null : new MemberId(leader),
-        0,
-        0,
-        0,
-        0,
-        cluster.members.stream().map(member -> new MemberId(member.id)).toList(),
-        true,
-        false,
-        false);
-  }
-
-  Member listed() {
-    return Member.newBuilder()
-        .setID(id)
-        .setName("m" + id)
-        .addPeerURLs("http://" + address())
-        .build();
+    return member.services();
   }
 
   /// The address as `host:port`.

@@ -149,7 +149,6 @@ final class UnreachableTest {
             .timeout(Duration.ofMillis(500))
             .connect()) {
       Awaitility.await()
-          .atMost(Duration.ofSeconds(50))
           .untilAsserted(
               () ->
                   assertThatThrownBy(client.get("a").toCompletableFuture()::join)

@@ -251,16 +251,34 @@ final class WatchTest {
   }
 
   @Test
+  void aWatchListsAgainWhenTheClusterHasALowerRevisionThanItHasSeen() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      put(member, "a/lost", 1);
+    }
+    var updates = run(client.listAndWatch("a/"));
+    assertThat(next(updates)).isInstanceOf(WatchUpdate.Listed.class);
+    int port = member.port();
+    member.close();
+    try (var restored = new TinyCluster()) {
+      restored.members.add(new TinyMember(restored, member.id, TinyMember.config("remote", port)));
+      put(restored.members.getFirst(), "a/new", 1);
+      assertThat(GrpcClientRules.news(updates)).isEqualTo(new WatchUpdate.Compacted(1));
+      var listed = (WatchUpdate.Listed) GrpcClientRules.news(updates);
+      assertThat(keys(listed.pairs())).containsExactly("a/new");
+    }
+  }
+
+  @Test
   void aWatchWithoutMembersSaysSoAndGoesOnLater() throws Exception {
     var fast = client(Duration.ofMillis(300));
     var updates = run(fast.watch(all(2).build()));
     assertThat(next(updates)).isInstanceOf(WatchUpdate.Progress.class);
-    cluster.leader = 0;
+    cluster.loseLeader();
     assertThat(news(updates))
         .isInstanceOfSatisfying(
             WatchUpdate.Interrupted.class,
             interrupted -> assertThat(interrupted.cause()).hasMessageContaining("no leader"));
-    cluster.leader = 1;
+    cluster.elect(1);
     get(client.put("a", "1"));
     assertThat(take(updates, 1)).hasSize(1);
   }

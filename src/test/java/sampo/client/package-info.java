@@ -1,3 +1,3 @@
-/// Tests of the client, with members without Raft and with real ones.
+/// Tests of the client, with members in the JVM and with processes.
 @org.jspecify.annotations.NullMarked
 package sampo.client;

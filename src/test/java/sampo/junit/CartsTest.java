@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import sampo.client.SampoClient;
 
-/// The example of a test in `docs/pekko.md`.
+/// The example of a test in `docs/guides/embedding.md`.
 @Sampo
 class CartsTest {
   @Test

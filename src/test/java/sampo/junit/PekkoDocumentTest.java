@@ -39,13 +39,13 @@ import sampo.client.SampoClient;
 import sampo.client.WatchUpdate;
 import sampo.pekko.ClientSystem;
 
-/// The examples of `docs/pekko.md`: those in Java are this source and run here, and the settings
-/// exist.
+/// The examples of the guides for applications: those in Java are this source and run here, and the
+/// settings exist.
 @Sampo
 @Timeout(60)
 final class PekkoDocumentTest {
 
-  private static final Path DOCUMENT = Path.of("docs/pekko.md");
+  private static final List<String> GUIDES = List.of("java.md", "embedding.md", "pekko.md");
   private static final Path SOURCES = Path.of("src/test/java/sampo/junit");
 
   record Cart(List<String> items) {}
@@ -243,8 +243,12 @@ final class PekkoDocumentTest {
   }
 
   private static List<String> examples(String language) throws IOException {
+    var guides = new StringBuilder();
+    for (String guide : GUIDES) {
+      guides.append(Files.readString(Path.of("docs", "guides", guide)));
+    }
     return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(DOCUMENT))
+        .matcher(guides)
         .results()
         .map(example -> example.group(1))
         .toList();

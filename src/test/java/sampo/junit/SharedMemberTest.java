@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import sampo.client.SampoClient;
 
 /// Members in a child process. `samples/spring` uses them from Java 17.
+///
+/// Only this class finds a child that outlives its tests, or members of one child that share data.
 @Tag("process")
 @Tag("slow")
 @Timeout(300)

@@ -2,6 +2,7 @@ package sampo.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
@@ -33,9 +34,8 @@ final class ClientWaitsTest {
     assertThat(isOpenAfter(CHECKS)).isFalse();
   }
 
-  /// A client that reads its other waits does not get more time for one that it never reads.
   @Test
-  void otherAnswersDoNotHelp() {
+  void aWaitStaysWhenThoseAroundItEnd() {
     var before = waits.begin(1, false);
     waits.begin(1, false);
     var after = waits.begin(1, false);
@@ -55,11 +55,57 @@ final class ClientWaitsTest {
     assertThat(isOpenAfter(ClientWaits.TIMEOUT.multipliedBy(3))).isTrue();
   }
 
+  private void send(int bytes) {
+    connection.writeOutbound(Unpooled.wrappedBuffer(new byte[bytes]));
+  }
+
+  /// The responses share the connection, so that none ends before the last bytes.
   @Test
-  void aLargeAnswerMayTakeLonger() {
-    waits.begin(100L * ClientWaits.MIN_RATE, false);
-    assertThat(isOpenAfter(ClientWaits.TIMEOUT.plusSeconds(100))).isTrue();
+  void aClientThatReadsSlowlyKeepsItsConnectionWhileMemoryIsScarce() {
+    limit = 100_000_000;
+    memory.calls().take(70_000_000);
+    for (int i = 0; i < 120; i++) {
+      waits.begin(100_000, false);
+    }
+    for (int second = 0; second < 600; second++) {
+      send(20_000);
+      assertThat(isOpenAfter(Duration.ofSeconds(1))).isTrue();
+    }
     assertThat(isOpenAfter(CHECKS)).isFalse();
+  }
+
+  @Test
+  void aRequestMayWaitForTheUploadsBeforeIt() {
+    waits.begin(0, false);
+    for (int second = 0; second < 600; second++) {
+      connection.writeInbound(Unpooled.wrappedBuffer(new byte[1000]));
+      assertThat(isOpenAfter(Duration.ofSeconds(1))).isTrue();
+    }
+  }
+
+  @Test
+  void pingsAreNoProgress() {
+    waits.begin(1_000_000, false);
+    for (int second = 0; second < 80 && connection.isOpen(); second++) {
+      send(17);
+      var _ = isOpenAfter(Duration.ofSeconds(1));
+    }
+    assertThat(connection.isOpen()).isFalse();
+  }
+
+  @Test
+  void aResponseThatIsNeverReadEndsABusyConnectionToo() {
+    waits.begin(1, false);
+    for (int i = 0; i <= Uploads.STEPS + 1 && connection.isOpen(); i++) {
+      send(1000);
+      var _ = isOpenAfter(ClientWaits.TIMEOUT.dividedBy(2));
+      assertThat(connection.isOpen()).isTrue();
+    }
+    for (int i = 0; i <= Uploads.STEPS && connection.isOpen(); i++) {
+      send(1000);
+      var _ = isOpenAfter(ClientWaits.TIMEOUT.dividedBy(2));
+    }
+    assertThat(connection.isOpen()).isFalse();
   }
 
   @Test
@@ -77,9 +123,8 @@ final class ClientWaitsTest {
     waits.begin(1_000_000, false);
     long now = System.nanoTime();
     for (int second = 1; second <= 2 * ClientMemory.STALL.toSeconds(); second++) {
-      var response = waits.begin(1000, false);
-      if (reads) {
-        response.end();
+      if (reads && connection.isOpen()) {
+        send(20_000);
       }
       memory.relieve(now + TimeUnit.SECONDS.toNanos(second));
       connection.runPendingTasks();

@@ -66,6 +66,33 @@ final class MemoryBudgetTest {
   }
 
   @Test
+  void returnedMemoryWakesClaimsAndThoseThatAwaitRoom() {
+    var budget = new MemoryBudget(() -> LIMIT);
+    assertThat(budget.awaitRoom(() -> order.add(0))).isFalse();
+    budget.claim(10, Flow.LOCAL, () -> {});
+    budget.take(80);
+    budget.claim(20, OTHER, () -> order.add(2));
+    budget.claim(20, OTHER, () -> order.add(3));
+    Runnable cancelled = () -> order.add(0);
+    assertThat(budget.awaitRoom(() -> order.add(1)) && budget.awaitRoom(cancelled)).isTrue();
+    assertThat(budget.cancel(cancelled)).isTrue();
+    budget.giveBack(5);
+    assertThat(order).isEmpty();
+    budget.giveBack(75);
+    assertThat(order).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void onlyMemoryAboveTheLimitIsReported() {
+    var budget = new MemoryBudget(() -> LIMIT, () -> LIMIT, () -> order.add(1));
+    assertThat(budget.take(LIMIT - 1) && !budget.isFull()).isTrue();
+    assertThat(budget.take(1) && budget.isFull()).isTrue();
+    assertThat(order).isEmpty();
+    assertThat(budget.take(1)).isFalse();
+    assertThat(order).containsExactly(1);
+  }
+
+  @Test
   void oneConnectionLeavesMemoryForOthers() {
     var budget = new MemoryBudget(() -> LIMIT);
     for (int i = 0; i < 50; i++) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,14 +37,15 @@ final class MemoryPlanTest {
     var plan = plan(heap);
     var clients = clients(plan, 0);
     var row =
-        "| %,d MB | %,d MB | %,d MB | %,d MB | %,d |"
-            .formatted(
-                heap,
-                plan.indexLimit() >> 20,
-                plan.shared() >> 20,
-                clients.calls().claimLimit() >> 20,
-                Math.min(10_000, clients.maxConnections() / 100 * 100));
-    assertThat(Files.readString(Path.of("docs", "operations.md"))).contains(row);
+        String.format(
+            Locale.ROOT,
+            "| %,d MB | %,d MB | %,d MB | %,d MB | %,d |",
+            heap,
+            plan.indexLimit() >> 20,
+            plan.shared() >> 20,
+            clients.calls().claimLimit() >> 20,
+            Math.min(10_000, clients.maxConnections() / 100 * 100));
+    assertThat(Files.readString(Path.of("docs", "guides", "sizing.md"))).contains(row);
   }
 
   /// A full index leaves memory for reads, deletions and compactions.

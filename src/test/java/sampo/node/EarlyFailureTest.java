@@ -51,7 +51,7 @@ final class EarlyFailureTest {
       try {
         parts.status().awaitRecovery(TIMEOUT.toMillis());
         actors.raft().tell(new Raft.Applied(Long.MAX_VALUE));
-        Awaitility.await().atMost(TIMEOUT).until(parts.status()::hasFailed);
+        Awaitility.await().until(parts.status()::hasFailed);
 
         assertThat(isAlive(actors)).isTrue();
         open.add(CorruptionChecks.start(parts, actors));

@@ -31,7 +31,7 @@ import sampo.config.flags.Flags;
 
 /// Members as nodes of a Pekko cluster: one in this process, which is asked for its view, and two
 /// in processes of their own. The state of the Pekko cluster neither stops a member nor changes the
-/// voters of Raft.
+/// voters of Raft. Only this class finds a member that Pekko Cluster stops.
 @Tag("process")
 @Tag("slow")
 @Timeout(600)
@@ -144,6 +144,7 @@ final class PekkoClusterTest {
   /// Pekko lets no restarted node in while another one is unreachable, so that one is marked as
   /// down. Raft must not notice.
   @Test
+  @Tag("long")
   void aSilentMemberDoesNotKeepARestartedOneOut() {
     awaitAllUp();
     others.get(1).pause();

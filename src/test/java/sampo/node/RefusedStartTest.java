@@ -15,11 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import sampo.SampoNode;
-import sampo.config.flags.Flags;
+import sampo.fixture.Nodes;
 
 /// A member inside an application that refuses to start leaves no thread and no open store, so that
 /// the application can correct the settings and start it again.
@@ -51,8 +50,7 @@ final class RefusedStartTest {
         new MemberFlags(name, folder.resolve("data"), Ports.free(), peerPort, "", List.of())
             .with("--peer-secret-file=" + folder.resolve("secret"))
             .with("--initial-cluster-token=" + name);
-    var words = flags.inCluster(name + "=" + flags.peerUrl()).words();
-    return SampoNode.start(Flags.parse(words.toArray(String[]::new)));
+    return Nodes.start(flags.inCluster(name + "=" + flags.peerUrl()));
   }
 
   private List<String> newThreads() {
@@ -64,7 +62,6 @@ final class RefusedStartTest {
 
   private void awaitEndOfThreads() {
     Awaitility.await()
-        .atMost(Member.TIMEOUT)
         .untilAsserted(() -> assertThat(newThreads()).doesNotContain("audit-log", "tls-peer"));
   }
 

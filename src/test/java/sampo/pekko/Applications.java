@@ -90,7 +90,7 @@ final class Applications implements AutoCloseable {
   /// The configuration below a heading of the documentation.
   static Config documented(String heading) {
     try {
-      var page = Files.readString(Path.of("docs", "pekko.md"));
+      var page = Files.readString(Path.of("docs", "guides", "pekko.md"));
       int first = page.indexOf("```hocon", page.indexOf("## " + heading)) + "```hocon".length();
       return ConfigFactory.parseString(page.substring(first, page.indexOf("```", first)));
     } catch (IOException missing) {

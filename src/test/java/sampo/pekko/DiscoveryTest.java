@@ -23,6 +23,9 @@ import sampo.config.InvalidSettings;
 
 /// Services that Pekko applications register, and that others find. The leases of the member end
 /// only when a client revokes them.
+///
+/// Only this class finds a service that stays registered after its application has ended, or is not
+/// registered again.
 @Timeout(120)
 @Tag("slow")
 final class DiscoveryTest {
@@ -70,7 +73,6 @@ final class DiscoveryTest {
     offer("shop", ":443");
     offer("shopping", "west:80");
     await()
-        .atMost(LONG)
         .untilAsserted(
             () -> assertThat(found("shop")).containsExactlyInAnyOrder("east:80", "127.0.0.1:443"));
 
@@ -82,13 +84,13 @@ final class DiscoveryTest {
   @Test
   void aServiceIsRegisteredAgainWhenItsSessionIsLost() {
     offer("shop", "east:80");
-    await().atMost(LONG).until(() -> !found("shop").isEmpty());
+    await().until(() -> !found("shop").isEmpty());
     var client = ClientSystem.get(finder.classicSystem()).client();
     var before =
         client.get("pekko/services/shop/east:80").toCompletableFuture().join().getKvs(0).getLease();
     client.revokeLease(before).toCompletableFuture().join();
     assertThat(found("shop")).isEmpty();
-    await().atMost(LONG).untilAsserted(() -> assertThat(found("shop")).containsExactly("east:80"));
+    await().untilAsserted(() -> assertThat(found("shop")).containsExactly("east:80"));
   }
 
   @Test
@@ -123,7 +125,7 @@ final class DiscoveryTest {
   void aProcessRemovesItsServicesOnSigterm() throws IOException, InterruptedException {
     var process = ChildJvm.of(Process.class, member.address()).inheritIO().start();
     try {
-      await().atMost(LONG).until(() -> !found("shop").isEmpty());
+      await().until(() -> !found("shop").isEmpty());
       process.destroy();
       process.waitFor();
       assertThat(found("shop")).isEmpty();

@@ -7,7 +7,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.management.javadsl.PekkoManagement;
@@ -19,8 +18,6 @@ import sampo.api.grpc.ClientPort;
 /// The readiness of an application, as Kubernetes asks Pekko Management for it.
 @Timeout(120)
 final class HealthCheckTest {
-
-  private static final Duration LONG = Duration.ofSeconds(60);
 
   private static int statusOf(HttpClient http, int management)
       throws IOException, InterruptedException {
@@ -46,11 +43,11 @@ final class HealthCheckTest {
                   "sampo.client.endpoints",
                   List.of("http://127.0.0.1:" + port.port())));
       PekkoManagement.get(application).start().toCompletableFuture().join();
-      await().atMost(LONG).until(() -> statusOf(http, management) == 200);
+      await().until(() -> statusOf(http, management) == 200);
       port.member().fallSilent();
-      await().atMost(LONG).until(() -> statusOf(http, management) == 500);
+      await().until(() -> statusOf(http, management) == 500);
       port.member().goOn();
-      await().atMost(LONG).until(() -> statusOf(http, management) == 200);
+      await().until(() -> statusOf(http, management) == 200);
     }
   }
 }

@@ -82,18 +82,13 @@ final class SingletonLeaseTest {
 
   @Test
   void theSingletonRunsOnOneSideOnlyAndMovesWhenThatSideStops() {
-    await().atMost(Duration.ofSeconds(60)).until(() -> !running.isEmpty());
-    await()
-        .during(Duration.ofSeconds(2))
-        .atMost(Duration.ofSeconds(10))
-        .untilAsserted(() -> assertThat(running).hasSize(1));
+    await().until(() -> !running.isEmpty());
+    await().during(Duration.ofSeconds(2)).untilAsserted(() -> assertThat(running).hasSize(1));
     var first = running.iterator().next();
     var other = first.equals("east") ? "west" : "east";
 
     (first.equals("east") ? east : west).terminate();
 
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .untilAsserted(() -> assertThat(running).containsExactly(other));
+    await().untilAsserted(() -> assertThat(running).containsExactly(other));
   }
 }

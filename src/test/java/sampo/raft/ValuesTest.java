@@ -113,14 +113,14 @@ final class ValuesTest {
     @Test
     void findsThePeerWithTheHighestMatchIndex() {
       replication.update(B, progress -> progress.accepted(6));
-      assertThat(replication.furthest()).isEqualTo(B);
+      assertThat(replication.furthest(_ -> true)).isEqualTo(B);
     }
 
     @Test
     void aSingleMemberHasNobodyToLeadAfterIt() {
       var alone = new Replication(A, Membership.of(List.of(A)), 5);
       assertThat(alone.quorumIndex(5)).isEqualTo(5);
-      assertThat(alone.furthest()).isNull();
+      assertThat(alone.furthest(_ -> true)).isNull();
     }
   }
 

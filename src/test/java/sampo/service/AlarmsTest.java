@@ -20,6 +20,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.JvmCluster;
+import sampo.fixture.JvmMember;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.service.request.Caller;
 import sampo.state.apply.AlarmMachine;
@@ -33,7 +35,7 @@ final class AlarmsTest {
   private static final DeleteRangeRequest DELETE =
       DeleteRangeRequest.newBuilder().setKey(KEY).build();
 
-  private final LoneMember member = new LoneMember();
+  private final JvmMember member = JvmMember.start();
   private final Maintenance maintenance = member.maintenance();
   private final Kv kv = member.kv();
 
@@ -92,7 +94,7 @@ final class AlarmsTest {
     kv.put(PUT).join();
     var answer = maintenance.alarm(AlarmRequest.getDefaultInstance(), CALLER).join();
     assertThat(answer.getHeader().getRevision()).isEqualTo(2);
-    assertThat(answer.getHeader().getMemberId()).isEqualTo(LoneMember.SELF.value());
+    assertThat(answer.getHeader().getMemberId()).isEqualTo(JvmCluster.FIRST.value());
   }
 
   @Test

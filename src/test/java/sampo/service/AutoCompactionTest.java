@@ -11,12 +11,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.JvmMember;
 import sampo.raft.MemberId;
 
 /// Tests which revisions are compacted automatically, and when, in virtual time.
 final class AutoCompactionTest {
 
-  private final LoneMember member = new LoneMember();
+  private final JvmMember member = JvmMember.start();
   private final List<Long> compacted = new ArrayList<>();
   private CompletableFuture<?> answer = CompletableFuture.completedFuture(null);
   private long now = 5;
@@ -98,7 +99,7 @@ final class AutoCompactionTest {
 
   @Test
   void aNewLeaderKnowsOldRevisions() {
-    member.follow(new MemberId(1));
+    member.cluster().elect(member.cluster().add(new MemberId(1)));
     var compaction = keeping(new AutoCompaction.Since(Duration.ofMinutes(10)));
     compaction.tick();
     for (int minute = 1; minute <= 20; minute++) {
@@ -106,7 +107,7 @@ final class AutoCompactionTest {
       pass(compaction, Duration.ofMinutes(1), Duration.ofSeconds(30));
     }
     assertThat(compacted).isEmpty();
-    member.leadWith(new MemberId(1));
+    member.cluster().elect(member);
     pass(compaction, Duration.ofMinutes(1), Duration.ofSeconds(30));
     assertThat(compacted).hasSize(1).first().matches(revision -> revision >= 11);
   }

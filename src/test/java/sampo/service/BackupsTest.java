@@ -13,21 +13,22 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import sampo.backup.file.EtcdBackup;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.SnapshotResponse;
-import sampo.protocol.LimitExceeded;
+import sampo.fixture.JvmMember;
 import sampo.service.request.Caller;
 import sampo.service.request.RequestListener;
 import sampo.service.request.ResponseStream;
-import sampo.state.backup.EtcdBackup;
+import sampo.util.LimitExceeded;
 
 /// Tests that a backup fails if its client stops reading.
 final class BackupsTest {
 
-  private static final long TIMEOUT = LoneMember.SNAPSHOT_TIMEOUT.toNanos();
+  private static final long TIMEOUT = JvmMember.SNAPSHOT_TIMEOUT.toNanos();
 
-  private final LoneMember member = new LoneMember();
+  private final JvmMember member = JvmMember.start();
   private final Maintenance maintenance = member.maintenance();
   private final ExecutorService connection = Executors.newSingleThreadExecutor();
 
@@ -85,7 +86,7 @@ final class BackupsTest {
             member.context(),
             member.raftRequests(),
             new Backups.Source(broken, _ -> {}),
-            LoneMember.SNAPSHOT_TIMEOUT);
+            JvmMember.SNAPSHOT_TIMEOUT);
     for (int i = 0; i < 3; i++) {
       assertThat(new Client(backups::open).failure()).hasMessage("the disk is gone");
     }

@@ -11,6 +11,7 @@ import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.v3electionpb.LeaderRequest;
 import sampo.etcd.v3electionpb.LeaderResponse;
+import sampo.fixture.JvmMember;
 import sampo.service.request.Caller;
 import sampo.service.request.ResponseStream;
 
@@ -18,7 +19,7 @@ import sampo.service.request.ResponseStream;
 /// before it has returned from its start, and must be replaced nevertheless.
 final class ElectionObserverTest implements ResponseStream<LeaderResponse> {
 
-  @AutoClose private final LoneMember member = new LoneMember();
+  @AutoClose private final JvmMember member = JvmMember.start();
   private final List<String> leaders = new CopyOnWriteArrayList<>();
 
   @Test

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdError;
@@ -21,15 +22,20 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.JvmCluster;
+import sampo.fixture.JvmMember;
+import sampo.raft.proposal.PendingReplies;
+import sampo.raft.proposal.RequestIds;
+import sampo.raft.proposal.TimeoutCause;
 import sampo.service.request.Caller;
-import sampo.service.request.RequestLimits;
+import sampo.service.request.RaftRequests;
 
 /// Tests the KV service of a single member.
 final class KvTest {
 
   private static final Caller CALLER = Caller.inside(Runnable::run);
 
-  private final LoneMember member = new LoneMember();
+  private final JvmMember member = JvmMember.start();
   private final Kv kv = member.kv();
 
   @AfterEach
@@ -40,9 +46,9 @@ final class KvTest {
   @Test
   void responsesContainTheMemberAndItsTerm() {
     var put = kv.put(put("a", "1")).join();
-    assertThat(put.getHeader().getClusterId()).isEqualTo(LoneMember.CLUSTER_ID);
-    assertThat(put.getHeader().getMemberId()).isEqualTo(LoneMember.SELF.value());
-    assertThat(put.getHeader().getRaftTerm()).isEqualTo(4);
+    assertThat(put.getHeader().getClusterId()).isEqualTo(JvmCluster.ID);
+    assertThat(put.getHeader().getMemberId()).isEqualTo(JvmCluster.FIRST.value());
+    assertThat(put.getHeader().getRaftTerm()).isOne();
     assertThat(put.getHeader().getRevision()).isEqualTo(2);
     assertThat(kv.range(get("a")).join().getHeader()).isEqualTo(put.getHeader());
     assertThat(kv.deleteRange(delete("a")).join().getHeader().getRevision()).isEqualTo(3);
@@ -51,7 +57,7 @@ final class KvTest {
   @Test
   void responsesInsideATxnKeepTheStoresHeader() {
     var txn = kv.txn(TxnRequest.newBuilder().addSuccess(op(put("a", "1"))).build()).join();
-    assertThat(txn.getHeader().getMemberId()).isEqualTo(LoneMember.SELF.value());
+    assertThat(txn.getHeader().getMemberId()).isEqualTo(JvmCluster.FIRST.value());
     var inner = txn.getResponses(0).getResponsePut().getHeader();
     assertThat(inner.getRevision()).isEqualTo(2);
     assertThat(inner.getMemberId()).isZero();
@@ -80,7 +86,7 @@ final class KvTest {
     var all = RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO);
     var local = all.clone().setSerializable(true).build();
     var waiting = new ArrayList<CompletableFuture<?>>();
-    for (int i = 0; i < LoneMember.MAX_WAITING_READS; i++) {
+    for (int i = 0; i < JvmMember.MAX_WAITING_READS; i++) {
       waiting.add(kv.range(local, CALLER));
     }
     assertFails(kv.range(local, CALLER), EtcdError.TOO_MANY_REQUESTS);
@@ -203,10 +209,10 @@ final class KvTest {
   void aPhysicalCompactionWaitsForTheSweepEvenIfItFails() {
     kv.put(put("a", "1")).join();
     var scrub = new CompletableFuture<Void>();
-    member.scrubUntil(scrub);
+    var sweeping = new Kv(member.context(), member.raftRequests(), () -> scrub);
     var compact = CompactionRequest.newBuilder().setRevision(2);
-    assertThat(kv.compact(compact.build()).join().getHeader().getRevision()).isEqualTo(2);
-    var again = kv.compact(compact.setPhysical(true).build());
+    assertThat(sweeping.compact(compact.build()).join().getHeader().getRevision()).isEqualTo(2);
+    var again = sweeping.compact(compact.setPhysical(true).build());
     kv.put(put("b", "1")).join();
     assertThat(again).isNotDone();
     scrub.complete(null);
@@ -216,23 +222,18 @@ final class KvTest {
 
   @Test
   void requestsTimeOut() {
-    var limits = RequestLimits.defaults();
-    var hasty =
-        new RequestLimits(
-            limits.maxRequestBytes(),
-            limits.maxTxnOps(),
-            limits.maxPending(),
-            limits.maxQueuedBytes(),
-            limits.minProposalWindow(),
-            limits.inlineReadKeys(),
-            Duration.ofMillis(50),
-            Duration.ofMillis(1));
-    try (var slow = new LoneMember(hasty)) {
-      slow.kv().put(put("a", "1")).join();
-      slow.fallSilent();
-      assertFails(slow.kv().put(put("a", "2")), EtcdError.TIMEOUT);
-      assertFails(slow.kv().range(get("a")), EtcdError.TIMEOUT);
-    }
+    var now = new AtomicLong();
+    var timeout = member.context().limits().requestTimeout();
+    var pending =
+        new PendingReplies(new RequestIds(1, 1), 16, timeout, TimeoutCause.UNKNOWN, now::get);
+    var lost = new RaftRequests(member.context(), pending, _ -> {});
+    var slow = new Kv(member.context(), lost, member::swept);
+    var calls = List.of(slow.put(put("a", "2")), slow.range(get("a")));
+    lost.sweep();
+    assertThat(calls).noneMatch(CompletableFuture::isDone);
+    now.addAndGet(timeout.toNanos() + 1);
+    lost.sweep();
+    calls.forEach(call -> assertFails(call, EtcdError.TIMEOUT));
   }
 
   @Test

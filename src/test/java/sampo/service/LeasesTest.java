@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
@@ -31,16 +32,20 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.JvmCluster;
+import sampo.fixture.JvmMember;
+import sampo.raft.impairment.Impairment;
+import sampo.raft.impairment.Withdrawal;
 import sampo.service.request.Caller;
 import sampo.state.lease.LeaseTimes;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// Tests the Lease service of a single member.
 final class LeasesTest {
 
   private static final Caller CALLER = Caller.inside(Runnable::run);
 
-  private final LoneMember member = new LoneMember();
+  private final JvmMember member = JvmMember.start();
   private final Leases leases = member.leases();
   private final Kv kv = member.kv();
 
@@ -58,7 +63,7 @@ final class LeasesTest {
     assertThat(granted.getTTL()).isEqualTo(60);
     assertThat(granted.getError()).isEmpty();
     assertThat(granted.getHeader().getRevision()).isEqualTo(1);
-    assertThat(granted.getHeader().getMemberId()).isEqualTo(LoneMember.SELF.value());
+    assertThat(granted.getHeader().getMemberId()).isEqualTo(JvmCluster.FIRST.value());
     assertThat(grant(0, 60).getID()).isNotEqualTo(granted.getID());
   }
 
@@ -212,10 +217,7 @@ final class LeasesTest {
     long began = System.nanoTime();
     grant(5, 2);
     put("a", 5);
-    Awaitility.await()
-        .pollInterval(Duration.ofMillis(10))
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> count("a", "b") == 0);
+    Awaitility.await().pollInterval(Duration.ofMillis(10)).until(() -> count("a", "b") == 0);
     assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(2));
     assertThat(timeToLive(5, false).getTTL()).isEqualTo(-1);
     assertThat(list()).isEmpty();
@@ -227,7 +229,22 @@ final class LeasesTest {
     member.loseLeader();
     var renewal = leases.keepAliveOnce(LeaseKeepAliveRequest.newBuilder().setID(5).build(), CALLER);
     assertThat(renewal).isNotDone();
-    assertThat(list()).containsExactly(5L);
+    member.cluster().elect(member);
+    assertThat(join(renewal).getTTL()).isEqualTo(60);
+  }
+
+  // The client can then renew at another member, long before the timeout of a request.
+  @Test
+  void aStreamOfRenewalsFailsSoonAtAnImpairedMember() {
+    grant(5, 60);
+    member.loseLeader();
+    member.context().withdrawal().set(new Withdrawal.Impaired(Impairment.ISOLATED));
+    var client = new UserActs.Listener<LeaseKeepAliveResponse>(_ -> true);
+    try (var connection = Executors.newSingleThreadExecutor()) {
+      var stream = leases.keepAlive(client, Caller.inside(connection));
+      connection.execute(() -> stream.next(LeaseKeepAliveRequest.newBuilder().setID(5).build()));
+      assertThatThrownBy(() -> join(client.end)).satisfies(refusedWith(EtcdError.TIMEOUT));
+    }
   }
 
   // -- requests

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import actors.Raft;
 import com.google.protobuf.ByteString;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import sampo.backup.history.wire.FindRevisionRequest;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DefragmentRequest;
@@ -22,10 +22,10 @@ import sampo.etcd.etcdserverpb.HashRequest;
 import sampo.etcd.etcdserverpb.MoveLeaderRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fairness.Backlog;
-import sampo.history.wire.FindRevisionRequest;
+import sampo.fixture.JvmCluster;
+import sampo.fixture.JvmMember;
 import sampo.raft.MemberId;
 import sampo.service.request.Caller;
-import sampo.service.request.RequestLimits;
 
 /// Tests the Maintenance service of a single member, except alarms and backups.
 final class MaintenanceTest {
@@ -33,7 +33,7 @@ final class MaintenanceTest {
   private static final Caller CALLER = Caller.inside(Runnable::run);
   private static final MemberId OTHER = new MemberId(9);
 
-  private final LoneMember member = new LoneMember();
+  private final JvmMember member = JvmMember.start();
   private final Maintenance maintenance = member.maintenance();
 
   @AfterEach
@@ -51,6 +51,23 @@ final class MaintenanceTest {
 
   private static HashKVRequest at(long revision) {
     return HashKVRequest.newBuilder().setRevision(revision).build();
+  }
+
+  @Test
+  void theStatusReportsThatThereIsNoLeader() {
+    var healthy = member.maintenance().status();
+    assertThat(healthy.getErrorsList()).isEmpty();
+    assertThat(healthy.getLeader()).isEqualTo(JvmCluster.FIRST.value());
+    assertThat(healthy.getHeader().getRevision()).isEqualTo(1);
+    assertThat(healthy.getVersion()).matches("3\\.7\\.\\d+");
+    assertThat(healthy.getDbSizeQuota()).isEqualTo(2L << 30);
+    assertThat(healthy.getDbSize()).isEqualTo(4096);
+    assertThat(healthy.getDbSizeInUse()).isEqualTo(1024);
+    assertThat(healthy.hasDowngradeInfo()).isTrue();
+    member.loseLeader();
+    var leaderless = member.maintenance().status();
+    assertThat(leaderless.getLeader()).isZero();
+    assertThat(leaderless.getErrorsList()).containsExactly("etcdserver: no leader");
   }
 
   @Test
@@ -77,7 +94,6 @@ final class MaintenanceTest {
       var _ = maintenance.hashKv(at(0), hashing);
       var _ = history.findRevision(FindRevisionRequest.getDefaultInstance(), finding);
       await()
-          .atMost(Duration.ofSeconds(60))
           .until(
               () -> member.context().bulkReads().backlog().delays(),
               delays -> delays.stream().mapToInt(Backlog.Delay::items).sum() == 2);
@@ -97,7 +113,7 @@ final class MaintenanceTest {
     put("b");
     var before = maintenance.hashKv(at(3), CALLER).join();
     member.kv().compact(CompactionRequest.newBuilder().setRevision(3).build()).join();
-    member.scrub();
+    member.swept().join();
     assertThat(maintenance.hashKv(at(3), CALLER).join().getHash()).isEqualTo(before.getHash());
     assertThat(before.getCompactRevision()).isEqualTo(-1);
   }
@@ -116,36 +132,36 @@ final class MaintenanceTest {
     var answer = maintenance.defragment(DefragmentRequest.getDefaultInstance(), CALLER);
     assertThat(answer).isCompleted();
     assertThat(answer.join().hasHeader()).isTrue();
-    assertThat(member.tidied()).isOne();
+    assertThat(member.defragmentations()).isOne();
   }
 
   @Test
   void moveLeaderCompletesWhenTheNewLeaderIsKnown() {
-    member.leadWith(OTHER);
+    var other = member.cluster().add(OTHER);
+    member.fallSilent();
     var moved = maintenance.moveLeader(to(OTHER), CALLER);
-    assertThat(member.told()).containsExactly(new Raft.TransferLeadership(OTHER));
     assertThat(moved).isNotDone();
-    member.follow(OTHER);
-    await().until(moved::isDone);
+    member.goOn();
     assertThat(moved.join().hasHeader()).isTrue();
+    assertThat(other.context().isLeader()).isTrue();
   }
 
   @Test
   void moveLeaderNeedsTheLeaderAndAVoterAsTarget() {
-    member.follow(OTHER);
+    member.cluster().elect(member.cluster().add(OTHER));
     assertRefused(EtcdError.NOT_LEADER, maintenance.moveLeader(to(OTHER), CALLER));
-    member.leadWith(OTHER);
+    member.cluster().elect(member);
     assertRefused(
         EtcdError.BAD_LEADER_TRANSFEREE, maintenance.moveLeader(to(new MemberId(77)), CALLER));
-    assertThat(maintenance.moveLeader(to(LoneMember.SELF), CALLER)).isCompleted();
-    assertThat(member.told()).isEmpty();
+    assertThat(maintenance.moveLeader(to(JvmCluster.FIRST), CALLER)).isCompleted();
+    assertThat(member.context().isLeader()).isTrue();
   }
 
   @Test
   void moveLeaderTimesOut() {
-    var limits = RequestLimits.defaults();
+    var limits = member.context().limits();
     var now = new AtomicLong();
-    member.leadWith(OTHER);
+    member.cluster().add(OTHER);
     var transfers = new LeaderTransfers(member.context(), _ -> {}, now::get);
     var moved = transfers.move(OTHER);
     now.addAndGet(limits.requestTimeout().minus(Duration.ofMillis(1)).toNanos());

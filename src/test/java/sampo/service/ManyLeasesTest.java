@@ -15,11 +15,12 @@ import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fixture.JvmMember;
 import sampo.service.request.Caller;
 
 /// Tests and measures the expiry of many leases at the same time. `-Dleases=100000` sets their
-/// number.
-@Tag("slow")
+/// number. `DeadlinesTest` has the same rules with fewer leases.
+@Tag("long")
 final class ManyLeasesTest {
 
   private static final int LEASES = Integer.getInteger("leases", 20_000);
@@ -29,7 +30,7 @@ final class ManyLeasesTest {
 
   @Test
   void putsContinueWhileThousandsOfLeasesExpire() throws Exception {
-    try (var member = new LoneMember()) {
+    try (var member = JvmMember.start()) {
       long began = System.nanoTime();
       grantAll(member);
       System.out.printf("figure: %,d leases with a key each granted in %s%n", LEASES, since(began));
@@ -56,7 +57,7 @@ final class ManyLeasesTest {
     }
   }
 
-  private void grantAll(LoneMember member) throws Exception {
+  private void grantAll(JvmMember member) throws Exception {
     var leases = member.leases();
     var kv = member.kv();
     List<CompletableFuture<?>> inFlight = new ArrayList<>();
@@ -76,7 +77,7 @@ final class ManyLeasesTest {
     return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease).build();
   }
 
-  private static long count(LoneMember member) {
+  private static long count(JvmMember member) {
     return member
         .context()
         .views()

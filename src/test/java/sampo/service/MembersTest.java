@@ -13,15 +13,18 @@ import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberAddRequest;
+import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.MemberPromoteRequest;
 import sampo.etcd.etcdserverpb.MemberRemoveRequest;
 import sampo.etcd.etcdserverpb.MemberUpdateRequest;
-import sampo.metrics.Metrics;
-import sampo.metrics.PromotionMetrics;
+import sampo.fixture.JvmCluster;
+import sampo.fixture.JvmMember;
+import sampo.monitoring.metrics.Metrics;
+import sampo.monitoring.metrics.PromotionMetrics;
 import sampo.raft.MemberId;
 import sampo.service.request.Caller;
 
-/// Changes of the members that are refused before they are proposed.
+/// The list of the members, and changes that are rejected before they are proposed.
 final class MembersTest {
 
   private static final Caller CALLER = Caller.inside(Runnable::run);
@@ -29,7 +32,7 @@ final class MembersTest {
   /// The members with which this one is connected.
   private final Set<MemberId> connected = new HashSet<>(List.of(new MemberId(2), new MemberId(3)));
 
-  private final LoneMember lone = new LoneMember();
+  private final JvmMember lone = JvmMember.start();
   private final long self = lone.context().memberId();
   private List<Member> list = List.of(member(self, "a"), member(2, "b"), member(3, "c"));
   private final Metrics metrics = new Metrics();
@@ -68,6 +71,28 @@ final class MembersTest {
   }
 
   @Test
+  void membersAreListedByIdWithoutARevision() {
+    lone.cluster().add(new MemberId(-1));
+    lone.cluster().add(new MemberId(3));
+    var list = lone.members().list(MemberListRequest.getDefaultInstance(), CALLER).join();
+    assertThat(list.getMembersList())
+        .extracting(Member::getID)
+        .containsExactly(3L, JvmCluster.FIRST.value(), -1L);
+    assertThat(list.getHeader().getRevision()).isZero();
+    assertThat(list.getHeader().getRaftTerm()).isOne();
+  }
+
+  @Test
+  void aLinearizableListWaitsForAQuorum() {
+    lone.fallSilent();
+    var request = MemberListRequest.newBuilder().setLinearizable(true).build();
+    var list = lone.members().list(request, CALLER);
+    assertThat(list).isNotDone();
+    lone.goOn();
+    assertThat(list.join().getMembersCount()).isOne();
+  }
+
+  @Test
   void badUrlsAreRefused() {
     assertRefused(EtcdError.MEMBER_BAD_URLS, add());
     assertRefused(EtcdError.MEMBER_BAD_URLS, add("c:3"));
@@ -82,6 +107,7 @@ final class MembersTest {
 
   @Test
   void promotionsAreCountedByTheirOutcome() {
+    lone.cluster().add(new MemberId(2)).becomeLearner();
     var request = MemberPromoteRequest.newBuilder().setID(2).build();
     members.promote(request, CALLER).join();
     lone.raftRequests().stop();

@@ -32,21 +32,24 @@ import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.fixture.JvmMember;
 import sampo.service.UserActs.Act;
 import sampo.service.request.Caller;
 import sampo.state.auth.AuthState;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// Tests that no response reveals a key that the user may not read, and that no request changes a
 /// key that the user may not write. Random requests of all kinds (nested transactions, streams,
 /// watches, leases, locks, elections) are compared with a model of the permissions.
+///
+/// Only this class finds a missing check in a combination of operations that no example has.
 @Tag("slow")
 final class PermissionsPropertyTest {
 
   private static final int SEEDS = 30;
   private static final int REQUESTS = 250;
 
-  private final LoneMember member = new LoneMember();
+  private final JvmMember member = JvmMember.start();
   private final ExecutorService connection = Executors.newSingleThreadExecutor();
   private final Caller inside = Caller.inside(Runnable::run);
   private final Caller user = new Caller(connection, new Caller.Credentials(null, "user"));

@@ -34,6 +34,7 @@ import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.SnapshotRequest;
+import sampo.fixture.JvmMember;
 import sampo.service.request.Caller;
 import sampo.service.request.RequestListener;
 import sampo.service.request.ResponseStream;
@@ -45,7 +46,7 @@ final class RevokedPermissionTest {
   private static final String DENIED = EtcdError.PERMISSION_DENIED.text();
   private static final long LEASE = 7;
 
-  private final LoneMember member = new LoneMember();
+  private final JvmMember member = JvmMember.start();
   private final ExecutorService connection = Executors.newSingleThreadExecutor();
 
   @AfterEach

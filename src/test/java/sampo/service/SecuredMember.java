@@ -5,11 +5,12 @@ import java.util.List;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.authpb.Role;
 import sampo.etcd.authpb.User;
+import sampo.fixture.JvmMember;
 import sampo.service.request.Caller;
 import sampo.state.auth.AuthState;
 import sampo.state.auth.SimpleTokens;
 
-/// Gives a [LoneMember] users and roles as a restored backup would.
+/// Gives a [JvmMember] users and roles as a restored backup would.
 final class SecuredMember {
 
   static final Caller INSIDE = Caller.inside(Runnable::run);
@@ -26,7 +27,7 @@ final class SecuredMember {
 
   /// Enables auth. The user `ann` has the role `app` with these permissions, and the user `admin`
   /// has the role `root`.
-  static void secure(LoneMember member, Permission... permissions) {
+  static void secure(JvmMember member, Permission... permissions) {
     var ann = User.newBuilder().setName("ann").addRoles("app").setPassword(hash("ann"));
     var admin = User.newBuilder().setName("admin").addRoles("root").setPassword(hash("admin"));
     var app = Role.newBuilder().setName("app").addAllKeyPermission(List.of(permissions));
@@ -40,7 +41,7 @@ final class SecuredMember {
   }
 
   /// The credentials of a user whose token the member knows.
-  static Caller.Credentials login(LoneMember member, String user) {
+  static Caller.Credentials login(JvmMember member, String user) {
     var letters = SimpleTokens.letters();
     member.authStore().tokens().add(SimpleTokens.digest(letters), user);
     return new Caller.Credentials(SimpleTokens.token(letters, 0), null);

@@ -13,6 +13,7 @@ import sampo.etcd.etcdserverpb.AuthEnableRequest;
 import sampo.etcd.etcdserverpb.AuthUserAddRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
+import sampo.fixture.JvmMember;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.raft.proposal.wire.SimpleToken;
 import sampo.service.request.Caller;
@@ -28,7 +29,7 @@ import sampo.state.auth.SimpleTokens;
 /// all that are still to apply it.
 final class SimpleTokenTest {
 
-  private final LoneMember member = new LoneMember();
+  private final JvmMember member = JvmMember.start();
   private final String letters = SimpleTokens.letters();
 
   @BeforeEach
@@ -106,7 +107,10 @@ final class SimpleTokenTest {
             real.bulkReads(),
             real.limits(),
             real.permissions(),
-            real.memory());
+            real.memory(),
+            real.insight(),
+            real.withdrawal(),
+            real.servesAsLearner());
     var requests = new RaftRequests(racing, member.pending(), _ -> {});
 
     assertThat(requests.admit(caller, AccessCheck::requireRoot, CompletableFuture::completedFuture))

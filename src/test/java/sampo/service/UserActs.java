@@ -32,6 +32,7 @@ import sampo.etcd.v3electionpb.ProclaimRequest;
 import sampo.etcd.v3electionpb.ResignRequest;
 import sampo.etcd.v3lockpb.LockRequest;
 import sampo.etcd.v3lockpb.UnlockRequest;
+import sampo.fixture.JvmMember;
 import sampo.service.request.Caller;
 import sampo.service.request.RequestListener;
 import sampo.service.request.ResponseStream;
@@ -43,7 +44,7 @@ final class UserActs {
   private static final long TIMEOUT_SECONDS = 30;
   private static final PutRequest ANY = PutRequest.getDefaultInstance();
 
-  private final LoneMember member;
+  private final JvmMember member;
   private final RandomTxns draw;
   private final Random random;
   private final Caller user;
@@ -53,7 +54,7 @@ final class UserActs {
   /// @param user a caller with a thread of its own
   /// @param needs the keys and leases that exist now
   /// @param newest the last pair that was put
-  UserActs(LoneMember member, Random random, Caller user, Needs needs, KeyValue newest) {
+  UserActs(JvmMember member, Random random, Caller user, Needs needs, KeyValue newest) {
     this.member = member;
     this.newest = newest;
     this.random = random;
@@ -293,10 +294,10 @@ final class UserActs {
     }
   }
 
-  private static final class Listener<R> implements ResponseStream<R> {
+  static final class Listener<R> implements ResponseStream<R> {
     private final Predicate<R> isEnough;
     private final List<R> received = new ArrayList<>();
-    private final CompletableFuture<List<R>> end = new CompletableFuture<>();
+    final CompletableFuture<List<R>> end = new CompletableFuture<>();
 
     Listener(Predicate<R> isEnough) {
       this.isEnough = isEnough;

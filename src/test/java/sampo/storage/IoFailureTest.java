@@ -26,10 +26,18 @@ final class IoFailureTest {
     "IO error: /d/MANIFEST-000002: No such file or directory, DAMAGED, is damaged",
     "Corruption: block checksum mismatch, DAMAGED, is damaged",
     "Corruption: 1 missing files; e.g.: /d/000005.sst, DAMAGED, is damaged",
+    "Invalid argument: not an sstable (bad magic number), DAMAGED, is damaged",
+    "/d/000009.sst (Too many open files), TOO_MANY_FILES, ulimit -n",
+    "IO error: /d/000009.sst: Cannot allocate memory, OTHER, cannot be used",
+    "IO error: /d/000009.sst: Bad file descriptor, OTHER, cannot be used",
+    "IO error: /d/000009.sst: Invalid argument, OTHER, cannot be used",
+    "IO error: /my corrupt table/MANIFEST-000002: Stale file handle, OTHER, cannot be used",
+    "IO error: /d/000009.log: No such file or directory, OTHER, cannot be used",
+    "/d/000009.sst (a text in an unknown language), OTHER, cannot be used",
     "something else, OTHER, cannot be used",
   })
   void aTextNamesTheCause(String text, IoFailure trouble, String said) {
-    var failure = new IllegalStateException(new IOException(text));
+    var failure = new IllegalStateException("Could not open table 9", new IOException(text));
     assertThat(IoFailure.of(failure)).isEqualTo(trouble);
     assertThat(IoFailure.explain("the store", failure)).contains(said).endsWith(": " + text);
   }

@@ -1,6 +1,7 @@
 package sampo.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +65,32 @@ final class LevelDbImageTest {
       isDone.set(true);
       compactions.join();
     }
+  }
+
+  @Test
+  void anImageWaitsForARecordOfTheManifestThatIsWrittenInPart() throws IOException {
+    var rows = new TreeMap<Integer, Integer>();
+    Path database = root.resolve("database");
+    try (Backend backend = open(database, true)) {
+      write(backend, rows, new SplittableRandom(1));
+      backend.compact(FIRST, LAST);
+    }
+    Path manifest = database.resolve(Files.readString(database.resolve("CURRENT")).strip());
+    byte[] whole = Files.readAllBytes(manifest);
+    Files.write(manifest, Arrays.copyOf(whole, whole.length - 1));
+    Path links = Files.createDirectory(root.resolve("links"));
+    var image = new LevelDbImage(database, links);
+    var pauses = new AtomicInteger();
+
+    image.take(
+        () -> {
+          if (pauses.incrementAndGet() == 1000) {
+            assertThatNoException().isThrownBy(() -> Files.write(manifest, whole));
+          }
+        });
+
+    assertThat(pauses).hasValue(1000);
+    assertThat(read(copy(links, image.finish()), true)).isEqualTo(rows);
   }
 
   /// @param rows the hash of each value by its key

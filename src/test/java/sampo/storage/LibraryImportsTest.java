@@ -48,6 +48,19 @@ final class LibraryImportsTest {
     assertUnchanged(Arrays.copyOf(library(), 8 << 20), "is read-only");
   }
 
+  /// The failure shows that the entries were found, on whichever CPU this test runs.
+  @Test
+  void theBuildForArm64ImportsTheSameFunctions() throws IOException {
+    assertUnchanged(Arrays.copyOf(NativeLibrary.forArm64("linux"), 8 << 20), "is read-only");
+  }
+
+  @Test
+  void theJarHasTheExaminedBuildsForArm64() throws IOException {
+    for (String system : NativeLibrary.ARM64.keySet()) {
+      assertThat(NativeLibrary.forArm64(system)).isNotEmpty();
+    }
+  }
+
   @Test
   void anotherLayoutIsRejected() throws IOException {
     assertUnchanged(Arrays.copyOf(library(), 4096), "has an unknown format");

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The number of tables that are mapped into memory is limited.
+///
+/// Only this class finds a native library that ignores the limit.
 @Tag("slow")
 final class MappedTablesTest {
 

@@ -13,7 +13,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.iq80.leveldb.impl.DbImpl;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// LevelDB in Java holds no more tables than its limit, without help from the garbage collector.
 /// The library holds one by a descriptor or by a memory map, so both count.
-@Tag("slow")
 @EnabledOnOs(OS.LINUX)
 final class OpenTablesTest {
 

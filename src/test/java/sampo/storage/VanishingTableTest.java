@@ -88,7 +88,7 @@ final class VanishingTableTest {
       }
 
       assertThatThrownBy(() -> backend.get(bytes("k")))
-          .hasMessageContainingAll("is damaged", "No such file");
+          .hasMessageContainingAll("is damaged", ".sst");
     }
   }
 

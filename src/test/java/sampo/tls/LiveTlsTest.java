@@ -9,8 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -18,6 +20,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.awaitility.Awaitility;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.DERSequence;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Verification of certificates, and reloading of files. Handshakes run in memory, without sockets.
+///
+/// Only this class finds a revoked or replaced certificate that is still accepted.
 @Tag("slow")
 final class LiveTlsTest {
 
@@ -225,6 +232,55 @@ final class LiveTlsTest {
             ((X509Certificate) client.getSession().getPeerCertificates()[0])
                 .getIssuerX500Principal())
         .hasToString("O=sampo");
+  }
+
+  /// A power cut may leave a file that was not synced empty, or with zeros.
+  @ParameterizedTest
+  @CsvSource({"cert.pem, 0", "key.pem, 0", "cert.pem, 500"})
+  void aSelfSignedCertificateThatNeverReachedTheDiskIsCreatedAgain(String file, int zeros)
+      throws IOException {
+    var clock = InstantSource.system();
+    var _ = SelfSigned.in(folder, List.of("localhost"), 1, clock);
+    Files.write(folder.resolve(file), new byte[zeros]);
+    var files = SelfSigned.in(folder, List.of("localhost"), 1, clock);
+    var credentials =
+        Contexts.FileContents.of(files.all().toList())
+            .credentials(files.certificate(), files.key());
+    assertThat(credentials.expiry()).isAfter(clock.instant());
+  }
+
+  /// As the self-signed issuer of cert-manager writes it for a certificate with only host names.
+  @Test
+  void aSelfSignedCertificateNeedsNoSubject() throws Exception {
+    TestCa.write(folder.resolve("ca.pem"), nameless("server", Duration.ofHours(1)));
+    var server = open("server");
+    assertThat(handshake(server, open("server"))).isEmpty();
+    assertThatThrownBy(() -> handshake(server.serverEngine(), server.clientEngine("other", 1)))
+        .isInstanceOf(SSLException.class);
+    var _ = nameless("client", Duration.ofHours(1));
+    assertRejected(server, open("client"));
+
+    TestCa.write(folder.resolve("ca.pem"), nameless("expired", Duration.ofSeconds(-10)));
+    assertRejected(open("expired"), open("expired"));
+  }
+
+  /// Writes the files of a self-signed certificate with empty names, and returns it.
+  private String nameless(String name, Duration validity) throws Exception {
+    var issued = ca.issue(name, "EC", 256, validity).write(folder, name);
+    var parts = ASN1Sequence.getInstance(issued.certificate().getEncoded()).toArray();
+    var fields = ASN1Sequence.getInstance(parts[0]).toArray();
+    fields[3] = new DERSequence();
+    fields[5] = new DERSequence();
+    parts[0] = new DERSequence(fields);
+    var signature = Signature.getInstance("SHA256withECDSA");
+    signature.initSign(issued.pair().getPrivate());
+    signature.update(parts[0].toASN1Primitive().getEncoded());
+    parts[2] = new DERBitString(signature.sign());
+    var pem =
+        "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
+            .formatted(Base64.getMimeEncoder().encodeToString(new DERSequence(parts).getEncoded()));
+    TestCa.write(folder.resolve(name + ".pem"), pem);
+    return pem;
   }
 
   @Test

@@ -9,14 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.raft.MemberId;
 import sampo.remoting.peerport.PeerTls;
 
 /// A member sends what it replicates only to processes that have proved to be members.
-@Tag("slow")
 final class MemberAddressTest {
 
   private static final MemberId SELF = new MemberId(1);

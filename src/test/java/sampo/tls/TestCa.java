@@ -31,6 +31,7 @@ import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.NameConstraints;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509CertificateHolder;
@@ -52,6 +53,7 @@ public final class TestCa {
 
   private final X500Name name;
   private final KeyPair pair;
+  private final NameConstraints names;
   private final X509CertificateHolder certificate;
 
   public TestCa(String name) {
@@ -60,16 +62,22 @@ public final class TestCa {
 
   /// @param algorithm algorithm of the CA's key
   public TestCa(String name, String algorithm, int bits) {
-    this.name = new X500Name("CN=" + name);
-    this.pair = pair(algorithm, bits);
+    this(new X500Name("CN=" + name), pair(algorithm, bits), Duration.ofDays(3650), null);
+  }
+
+  private TestCa(X500Name name, KeyPair pair, Duration validity, NameConstraints names) {
+    this.name = name;
+    this.pair = pair;
+    this.names = names;
     this.certificate =
-        sign(
-            this.name,
-            pair,
-            new BasicConstraints(true),
-            Duration.ofDays(1),
-            address("127.0.0.1"),
-            LOCALHOST);
+        sign(name, pair, new BasicConstraints(true), validity, address("127.0.0.1"), LOCALHOST);
+  }
+
+  /// This CA with another certificate for the same key.
+  ///
+  /// @param names null for any
+  TestCa reissued(Duration validity, NameConstraints names) {
+    return new TestCa(name, pair, validity, names);
   }
 
   /// A certificate with its key pair.
@@ -203,19 +211,23 @@ public final class TestCa {
       KeyPair subjectKeys,
       BasicConstraints constraints,
       Duration validity,
-      GeneralName... names) {
+      GeneralName... hosts) {
     var now = Instant.now();
     try {
-      return new X509v3CertificateBuilder(
-              name,
-              BigInteger.valueOf(SERIAL.getAndIncrement()),
-              Date.from(now.minusSeconds(60)),
-              Date.from(now.plus(validity)),
-              subject,
-              SubjectPublicKeyInfo.getInstance(subjectKeys.getPublic().getEncoded()))
-          .addExtension(Extension.basicConstraints, true, constraints)
-          .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names))
-          .build(signer());
+      var builder =
+          new X509v3CertificateBuilder(
+                  name,
+                  BigInteger.valueOf(SERIAL.getAndIncrement()),
+                  Date.from(now.minusSeconds(60)),
+                  Date.from(now.plus(validity)),
+                  subject,
+                  SubjectPublicKeyInfo.getInstance(subjectKeys.getPublic().getEncoded()))
+              .addExtension(Extension.basicConstraints, true, constraints)
+              .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(hosts));
+      if (constraints.isCA() && names != null) {
+        builder.addExtension(Extension.nameConstraints, true, names);
+      }
+      return builder.build(signer());
     } catch (CertIOException e) {
       throw new UncheckedIOException(e);
     }

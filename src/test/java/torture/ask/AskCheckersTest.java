@@ -145,6 +145,37 @@ final class AskCheckersTest {
         .containsExactly(Guarantee.FENCING_TOKENS_GROW);
   }
 
+  @Test
+  void aSemaphoreHasNoMoreOwnersThanPlaces() {
+    var two = List.of(turn(5, 10, 50), turn(7, 20, 30), turn(9, 31, 60));
+    assertThat(broken(found -> LockChecker.judgePlaces("pool", 2, two, found))).isEmpty();
+    var three = List.of(turn(5, 10, 50), turn(7, 20, 30), turn(9, 30, 60));
+    assertThat(broken(found -> LockChecker.judgePlaces("pool", 2, three, found)))
+        .containsExactly(Guarantee.LOCK_HAS_ONE_OWNER);
+  }
+
+  @Test
+  void anIncrementIsNeitherLostNorAppliedTwice() {
+    var found = new ArrayList<String>();
+    CounterLoad.check(List.of(1L, 3L), 1, 3, found::add);
+    assertThat(found).isEmpty();
+    CounterLoad.check(List.of(1L, 1L), 1, 2, found::add);
+    CounterLoad.check(List.of(1L, 3L), 1, 2, found::add);
+    CounterLoad.check(List.of(1L, 3L), 0, 3, found::add);
+    assertThat(found).hasSize(3);
+  }
+
+  @Test
+  void aDurableStateHasEachWriteOnce() {
+    var found = new ArrayList<String>();
+    StateLoad.check(List.of("a"), 2, List.of("unknown", "a"), found::add);
+    assertThat(found).isEmpty();
+    StateLoad.check(List.of("a", "b"), 1, List.of("b"), found::add);
+    StateLoad.check(List.of("a"), 2, List.of("a", "a"), found::add);
+    StateLoad.check(List.of("a"), 2, List.of("a"), found::add);
+    assertThat(found).hasSize(3);
+  }
+
   private static List<Guarantee> brokenByUpdates(WatchUpdate... updates) {
     return broken(
         violations -> {

@@ -124,7 +124,7 @@ public final class AskClients implements AutoCloseable {
   }
 
   /// The address of this process, as a member sees it.
-  private static String ownHost(String member) {
+  static String ownHost(String member) {
     var address = URI.create("any://" + member);
     try (var socket = new DatagramSocket()) {
       socket.connect(new InetSocketAddress(address.getHost(), address.getPort()));

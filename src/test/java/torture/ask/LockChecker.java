@@ -31,4 +31,19 @@ final class LockChecker {
       highest = highest == null || turn.token() > highest.token() ? turn : highest;
     }
   }
+
+  /// Checks that a semaphore never has more owners than places.
+  static void judgePlaces(
+      String semaphore, int places, Collection<LockTurn> turns, Consumer<Violation> violations) {
+    for (var turn : turns) {
+      long begun = turn.firstNanos();
+      var owners =
+          turns.stream()
+              .filter(one -> one.firstNanos() <= begun && begun <= one.lastNanos())
+              .toList();
+      if (owners.size() > places) {
+        violations.accept(new Violation(LOCK_HAS_ONE_OWNER, semaphore, "belonged to " + owners));
+      }
+    }
+  }
 }

@@ -6,6 +6,13 @@
 /// - [PutClient], [PutAttempt], [PutChecker]: writes that are sent again
 /// - [LockOwner], [LockTurn], [LockChecker]: sessions and locks
 /// - [WatchClient], [WatchChecker], [ServedTime]: watches
+///
+/// `ops/torture --clients` has whole [Applications] instead, over both transports:
+///
+/// - [RecipeLoad], [CounterLoad], [StateLoad]: the [Workload]s and their checks of safety, which
+///   [Workers] run
+/// - [Copies]: caches, projections and observers
+/// - [Recovery]: the checks of liveness
 @NullMarked
 package torture.ask;
 

@@ -3,11 +3,14 @@ package sampo.api.ask;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.nio.ByteBuffer;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
-import sampo.protocol.Coded;
 import sampo.raft.WriteId;
+import sampo.remoting.Capability;
+import sampo.remoting.Receiver;
+import sampo.util.Coded;
 
 /// The messages between a member and clients in other actor systems.
 ///
@@ -31,20 +34,59 @@ public final class AskProtocol {
   }
 
   /// A message that crosses the network.
-  public sealed interface Message permits Ask, Answer {}
+  public sealed interface Message permits Ask, Answer, Announcement {}
+
+  /// The capabilities of a process.
+  ///
+  /// An application finds a member by an `Identify` with the id [#REQUESTED]. The member responds
+  /// with its announcement as the id; one of 0.3.0 or earlier returns the id as it is.
+  public record Announcement(Set<Capability> capabilities) implements Message {
+
+    /// Every release can read a number.
+    public static final Long REQUESTED = 1L;
+
+    /// The announcement of this process.
+    public static final Announcement OWN = new Announcement(Set.copyOf(Capability.all()));
+
+    /// The request of [Kind#MEMBERSHIP].
+    public ByteString toByteString() {
+      long bits = Capability.toBits(capabilities);
+      return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(bits).flip());
+    }
+
+    /// The announcement in a request. Only one of [Kind#MEMBERSHIP] can have capabilities.
+    public static Announcement in(Ask ask) {
+      boolean hasBits = ask.kind() == Kind.MEMBERSHIP && ask.request().size() >= Long.BYTES;
+      return new Announcement(
+          Capability.ofBits(hasBits ? ask.request().asReadOnlyByteBuffer().getLong() : 0));
+    }
+  }
 
   /// A request.
   ///
   /// @param request the encoded `etcdserverpb` message that `kind` names
   /// @param token the auth token of the user; null without a user
   /// @param write the number of the write, if the client may send it again; otherwise null
+  /// @param receiver the properties of `replyTo`; null unless the member has announced
+  ///   [Capability#RECEIVER_IN_REQUEST]
   public record Ask(
       Kind kind,
       ByteString request,
       ActorRef<Answer> replyTo,
       @Nullable String token,
-      @Nullable WriteId write)
+      @Nullable WriteId write,
+      @Nullable Receiver receiver)
       implements Message {
+
+    /// A request as every release takes it.
+    public Ask(
+        Kind kind,
+        ByteString request,
+        ActorRef<Answer> replyTo,
+        @Nullable String token,
+        @Nullable WriteId write) {
+      this(kind, request, replyTo, token, write, null);
+    }
 
     /// A request that is not a write, or that the client sends once.
     public Ask(Kind kind, ByteString request, ActorRef<Answer> replyTo, @Nullable String token) {
@@ -58,7 +100,7 @@ public final class AskProtocol {
   }
 
   /// The result of a request. None arrives if the member or the network fails.
-  public sealed interface Answer extends Message permits Done, Chunk, Refused, Failed {}
+  public sealed interface Answer extends Message permits Done, Chunk, Refused, Failed, NotStarted {}
 
   /// The request has succeeded.
   ///
@@ -102,6 +144,34 @@ public final class AskProtocol {
   /// @param reason one line for the user
   public record Failed(String reason) implements Answer {}
 
+  /// The process has not started its member, because it waits for the others. Only a process with
+  /// [Capability#NOT_STARTED] gets this response.
+  ///
+  /// @param clusterId the cluster that it would bootstrap, or that has lost its quorum; otherwise 0
+  /// @param survivor the name of the member to which it gives way; otherwise empty
+  public record NotStarted(Intent intent, long clusterId, String survivor) implements Answer {
+
+    /// The next step of the process. `sampo.node.Standing` describes each.
+    public enum Intent implements Coded {
+      JOINS(1),
+      JOINS_WITH_BACKUPS(2),
+      BOOTSTRAPS(3),
+      RESTORES(4),
+      GIVES_WAY(5);
+
+      private final int code;
+
+      Intent(int code) {
+        this.code = code;
+      }
+
+      @Override
+      public int code() {
+        return code;
+      }
+    }
+  }
+
   /// The method of etcd's API that a request calls.
   public enum Kind implements Coded {
     /// `KV.Range`.
@@ -121,7 +191,7 @@ public final class AskProtocol {
     /// `Auth.Authenticate`.
     AUTHENTICATE(8),
     /// The members as Raft counts them, for a process that joins the cluster. Needs no user, like
-    /// `/members` at the peer port of etcd. The request is empty, the response that of
+    /// `/members` at the peer port of etcd. The request is an [Announcement], the response that of
     /// `Cluster.MemberList`.
     MEMBERSHIP(9),
     /// The next events of a watcher. The request is a [WatchPoll], the response that of `Watch`.

@@ -12,7 +12,7 @@ import java.util.List;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
-import sampo.protocol.LimitExceeded;
+import sampo.util.LimitExceeded;
 
 /// A client's request for the next events of a watcher.
 ///

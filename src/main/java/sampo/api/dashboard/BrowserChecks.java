@@ -21,7 +21,8 @@ import sampo.api.http.AccessRules;
 ///    seem to come from here. So the name in `Host` must be one that no such site can have: an
 ///    address, a name of a private network, or one that the settings or the members' URLs contain.
 ///    That is not needed where `Sec-Fetch-Site` shows that the page was loaded with TLS or from
-///    this machine, nor with authentication, because such a site has no token.
+///    this machine, nor with authentication, because such a site has no token, and TLS fails for
+///    its name before a client certificate is used.
 ///
 /// @param known the host names of the members' client URLs, and those of the settings
 /// @param authenticated whether authentication is on

@@ -1,18 +1,18 @@
 package sampo.api.dashboard;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import sampo.api.ClientAddress;
 import sampo.api.MemberServices;
 import sampo.api.http.AccessRules;
@@ -20,23 +20,32 @@ import sampo.api.http.Endpoint;
 import sampo.api.http.Request;
 import sampo.api.http.Response;
 import sampo.api.http.Routes;
-import sampo.etcd.EtcdError;
-import sampo.etcd.etcdserverpb.Member;
 import sampo.service.request.Caller;
 import sampo.service.request.MemberContext;
 
 /// The web page of a member, and the requests by which it gets its data. The requests have the
-/// permissions of the user whose token is in their `Authorization` header. They are audited, but do
-/// not count as load: the page would show its own polling.
+/// permissions of the user whose token is in their `Authorization` header, or else of the user of
+/// their client certificate. They are audited, but do not count as load: the page would show its
+/// own polling.
 public final class Dashboard {
 
   private static final String PAGE = "/dashboard";
   private static final String FILES = "/dashboard/";
   private static final String API = "/dashboard/api/";
 
+  /// The headers that reverse proxies add.
+  private static final List<String> OF_PROXIES =
+      List.of("forwarded", "x-forwarded-for", "x-real-ip", "via");
+
+  /// The operations that, like the reports, need only a certificate. The others show or change
+  /// data. For them it counts only by a setting, because a proxy with one may send none of its
+  /// headers.
+  private static final Set<String> DIAGNOSTICS = Set.of("session", "findings");
+
+  private final boolean certificateOpensKeys;
   private final MemberContext member;
   private final MemberServices services;
-  private final Reports reports;
+  private final ReportRequests reports;
   private final Session session;
   private final BrowserChecks checks;
   private final Map<String, Operation> operations;
@@ -54,9 +63,10 @@ public final class Dashboard {
 
   public Dashboard(
       MemberContext member, MemberServices services, DashboardSettings settings, Reports reports) {
+    this.certificateOpensKeys = settings.certificateOpensKeys();
     this.member = member;
     this.services = services;
-    this.reports = reports;
+    this.reports = new ReportRequests(member, services.members()::list, reports);
     this.session = new Session(member, services, settings.editableWithoutAuth());
     this.checks = new BrowserChecks(() -> knownHosts(settings), member.permissions()::areEnforced);
     var store = new StoreReads(member, services.interceptor());
@@ -69,7 +79,6 @@ public final class Dashboard {
         Map.ofEntries(
             operation("login", session::login),
             operation("session", (_, caller) -> session.describe(caller)),
-            operation("members", (_, caller) -> now(members(caller))),
             operation("findings", new Findings(member, services.members()::list, reports)::all),
             operation("tree", keys::tree),
             operation("search", keys::search),
@@ -85,10 +94,6 @@ public final class Dashboard {
 
   private static Map.Entry<String, Operation> operation(String name, Operation operation) {
     return Map.entry(name, operation);
-  }
-
-  private static <J extends JsonElement> CompletionStage<J> now(J json) {
-    return CompletableFuture.completedFuture(json);
   }
 
   private Stream<String> knownHosts(DashboardSettings settings) {
@@ -138,8 +143,11 @@ public final class Dashboard {
           Answers.failure(HttpResponseStatus.FORBIDDEN, "FOREIGN_PAGE", refusal));
     }
     var name = request.path().substring(API.length());
-    var operation = operations.getOrDefault(name, (_, caller) -> report(name, request, caller));
-    var caller = caller(request);
+    var operation =
+        operations.getOrDefault(name, (_, caller) -> reports.get(name, request, caller));
+    boolean isDiagnostic = DIAGNOSTICS.contains(name) || !operations.containsKey(name);
+    var caller =
+        caller(request, isDiagnostic || certificateOpensKeys ? certificateUser(request) : null);
     return CompletableFuture.supplyAsync(
             () -> operation.run(request, caller), member.bulkReadsOf(caller))
         .thenCompose(Function.identity())
@@ -148,81 +156,20 @@ public final class Dashboard {
   }
 
   /// The user and the address of a request.
-  private Caller caller(Request request) {
+  private Caller caller(Request request, @Nullable String certificateUser) {
     var header = request.headers().get(HttpHeaderNames.AUTHORIZATION);
     var token = header == null ? null : header.replaceFirst("^Bearer ", "");
-    return new Caller(member.bulkReads(), new Caller.Credentials(token, null))
+    return new Caller(member.bulkReads(), new Caller.Credentials(token, certificateUser))
         .from(ClientAddress.parse(request.headers().get(ClientAddress.HEADER)));
   }
 
-  private JsonArray members(Caller caller) {
-    return member
-        .permissions()
-        .read(
-            caller,
-            Reports.Readers.USERS::check,
-            () -> {
-              var all = new JsonArray();
-              services.members().list().forEach(one -> all.add(json(one)));
-              return all;
-            });
-  }
-
-  private JsonObject json(Member one) {
-    var urls = new JsonArray();
-    one.getClientURLsList().forEach(urls::add);
-    var json = new JsonObject();
-    json.addProperty("id", Long.toHexString(one.getID()));
-    json.addProperty("name", one.getName());
-    json.add("clientUrls", urls);
-    json.addProperty("learner", one.getIsLearner());
-    json.addProperty("self", one.getID() == member.memberId());
-    return json;
-  }
-
-  /// A report of this member, or of the one that the request names.
-  private CompletionStage<JsonElement> report(String name, Request request, Caller caller) {
-    var report = reports.find(name);
-    if (report == null) {
-      throw new Refusal(HttpResponseStatus.NOT_FOUND, "There is no report " + name + ".");
-    }
-    boolean isRoot =
-        member
-            .permissions()
-            .read(
-                caller,
-                report.readers()::check,
-                () -> member.permissions().of(caller).allowingStale().isRoot());
-    return content(name, report, request.first("member"))
-        .thenApply(
-            json -> {
-              if (!isRoot) {
-                report.redaction().accept(json);
-              }
-              return json;
-            });
-  }
-
-  private CompletionStage<JsonElement> content(String name, Reports.Report report, String whose) {
-    long id = whose.isEmpty() ? member.memberId() : Long.parseUnsignedLong(whose, 16);
-    if (id == member.memberId()) {
-      return now(report.content().get());
-    }
-    if (services.members().list().stream().noneMatch(one -> one.getID() == id)) {
-      throw new Refusal(HttpResponseStatus.NOT_FOUND, "There is no member " + whose + ".");
-    }
-    return reports
-        .of(id, name)
-        .handle(
-            (json, failure) -> {
-              if (failure != null) {
-                throw EtcdError.TIMEOUT.exception();
-              }
-              if (json.isEmpty()) {
-                throw new Refusal(
-                    HttpResponseStatus.NOT_FOUND, "That member has no report " + name + ".");
-              }
-              return JsonParser.parseString(json.toStringUtf8());
-            });
+  /// The user of a request without a token. The certificate of a reverse proxy stands for none of
+  /// its clients, and one that names no user leads to the login form.
+  private @Nullable String certificateUser(Request request) {
+    var name = request.certificateUser();
+    boolean isForwarded = OF_PROXIES.stream().anyMatch(request.headers()::contains);
+    return name == null || isForwarded || !member.permissions().state().users().containsKey(name)
+        ? null
+        : name;
   }
 }

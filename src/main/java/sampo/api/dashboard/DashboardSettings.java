@@ -9,8 +9,14 @@ import java.util.stream.Stream;
 /// @param enabled whether there is a page
 /// @param editableWithoutAuth whether everybody may change keys on the page while authentication is
 ///   off
+/// @param certificateOpensKeys whether a client certificate alone gives access to keys, leases and
+///   users, and not only to the reports
 /// @param hosts names of this member besides those in the URLs of the members
-public record DashboardSettings(boolean enabled, boolean editableWithoutAuth, List<String> hosts) {
+public record DashboardSettings(
+    boolean enabled,
+    boolean editableWithoutAuth,
+    boolean certificateOpensKeys,
+    List<String> hosts) {
 
   public DashboardSettings {
     hosts = List.copyOf(hosts);
@@ -24,6 +30,8 @@ public record DashboardSettings(boolean enabled, boolean editableWithoutAuth, Li
     return new DashboardSettings(
         dashboard.getBoolean("enabled"),
         dashboard.getBoolean("edit-without-auth"),
+        dashboard.hasPath("certificate-opens-keys")
+            && dashboard.getBoolean("certificate-opens-keys"),
         Stream.concat(dashboard.getStringList("hosts").stream(), allowedHosts.stream()).toList());
   }
 }

@@ -13,9 +13,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import sampo.api.http.Request;
 import sampo.etcd.etcdserverpb.Member;
-import sampo.insight.ClusterDiagnosis;
-import sampo.insight.ClusterDiagnosis.Answer;
-import sampo.insight.Health;
+import sampo.monitoring.insight.ClusterDiagnosis;
+import sampo.monitoring.insight.ClusterDiagnosis.Answer;
+import sampo.monitoring.insight.Health;
+import sampo.monitoring.insight.Silence;
 import sampo.service.request.Caller;
 import sampo.service.request.MemberContext;
 
@@ -56,13 +57,15 @@ record Findings(MemberContext member, Supplier<List<Member>> members, Reports re
   private static ClusterDiagnosis.Result diagnosis(
       Map<Member, CompletableFuture<Answer>> asked, boolean production) {
     var answers = new ArrayList<Answer>();
-    var silent = new HashMap<String, String>();
+    var silent = new HashMap<String, Silence>();
     asked.forEach(
         (one, answer) -> {
           if (answer.isCompletedExceptionally()) {
+            var id = Long.toHexString(one.getID());
+            var reason = "no report from " + String.join(", ", one.getPeerURLsList());
             silent.put(
-                one.getName().isEmpty() ? Long.toHexString(one.getID()) : one.getName(),
-                "no report from " + String.join(", ", one.getPeerURLsList()));
+                one.getName().isEmpty() ? id : one.getName(),
+                new Silence(id, Silence.Kind.NO_RESPONSE, reason));
           } else {
             answers.add(answer.join());
           }

@@ -12,21 +12,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import sampo.api.Interceptor;
 import sampo.api.MemberServices;
 import sampo.api.http.Request;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
+import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.KeyValue;
-import sampo.service.Kv;
 import sampo.service.request.Caller;
 import sampo.state.mvcc.View;
-import sampo.text.Utf8;
+import sampo.util.text.Utf8;
 
 /// One key: its value now and at earlier revisions, and changes of it.
 final class KeyValues {
@@ -36,14 +35,12 @@ final class KeyValues {
 
   private static final int SHOWN_REVISIONS = 100;
 
-  private final Interceptor interceptor;
-  private final Kv kv;
+  private final MemberServices services;
   private final StoreReads store;
   private final BooleanSupplier isEditable;
 
   KeyValues(MemberServices services, StoreReads store, BooleanSupplier isEditable) {
-    this.interceptor = services.interceptor();
-    this.kv = services.kv();
+    this.services = services;
     this.store = store;
     this.isEditable = isEditable;
   }
@@ -58,8 +55,8 @@ final class KeyValues {
             .setKey(key)
             .setRevision(revision.isEmpty() ? 0 : Long.parseLong(revision))
             .build();
-    return interceptor
-        .call("Range", range, caller, false, kv::range)
+    return services
+        .call(KVGrpc.getRangeMethod(), range, caller, false)
         .thenApply(found -> found.getKvsCount() == 0 ? missing(key) : json(found.getKvs(0), whole));
   }
 
@@ -142,13 +139,14 @@ final class KeyValues {
             .addSuccess(write)
             .addFailure(
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)));
-    return interceptor
+    return services
+        .interceptor()
         .call(
-            "Txn",
+            KVGrpc.getTxnMethod(),
             txn.build(),
             caller,
             false,
-            isEditable.getAsBoolean() ? kv::txn : KeyValues::reject)
+            isEditable.getAsBoolean() ? services.kv()::txn : KeyValues::reject)
         .thenApply(done -> written(key, done));
   }
 

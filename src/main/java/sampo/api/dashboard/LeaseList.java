@@ -6,13 +6,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import sampo.api.Interceptor;
 import sampo.api.MemberServices;
+import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.LeaseLeasesRequest;
 import sampo.etcd.etcdserverpb.LeaseLeasesResponse;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveResponse;
-import sampo.service.Leases;
 import sampo.service.request.Caller;
 import sampo.service.request.MemberContext;
 
@@ -26,18 +25,20 @@ final class LeaseList {
   private static final int ASKED = 500;
 
   private final MemberContext member;
-  private final Interceptor interceptor;
-  private final Leases leases;
+  private final MemberServices services;
 
   LeaseList(MemberContext member, MemberServices services) {
     this.member = member;
-    this.interceptor = services.interceptor();
-    this.leases = services.leases();
+    this.services = services;
   }
 
   CompletionStage<JsonObject> next(Caller caller) {
-    return interceptor
-        .call("LeaseLeases", LeaseLeasesRequest.getDefaultInstance(), caller, false, leases::leases)
+    return services
+        .call(
+            LeaseGrpc.getLeaseLeasesMethod(),
+            LeaseLeasesRequest.getDefaultInstance(),
+            caller,
+            false)
         .thenCompose(all -> next(all, caller));
   }
 
@@ -49,8 +50,7 @@ final class LeaseList {
             .map(lease -> LeaseTimeToLiveRequest.newBuilder().setID(lease.getID()).setKeys(true))
             .map(
                 ttl ->
-                    interceptor.call(
-                        "LeaseTimeToLive", ttl.build(), caller, false, leases::timeToLive))
+                    services.call(LeaseGrpc.getLeaseTimeToLiveMethod(), ttl.build(), caller, false))
             .toList();
     return CompletableFuture.allOf(times.toArray(CompletableFuture[]::new))
         .thenApply(

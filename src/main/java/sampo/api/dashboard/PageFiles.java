@@ -52,8 +52,8 @@ final class PageFiles {
 
   private static final Map<String, String> LIBRARY_FILES =
       Map.of(
-          "preact.js", "preact/10.28.0/dist/preact.min.umd.js",
-          "hooks.js", "preact/10.28.0/hooks/dist/hooks.umd.js",
+          "preact.js", "preact/10.26.4/dist/preact.min.umd.js",
+          "hooks.js", "preact/10.26.4/hooks/dist/hooks.umd.js",
           "uplot.js", "uplot/1.6.30/dist/uPlot.iife.min.js",
           "uplot.css", "uplot/1.6.30/dist/uPlot.min.css",
           "diff.js", "diff/5.1.0/dist/diff.min.js");

@@ -47,7 +47,9 @@ public final class Reports {
   /// @param redaction removes what only the role root may see, also from the reports of others
   record Report(Readers readers, Supplier<JsonElement> content, Consumer<JsonElement> redaction) {}
 
-  /// How long another member may take for its report.
+  /// How long another member may take for its report: 2 s to create it, and a long round trip. It
+  /// does not follow the election timeout, because `doctor` and `top` wait 5 s for all reports, and
+  /// must get those of the others while one member is down.
   private static final long TIMEOUT_SECONDS = 3;
 
   private final Map<String, Report> byName = new ConcurrentHashMap<>();

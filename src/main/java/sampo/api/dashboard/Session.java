@@ -5,16 +5,15 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import sampo.api.Interceptor;
 import sampo.api.MemberServices;
 import sampo.api.http.Request;
 import sampo.config.SampoVersion;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.authpb.Permission;
+import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthRoleGetRequest;
 import sampo.etcd.etcdserverpb.AuthUserGetRequest;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
-import sampo.service.Auth;
 import sampo.service.request.Caller;
 import sampo.service.request.MemberContext;
 import sampo.state.auth.Principal;
@@ -24,14 +23,12 @@ import sampo.state.auth.StaleTokens;
 final class Session {
 
   private final MemberContext member;
-  private final Interceptor interceptor;
-  private final Auth auth;
+  private final MemberServices services;
   private final boolean editableWithoutAuth;
 
   Session(MemberContext member, MemberServices services, boolean editableWithoutAuth) {
     this.member = member;
-    this.interceptor = services.interceptor();
-    this.auth = services.auth();
+    this.services = services;
     this.editableWithoutAuth = editableWithoutAuth;
   }
 
@@ -49,8 +46,8 @@ final class Session {
             .setPassword(KeyValues.text(credentials, "password"))
             .setAllowStale(true)
             .build();
-    return interceptor
-        .call("Authenticate", login, caller, false, auth::authenticate)
+    return services
+        .call(AuthGrpc.getAuthenticateMethod(), login, caller, false)
         .thenApply(
             done -> {
               var json = new JsonObject();
@@ -91,14 +88,14 @@ final class Session {
   /// user may write.
   private CompletionStage<JsonObject> withRanges(JsonObject json, String name, Caller caller) {
     var request = AuthUserGetRequest.newBuilder().setName(name).build();
-    return interceptor
-        .call("UserGet", request, caller, false, auth::getUser)
+    return services
+        .call(AuthGrpc.getUserGetMethod(), request, caller, false)
         .thenCompose(
             user -> {
               var roles =
                   user.getRolesList().stream()
                       .map(role -> AuthRoleGetRequest.newBuilder().setRole(role).build())
-                      .map(role -> interceptor.call("RoleGet", role, caller, false, auth::getRole))
+                      .map(role -> services.call(AuthGrpc.getRoleGetMethod(), role, caller, false))
                       .toList();
               return CompletableFuture.allOf(roles.toArray(CompletableFuture[]::new))
                   .thenApply(

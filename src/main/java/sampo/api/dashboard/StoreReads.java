@@ -6,6 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToIntBiFunction;
 import sampo.api.Interceptor;
+import sampo.backup.undo.Revisions;
+import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;
@@ -27,7 +30,7 @@ record StoreReads(MemberContext member, Interceptor interceptor) {
     var range = RangeRequest.newBuilder().setKey(key).setRangeEnd(end).build();
     return interceptor
         .call(
-            "Range",
+            KVGrpc.getRangeMethod(),
             range,
             caller,
             false,
@@ -40,6 +43,23 @@ record StoreReads(MemberContext member, Interceptor interceptor) {
                             check -> check.requireRead(key, end),
                             () -> summary(member.views().get(), reader, json))))
         .thenApply(_ -> json);
+  }
+
+  /// How a key was written up to the revision `current`. Only for a key that the user has just read
+  /// by a `Range`, which was authorized and audited.
+  Revisions.Writes writes(ByteString key, Revisions only, long current) {
+    View view = member.views().get();
+    if (view.compactRevision() > only.before()) {
+      throw EtcdError.COMPACTED.exception();
+    }
+    boolean isLater = false;
+    for (var written : view.history(key, Integer.MAX_VALUE)) {
+      if (only.first() <= written.revision() && written.revision() <= only.last()) {
+        return isLater ? Revisions.Writes.ALSO_LATER : Revisions.Writes.ONLY_BY_THEM;
+      }
+      isLater |= written.revision() <= current;
+    }
+    return Revisions.Writes.NOT_BY_THEM;
   }
 
   /// The facts about revisions that this caller may see.

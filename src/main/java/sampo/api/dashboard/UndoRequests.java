@@ -14,23 +14,28 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import sampo.api.MemberServices;
 import sampo.api.http.Request;
+import sampo.backup.history.HistoryException;
+import sampo.backup.history.Moment;
+import sampo.backup.past.Past;
+import sampo.backup.past.PastSearch;
+import sampo.backup.past.StoreHistory;
+import sampo.backup.undo.Action;
+import sampo.backup.undo.Keyspace;
+import sampo.backup.undo.Revisions;
+import sampo.backup.undo.StoredKeys;
+import sampo.backup.undo.Tally;
+import sampo.backup.undo.Undo;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.history.Moment;
-import sampo.history.wire.FindRevisionRequest;
 import sampo.service.request.Caller;
-import sampo.undo.Action;
-import sampo.undo.Keyspace;
-import sampo.undo.StoredKeys;
-import sampo.undo.Tally;
-import sampo.undo.Undo;
 
-/// Restores keys to a time from the store's history, with the [Undo] of `sampo undo`. The member
-/// keeps no state between the requests:
+/// Restores keys to a time or takes back revisions, from the store's history, with the [PastSearch]
+/// and the [Undo] of `sampo undo`. The member keeps no state between the requests:
 ///
 /// 1. [#moment] turns the user's text into the past revision, and fixes the current one.
 /// 2. [#undo] compares both revisions in one slice of the keys, and says where the next slice
@@ -43,6 +48,9 @@ final class UndoRequests {
 
   /// The keys of a slice, at each of both revisions.
   static final int SLICE_KEYS = 5000;
+
+  /// Writing is slower than comparing, and the page shows its progress after each slice.
+  static final int WRITTEN_SLICE_KEYS = 500;
 
   /// Each request holds a few MiB.
   private static final int MAX_RUNNING = 4;
@@ -73,11 +81,11 @@ final class UndoRequests {
       return new Keys(KeyRange.isLess(next, first) ? first : next, KeyRange.endOfPrefix(key));
     }
 
-    /// The first [#SLICE_KEYS] of these keys at a revision. A user who may not read all of these
-    /// keys is rejected here.
-    Keys sliced(Keyspace keyspace, long revision) {
+    /// The first `limit` of these keys at a revision. A user who may not read all of these keys is
+    /// rejected here.
+    Keys sliced(Keyspace keyspace, long revision, int limit) {
       var request = RangeRequest.newBuilder().setKey(from).setRangeEnd(end).setRevision(revision);
-      var found = keyspace.range(request.setKeysOnly(true).setLimit(SLICE_KEYS).build());
+      var found = keyspace.range(request.setKeysOnly(true).setLimit(limit).build());
       return found.getMore()
           ? new Keys(from, found.getKvsList().getLast().getKey().concat(KeyRange.ZERO_BYTE))
           : this;
@@ -85,12 +93,16 @@ final class UndoRequests {
   }
 
   /// The `revision` that the field `to` names in the time zone `zone`, with its [RevisionFacts],
-  /// and the `current` one.
+  /// and the `current` one. With the field `only`, `to` has the [Revisions] to take back.
   CompletionStage<JsonObject> moment(Request request, Caller caller) {
     var body = KeyValues.body(request);
     var keys = Keys.of(body);
-    var moment = Moment.parse(KeyValues.text(body, "to").strip(), ZonedDateTime.now(zone(body)));
-    return run(caller, keyspace -> find(keyspace, moment))
+    Revisions only = only(body);
+    Moment moment =
+        only == null
+            ? Moment.parse(KeyValues.text(body, "to"), ZonedDateTime.now(zone(body)))
+            : new Moment.Revision(only.before());
+    return run(caller, keyspace -> find(keyspace, KeyRange.of(keys.from, keys.end), moment, only))
         .thenCompose(
             found ->
                 store.read(
@@ -99,6 +111,7 @@ final class UndoRequests {
                     caller,
                     (view, json) -> {
                       json.addProperty("current", found.current);
+                      json.addProperty("warning", found.warning);
                       var _ = store.facts(caller).add(view, found.past, json);
                       return 1;
                     }));
@@ -112,86 +125,111 @@ final class UndoRequests {
     }
   }
 
-  private record Revisions(long past, long current) {}
-
-  private static Revisions find(UserKeyspace keyspace, Moment moment) {
-    var request = FindRevisionRequest.newBuilder();
-    switch (moment) {
-      case Moment.At(var time) -> request.setTimeMillis(time.toEpochMilli());
-      case Moment.Ago(var age) -> request.setAgeMillis(age.toMillis());
-      case Moment.Revision _ -> {}
-    }
-    var found = keyspace.findRevision(request.build());
-    if (!found.getProblem().isEmpty()) {
-      throw new IllegalArgumentException(found.getProblem());
-    }
-    long past = moment instanceof Moment.Revision(long given) ? given : found.getRevision();
-    long current = found.getHeader().getRevision();
-    if (past > current) {
-      throw new IllegalArgumentException(
-          "revision %d is in the future: the newest is %d".formatted(past, current));
-    }
-    if (past < found.getOldestRevision()) {
-      throw compacted(past);
-    }
-    return new Revisions(past, current);
+  private static @Nullable Revisions only(JsonObject body) {
+    return flag(body, "only") ? Revisions.parse(KeyValues.text(body, "to")) : null;
   }
 
-  private static Refusal compacted(long revision) {
+  private record Found(long past, long current, String warning) {}
+
+  private static Found find(
+      UserKeyspace keyspace, KeyRange range, Moment moment, @Nullable Revisions only) {
+    var history = new StoreHistory(keyspace, range);
+    long current = history.header().getRevision();
+    try (Past past = PastSearch.inStore(history).find(range, moment)) {
+      if (only != null && only.last() > current) {
+        throw HistoryException.futureRevision(only.last(), current);
+      }
+      return new Found(
+          past.revision(), Math.max(current, past.revision()), String.join(" ", past.warnings()));
+    } catch (HistoryException lacking) {
+      throw lacking.isTooOld()
+          ? gone(String.valueOf(lacking.getMessage()))
+          : new IllegalArgumentException(lacking.getMessage(), lacking);
+    } catch (IOException notFromTheStore) {
+      throw new UncheckedIOException(notFromTheStore);
+    }
+  }
+
+  private static Refusal gone(String why) {
     return new Refusal(
-        HttpResponseStatus.GONE,
-        "Revision %d is compacted. \"sampo undo\" can also read backups and the archive."
-            .formatted(revision));
+        HttpResponseStatus.GONE, why + ". \"sampo undo\" can also read backups and the archive.");
   }
 
   /// The count and the first keys of each [Action] in one slice, and the `next` key after it.
   CompletionStage<JsonObject> undo(Request request, Caller caller) {
     var body = KeyValues.body(request);
-    var revisions = new Revisions(revision(body, "revision"), revision(body, "current"));
+    long past = revision(body, "revision");
+    long current = revision(body, "current");
     return run(
         caller,
         keyspace -> {
           try {
-            return undo(keyspace, revisions, body);
+            return undo(keyspace, past, current, body);
           } catch (EtcdException failed) {
-            throw failed.error() == EtcdError.COMPACTED ? compacted(revisions.past) : failed;
+            throw failed.error() == EtcdError.COMPACTED
+                ? gone("Revision " + past + " is compacted")
+                : failed;
           } catch (IOException notFromTheStore) {
             throw new UncheckedIOException(notFromTheStore);
           }
         });
   }
 
-  private static JsonObject undo(Keyspace keyspace, Revisions revisions, JsonObject body)
+  private JsonObject undo(Keyspace keyspace, long past, long current, JsonObject body)
       throws IOException {
     var rest = Keys.of(body);
-    var slice = rest.sliced(keyspace, revisions.past).sliced(keyspace, revisions.current);
+    int limit = flag(body, "write") ? WRITTEN_SLICE_KEYS : SLICE_KEYS;
+    var slice = rest.sliced(keyspace, past, limit).sliced(keyspace, current, limit);
     var range = KeyRange.of(slice.from, slice.end);
-    var options = new Undo.Options(flag(body, "revertChanged"), flag(body, "removeNewer"));
-    var undo = new Undo(keyspace, range, options);
-    var past = new StoredKeys(keyspace, range, revisions.past);
+    var options =
+        new Undo.Options(
+            flag(body, "revertChanged"), flag(body, "removeNewer"), flag(body, "includeLocks"));
+    Revisions only = only(body);
+    var undo =
+        new Undo(
+            keyspace,
+            range,
+            options,
+            only == null ? null : key -> store.writes(key, only, current));
     var tally = new Tally();
     if (flag(body, "write")) {
-      undo.apply(past, revisions.current, tally);
+      undo.apply(new StoredKeys(keyspace, range, past), current, tally);
     } else {
-      var _ = undo.plan(past, revisions.current, tally);
+      var _ = undo.plan(new StoredKeys(keyspace, range, past), current, tally);
+    }
+    var actions = new JsonObject();
+    for (Action action : Action.values()) {
+      actions.add(action.name(), json(tally.plain(action)));
+      actions.add(action.name() + "_LEASED", json(tally.leased(action)));
     }
     var json = new JsonObject();
-    json.add("actions", json(tally));
+    json.add("actions", actions);
     json.addProperty("next", slice.equals(rest) ? null : Bytes64.of(slice.end));
     return json;
   }
 
-  private static JsonObject json(Tally tally) {
-    var actions = new JsonObject();
-    for (Action action : Action.values()) {
-      var keys = new JsonArray();
-      tally.keys(action).forEach(key -> keys.add(Bytes64.of(key)));
-      var json = new JsonObject();
-      json.addProperty("count", tally.count(action));
-      json.add("keys", keys);
-      actions.add(action.name(), json);
+  private static JsonObject json(Tally.Group group) {
+    var samples = new JsonArray();
+    for (var each : group.first()) {
+      var sample = new JsonObject();
+      sample.addProperty("key", Bytes64.of(each.key()));
+      addValue(sample, "past", each.past());
+      addValue(sample, "current", each.current());
+      samples.add(sample);
     }
-    return actions;
+    var json = new JsonObject();
+    json.addProperty("count", group.count());
+    json.add("keys", samples);
+    return json;
+  }
+
+  private static void addValue(JsonObject sample, String name, Tally.@Nullable Excerpt value) {
+    if (value != null) {
+      var json = new JsonObject();
+      json.addProperty("start", Bytes64.of(value.start()));
+      json.addProperty("size", value.size());
+      sample.add(name, json);
+    }
   }
 
   private static boolean flag(JsonObject body, String name) {

@@ -8,6 +8,7 @@ import sampo.api.Interceptor;
 import sampo.etcd.KeyRange;
 import sampo.etcd.authpb.Role;
 import sampo.etcd.authpb.User;
+import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthUserListRequest;
 import sampo.etcd.etcdserverpb.AuthUserListResponse;
 import sampo.service.request.Caller;
@@ -22,7 +23,7 @@ record UserList(Permissions permissions, Interceptor interceptor) {
     var json = new JsonObject();
     return interceptor
         .call(
-            "UserList",
+            AuthGrpc.getUserListMethod(),
             AuthUserListRequest.getDefaultInstance(),
             caller,
             false,

@@ -1,4 +1,4 @@
-/// The web page of a member, at `/dashboard` of its client port (docs/dashboard.md).
+/// The web page of a member, at `/dashboard` of its client port (docs/guides/dashboard.md).
 ///
 /// - [Dashboard]: the paths of the page
 /// - `PageFiles`: the files that a browser loads, from this program and from the libraries of the

@@ -14,12 +14,16 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.SocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
+import sampo.api.Rpc;
+import sampo.api.Rpcs;
 import sampo.api.grpc.call.PassedCompletion;
 import sampo.api.http.Endpoint;
 import sampo.api.http.Request;
@@ -40,6 +44,8 @@ public final class Gateway implements Endpoint, StreamEndpoint, Senders {
   /// A request up to this size is read on the event loop of its connection, in less than a
   /// millisecond.
   static final int INLINE_BYTES = 16 << 10;
+
+  private static final Map<String, Rpc<?, ?>> BY_PATH = byPath();
 
   private final Channel services;
   private final Executor readers;
@@ -67,6 +73,14 @@ public final class Gateway implements Endpoint, StreamEndpoint, Senders {
     this.maxMessageBytes = maxMessageBytes;
   }
 
+  private static Map<String, Rpc<?, ?>> byPath() {
+    var all = new HashMap<String, Rpc<?, ?>>();
+    for (var rpc : Rpcs.all()) {
+      rpc.paths().forEach(path -> PREFIXES.forEach(prefix -> all.put(prefix + path, rpc)));
+    }
+    return all;
+  }
+
   /// Adds the paths of the gateway to other routes.
   public Routes below(Routes routes) {
     for (var prefix : PREFIXES) {
@@ -77,14 +91,14 @@ public final class Gateway implements Endpoint, StreamEndpoint, Senders {
 
   @Override
   public CompletionStage<Response> answer(Request request) {
-    var method = Paths.method(request.path());
-    if (method == null) {
+    var rpc = BY_PATH.get(request.path());
+    if (rpc == null) {
       return refuse(Status.NOT_FOUND.withDescription("Not Found"));
     }
-    if (!request.method().equals(HttpMethod.POST) || method.isStream()) {
+    if (!request.method().equals(HttpMethod.POST) || rpc instanceof Rpc.Streaming) {
       return refuse(Status.UNIMPLEMENTED.withDescription("Method Not Allowed"));
     }
-    return call(method, request);
+    return call(rpc, request);
   }
 
   @Override
@@ -95,8 +109,8 @@ public final class Gateway implements Endpoint, StreamEndpoint, Senders {
   @Override
   public boolean mayWaitWithoutLimit(HttpRequest head) {
     try {
-      var method = Paths.method(new QueryStringDecoder(head.uri()).path());
-      return method != null && method.mayWaitWithoutLimit();
+      var rpc = BY_PATH.get(new QueryStringDecoder(head.uri()).path());
+      return rpc instanceof Rpc.Unary && rpc.isEndless();
     } catch (IllegalArgumentException undecodable) {
       return false;
     }
@@ -104,44 +118,42 @@ public final class Gateway implements Endpoint, StreamEndpoint, Senders {
 
   @Override
   public boolean serves(String path) {
-    var method = Paths.method(path);
-    return method != null && method.isStream();
+    var rpc = BY_PATH.get(path);
+    return rpc instanceof Rpc.Streaming;
   }
 
   @Override
   public Inbound open(Request head, Outbound answer) {
-    var method = Paths.method(head.path());
-    if (method == null) {
+    var rpc = BY_PATH.get(head.path());
+    if (rpc == null) {
       throw new IllegalArgumentException("no stream at " + head.path());
     }
-    return open(method, head, answer);
+    return open(rpc, head, answer);
   }
 
   private <Q extends Message, R extends Message> Inbound open(
-      Method<Q, R> method, Request head, Outbound answer) {
-    var call =
-        channel(CallHeaders.of(head.headers())).newCall(method.descriptor(), CallOptions.DEFAULT);
-    var stream =
-        new GatewayStream<>(method, call, answer, readers, maxMessageBytes, memory.calls());
+      Rpc<Q, R> rpc, Request head, Outbound answer) {
+    var call = channel(CallHeaders.of(head.headers())).newCall(rpc.method(), CallOptions.DEFAULT);
+    var stream = new GatewayStream<>(rpc, call, answer, readers, maxMessageBytes, memory.calls());
     stream.start();
     return stream;
   }
 
   private <Q extends Message, R extends Message> CompletionStage<Response> call(
-      Method<Q, R> method, Request request) {
+      Rpc<Q, R> rpc, Request request) {
     var response = new UnaryResponse<R>();
     if (request.body().length <= INLINE_BYTES) {
-      begin(method, request, response);
+      begin(rpc, request, response);
     } else {
-      beginLater(method, request, response);
+      beginLater(rpc, request, response);
     }
     return response.future();
   }
 
   private <Q extends Message, R extends Message> void beginLater(
-      Method<Q, R> method, Request request, UnaryResponse<R> response) {
+      Rpc<Q, R> rpc, Request request, UnaryResponse<R> response) {
     try {
-      CompletableFuture.runAsync(() -> begin(method, request, response), readers)
+      CompletableFuture.runAsync(() -> begin(rpc, request, response), readers)
           .exceptionally(
               broken -> {
                 response.onError(broken);
@@ -153,15 +165,15 @@ public final class Gateway implements Endpoint, StreamEndpoint, Senders {
   }
 
   private <Q extends Message, R extends Message> void begin(
-      Method<Q, R> method, Request request, UnaryResponse<R> response) {
+      Rpc<Q, R> rpc, Request request, UnaryResponse<R> response) {
     if (response.future().isCancelled()) {
       return;
     }
     try {
-      Q message = Json.read(request.body(), method.empty());
+      Q message = Json.read(request.body(), rpc.emptyRequest());
       var headers = CallHeaders.of(request.headers());
       PassedCompletion.put(headers, response);
-      var call = channel(headers).newCall(method.descriptor(), CallOptions.DEFAULT);
+      var call = channel(headers).newCall(rpc.method(), CallOptions.DEFAULT);
       response.cancelWith(call);
       ClientCalls.asyncUnaryCall(call, message, response);
     } catch (InvalidProtocolBufferException malformed) {

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
+import sampo.api.Rpc;
 import sampo.api.http.StreamEndpoint;
 import sampo.etcd.EtcdError;
 import sampo.memory.MemoryBudget;
@@ -25,7 +26,7 @@ import sampo.memory.MemoryBudget;
 final class GatewayStream<Q extends Message, R extends Message> extends ClientCall.Listener<R>
     implements StreamEndpoint.Inbound {
 
-  private final Method<Q, R> method;
+  private final Rpc<Q, R> rpc;
   private final ClientCall<Q, R> call;
   private final StreamEndpoint.Outbound out;
   private final JsonSplitter json;
@@ -46,14 +47,14 @@ final class GatewayStream<Q extends Message, R extends Message> extends ClientCa
   /// @param maxMessageBytes size limit of a request, in JSON
   /// @param memory the memory of clients
   GatewayStream(
-      Method<Q, R> method,
+      Rpc<Q, R> rpc,
       ClientCall<Q, R> call,
       StreamEndpoint.Outbound out,
       Executor readers,
       int maxMessageBytes,
       MemoryBudget memory) {
     this.memory = memory;
-    this.method = method;
+    this.rpc = rpc;
     this.call = call;
     this.out = out;
     this.readers = readers;
@@ -168,12 +169,12 @@ final class GatewayStream<Q extends Message, R extends Message> extends ClientCa
 
   /// gRPC does not call [#onReady] for a method with only one request.
   private boolean acceptsRequests() {
-    return !method.takesStream() || call.isReady();
+    return !rpc.takesStream() || call.isReady();
   }
 
   private void read(byte[] text) throws InvalidProtocolBufferException {
     if (text.length <= Gateway.INLINE_BYTES) {
-      send(Json.read(text, method.empty()));
+      send(Json.read(text, rpc.emptyRequest()));
       return;
     }
     reading = true;
@@ -183,7 +184,7 @@ final class GatewayStream<Q extends Message, R extends Message> extends ClientCa
 
   private Q readLarge(byte[] text) {
     try {
-      return Json.read(text, method.empty());
+      return Json.read(text, rpc.emptyRequest());
     } catch (InvalidProtocolBufferException malformed) {
       throw Status.INVALID_ARGUMENT.withDescription(malformed.getMessage()).asRuntimeException();
     }
@@ -205,7 +206,7 @@ final class GatewayStream<Q extends Message, R extends Message> extends ClientCa
   private void send(Q request) {
     requestSent = true;
     call.sendMessage(request);
-    if (!method.takesStream()) {
+    if (!rpc.takesStream()) {
       halfClose();
     }
   }
@@ -213,10 +214,10 @@ final class GatewayStream<Q extends Message, R extends Message> extends ClientCa
   private void finishRequests() {
     if (json.hasIncompleteObject()) {
       fail(Status.INVALID_ARGUMENT.withDescription("unexpected EOF"));
-    } else if (method.takesStream() || requestSent) {
+    } else if (rpc.takesStream() || requestSent) {
       halfClose();
     } else {
-      send(method.empty());
+      send(rpc.emptyRequest());
     }
   }
 

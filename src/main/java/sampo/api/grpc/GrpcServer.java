@@ -4,10 +4,10 @@ import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ChannelPipeline;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -29,29 +29,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.api.EventLoops;
+import sampo.api.Interceptor;
 import sampo.api.MemberServices;
-import sampo.api.grpc.call.BodyFlowControl;
-import sampo.api.grpc.call.CallChecks;
+import sampo.api.Rpcs;
+import sampo.api.grpc.call.CallContext;
+import sampo.api.grpc.call.Diversion;
+import sampo.api.grpc.call.GrpcServices;
 import sampo.api.grpc.call.InFlightCalls;
 import sampo.api.grpc.call.LeaderLoss;
-import sampo.api.grpc.call.ServiceBuilder;
 import sampo.api.grpc.port.Port;
 import sampo.api.grpc.port.PortSharing;
 import sampo.api.grpc.port.ReadTurns;
-import sampo.api.grpc.services.AuthService;
-import sampo.api.grpc.services.ClusterService;
-import sampo.api.grpc.services.ElectionService;
-import sampo.api.grpc.services.HealthService;
-import sampo.api.grpc.services.HistoryService;
-import sampo.api.grpc.services.KvService;
-import sampo.api.grpc.services.LeaseService;
-import sampo.api.grpc.services.LockService;
-import sampo.api.grpc.services.MaintenanceService;
-import sampo.api.grpc.services.WatchService;
-import sampo.metrics.GrpcMetrics;
+import sampo.api.http.HttpConnections;
+import sampo.memory.Uploads;
+import sampo.monitoring.insight.wire.ReportRequest;
+import sampo.monitoring.insight.wire.ReportResponse;
+import sampo.monitoring.metrics.GrpcMetrics;
 import sampo.service.request.MemberContext;
 
-/// The server of the client port: etcd's v3 API on gRPC, and optionally HTTP/1.1 on the same port.
+/// The server of the client port: etcd's v3 API on gRPC, and optionally HTTP on the same port.
 public final class GrpcServer implements AutoCloseable {
 
   /// A request over the size limit is still read, up to this multiple of the limit, so that the
@@ -94,7 +90,8 @@ public final class GrpcServer implements AutoCloseable {
   /// Starts to listen.
   ///
   /// @param inFlight where calls are registered for a graceful shutdown
-  /// @param http1 adds the handlers for HTTP/1 to a connection's pipeline; null to refuse HTTP/1
+  /// @param http serves the requests that are not gRPC; null to refuse them
+  /// @param reports serves the reports of the members; null if they are off
   /// @throws IOException if an address cannot be bound
   public static GrpcServer start(
       Port port,
@@ -102,27 +99,28 @@ public final class GrpcServer implements AutoCloseable {
       MemberServices services,
       GrpcMetrics metrics,
       InFlightCalls inFlight,
-      @Nullable Consumer<ChannelPipeline> http1)
+      @Nullable HttpConnections http,
+      Interceptor.@Nullable Method<ReportRequest, ReportResponse> reports)
       throws IOException {
     GrpcLog.install();
     var leaderLoss = new LeaderLoss(member::hasLeader);
     var context =
-        new ServiceBuilder.Context(
-            new CallChecks(member, metrics),
-            metrics,
-            port.maxMessageBytes(),
-            leaderLoss,
-            inFlight,
-            member.memory());
-    var health = new HealthStatusManager();
-    var definitions = new ArrayList<>(definitions(services, context));
+        new CallContext(member, services, metrics, port.maxMessageBytes(), leaderLoss, inFlight);
+    var health = health(member);
+    var diversion = new Diversion(member);
+    var rows = new ArrayList<>(Rpcs.all());
+    if (reports != null) {
+      rows.add(Rpcs.report(reports));
+    }
+    var definitions = new ArrayList<>(GrpcServices.of(rows, context, diversion));
     definitions.add(HealthService.create(health));
     var boss = eventLoops(1, "client-port");
     var workers = eventLoops(port.workers(), "client-connections");
     List<Server> servers = new ArrayList<>();
     try {
       for (var socket : port.sockets()) {
-        var builder = builder(socket, port, definitions, sharing(socket, port, member, http1));
+        var sharing = sharing(socket, port, member, http).notifying(diversion::connected);
+        var builder = builder(socket, port, definitions, sharing);
         builder.bossEventLoopGroup(boss.group()).workerEventLoopGroup(workers.group());
         servers.add(builder.build().start());
       }
@@ -136,34 +134,27 @@ public final class GrpcServer implements AutoCloseable {
     }
   }
 
+  private static HealthStatusManager health(MemberContext member) {
+    var health = new HealthStatusManager();
+    Consumer<Boolean> publish =
+        isWithdrawn ->
+            health.setStatus(
+                HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
+                isWithdrawn ? ServingStatus.NOT_SERVING : ServingStatus.SERVING);
+    member.withdrawal().onChange(publish);
+    publish.accept(member.withdrawal().isWithdrawn());
+    return health;
+  }
+
   private static PortSharing sharing(
-      Port.Socket socket,
-      Port port,
-      MemberContext member,
-      @Nullable Consumer<ChannelPipeline> http1) {
+      Port.Socket socket, Port port, MemberContext member, @Nullable HttpConnections http) {
     return new PortSharing(
-        http1,
+        http,
         port.firstBytesTimeout(),
         socket,
         port.connections(),
         member.memory(),
         port.maxMessageBytes());
-  }
-
-  /// The definitions of etcd's services, for this server and for [InProcessServer].
-  static List<ServerServiceDefinition> definitions(
-      MemberServices services, ServiceBuilder.Context context) {
-    ServiceBuilder.countAll(context);
-    return List.of(
-        KvService.create(services.kv(), context),
-        WatchService.create(services.watches(), context),
-        LeaseService.create(services.leases(), context),
-        LockService.create(services.locks(), context),
-        ElectionService.create(services.elections(), context),
-        ClusterService.create(services.members(), context),
-        MaintenanceService.create(services.maintenance(), context),
-        HistoryService.create(services.history(), context),
-        AuthService.create(services.auth(), context));
   }
 
   /// The port number of the first socket.
@@ -221,7 +212,7 @@ public final class GrpcServer implements AutoCloseable {
     return builder(socket.address())
         .protocolNegotiator(sharing)
         .directExecutor()
-        .flowControlWindow(BodyFlowControl.WINDOW_BYTES)
+        .flowControlWindow(Uploads.WINDOW_BYTES)
         .handshakeTimeout(port.firstBytesTimeout().toNanos(), TimeUnit.NANOSECONDS)
         .withOption(ChannelOption.SO_BACKLOG, 1024)
         .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadTurns(System::nanoTime))

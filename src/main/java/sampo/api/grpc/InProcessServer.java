@@ -12,12 +12,13 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import sampo.api.EventLoops;
 import sampo.api.MemberServices;
-import sampo.api.grpc.call.CallChecks;
+import sampo.api.Rpcs;
+import sampo.api.grpc.call.CallContext;
 import sampo.api.grpc.call.EventLoopExecutor;
+import sampo.api.grpc.call.GrpcServices;
 import sampo.api.grpc.call.InFlightCalls;
 import sampo.api.grpc.call.LeaderLoss;
-import sampo.api.grpc.call.ServiceBuilder;
-import sampo.metrics.GrpcMetrics;
+import sampo.monitoring.metrics.GrpcMetrics;
 import sampo.service.request.MemberContext;
 
 /// A gRPC server for callers in this process, such as the JSON gateway. It serves the same services
@@ -51,15 +52,8 @@ public final class InProcessServer implements AutoCloseable {
       Executor answers)
       throws IOException {
     var leaderLoss = new LeaderLoss(member::hasLeader);
-    var context =
-        new ServiceBuilder.Context(
-            new CallChecks(member, metrics),
-            metrics,
-            maxMessageBytes,
-            leaderLoss,
-            inFlight,
-            member.memory());
-    var definitions = GrpcServer.definitions(services, context);
+    var context = new CallContext(member, services, metrics, maxMessageBytes, leaderLoss, inFlight);
+    var definitions = GrpcServices.of(Rpcs.all(), context, null);
     var name = InProcessServerBuilder.generateName();
     var thread = EventLoops.start("in-process-calls");
     var eventLoop = new EventLoopExecutor(thread.group().next());

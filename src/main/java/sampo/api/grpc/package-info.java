@@ -10,7 +10,8 @@
 ///    cryptographic operations run on the threads of `LiveTls.handshakes`. `TlsHandshake` then
 ///    reads the user name from the client certificate.
 /// 3. `ProtocolSniffer` reads the first bytes of the protocol. For HTTP/1 it adds the handlers of
-///    `sampo.api.http` and gRPC has no further part. For HTTP/2 it starts gRPC's handler.
+///    `sampo.api.http` and gRPC has no further part. For HTTP/2 it starts gRPC's handler, in front
+///    of which `Http2Requests` takes out the requests that are not gRPC.
 /// 4. gRPC creates a `UnaryCall` or `StreamCall` for each call, which decodes the request
 ///    (`ReceivedRequest`).
 /// 5. `CallChecks` accepts or refuses the call. The call then invokes the service, which starts the
@@ -21,8 +22,8 @@
 /// 7. The event loop encodes and sends all responses that are ready.
 ///
 /// [GrpcServer] is the server of the client port, and [InProcessServer] serves the same services
-/// without a network, for the JSON gateway. Steps 2 and 3 are in the subpackage `port`, steps 4 to
-/// 7 in `call`, and the handlers of the methods in `services`.
+/// without a network, for the JSON gateway. Both serve the methods of [sampo.api.Rpcs]. Steps 2 and
+/// 3 are in the subpackage `port`, and steps 4 to 7 in `call`.
 @NullMarked
 package sampo.api.grpc;
 

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,12 @@ import org.jspecify.annotations.Nullable;
 /// @param users whether the client certificate of a connection belongs to a user. The JSON gateway
 ///   refuses such connections, as etcd's does: it would ignore the certificate, and the client
 ///   would not have the permissions that it expects.
-public record AccessRules(Set<String> hosts, Set<String> origins, Predicate<SSLSession> users) {
+/// @param names returns the user name in the client certificate of a connection; null for none
+public record AccessRules(
+    Set<String> hosts,
+    Set<String> origins,
+    Predicate<SSLSession> users,
+    Function<SSLSession, @Nullable String> names) {
 
   /// etcd's defaults: no restrictions.
   public static final AccessRules OPEN = new AccessRules(Set.of(), Set.of(), _ -> false);
@@ -31,6 +37,11 @@ public record AccessRules(Set<String> hosts, Set<String> origins, Predicate<SSLS
   public AccessRules {
     hosts = Set.copyOf(hosts);
     origins = Set.copyOf(origins);
+  }
+
+  /// Rules under which no certificate logs a user in.
+  public AccessRules(Set<String> hosts, Set<String> origins, Predicate<SSLSession> users) {
+    this(hosts, origins, users, _ -> null);
   }
 
   /// Whether a request with this `Host` header is allowed.

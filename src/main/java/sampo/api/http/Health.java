@@ -4,8 +4,8 @@ import com.google.gson.JsonPrimitive;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import sampo.metrics.HealthMetrics;
-import sampo.threads.Failures;
+import sampo.monitoring.metrics.HealthMetrics;
+import sampo.util.threads.Failures;
 
 /// `/health`: checks for alarms, for a leader and with a linearizable read. `serializable=true`
 /// checks only this member: its alarms and a serializable read. `exclude=NOSPACE` ignores an alarm.

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.AlarmType;
-import sampo.metrics.HealthMetrics;
-import sampo.threads.Failures;
+import sampo.monitoring.metrics.HealthMetrics;
+import sampo.util.threads.Failures;
 
 /// `/livez` and `/readyz`: a set of named checks. Each check also has a path of its own, such as
 /// `/readyz/linearizable_read`. `verbose` lists the checks even if all succeed; `exclude=name`
@@ -26,6 +26,9 @@ final class HealthChecks {
       return failure == null ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + failure + "\n";
     }
   }
+
+  /// The list of all checks has this one only if it fails, so that it is etcd's list otherwise.
+  private static final String WITHDRAWAL = "withdrawal";
 
   private final String type;
   private final HealthMetrics metrics;
@@ -51,9 +54,12 @@ final class HealthChecks {
         "data_corruption",
         () -> now(health.alarms().contains(AlarmType.CORRUPT) ? "alarm activated: CORRUPT" : null));
     ready.checks.put("serializable_read", () -> read(health, true));
-    ready.checks.put("linearizable_read", () -> read(health, false));
     ready.checks.put(
-        "non_learner", () -> now(health.isLearner() ? "not supported for learner" : null));
+        "linearizable_read",
+        () -> health.withdrawal().isImpaired() ? withdrawal(health) : read(health, false));
+    ready.checks.put(
+        "non_learner", () -> now(health.rejectsAsLearner() ? "not supported for learner" : null));
+    ready.checks.put(WITHDRAWAL, () -> withdrawal(health));
     return ready;
   }
 
@@ -98,7 +104,9 @@ final class HealthChecks {
 
   private static Response answer(List<Outcome> outcomes, boolean verbose) {
     var lines = new StringBuilder();
-    outcomes.forEach(outcome -> lines.append(outcome.line()));
+    outcomes.stream()
+        .filter(one -> outcomes.size() == 1 || one.failure != null || !one.name.equals(WITHDRAWAL))
+        .forEach(outcome -> lines.append(outcome.line()));
     if (outcomes.stream().anyMatch(outcome -> outcome.failure() != null)) {
       return Response.failure(HttpResponseStatus.SERVICE_UNAVAILABLE, lines.toString());
     }
@@ -109,6 +117,11 @@ final class HealthChecks {
     return health
         .read(serializable)
         .handle((_, failure) -> failure == null ? null : Failures.cause(failure).getMessage());
+  }
+
+  private static CompletionStage<@Nullable String> withdrawal(MemberHealth health) {
+    var cause = health.withdrawal().cause();
+    return now(cause == null ? null : "the member has withdrawn: " + cause.text());
   }
 
   private static CompletionStage<@Nullable String> disk(MemberHealth health) {

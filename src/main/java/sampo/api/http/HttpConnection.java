@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 import sampo.api.ClientAddress;
 import sampo.api.LingeringClose;
 
-/// An HTTP/1.1 connection. Pipelined requests are answered one at a time, in their order.
+/// An HTTP/1.1 connection, or an [Http2Exchange]. Pipelined requests are answered one at a time, in
+/// their order.
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(HttpConnection.class);
@@ -196,19 +197,22 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     boolean keepAlive = HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
     var origin = request.headers().get(HttpHeaderNames.ORIGIN);
     var info = new RequestInfo(request.protocolVersion(), origin, keepAlive);
-    var future = answer(request, refusal).toCompletableFuture();
+    var tls = tls(context);
+    var user = tls == null ? null : site.access().names().apply(tls.engine().getSession());
+    var future = answer(request, user, refusal).toCompletableFuture();
     response = future;
     future
         .exceptionally(HttpConnection::internalError)
         .thenAcceptAsync(ready -> send(context, ready, info), context.executor());
   }
 
-  private CompletionStage<Response> answer(FullHttpRequest request, @Nullable Response refusal) {
+  private CompletionStage<Response> answer(
+      FullHttpRequest request, @Nullable String user, @Nullable Response refusal) {
     if (refusal != null) {
       return CompletableFuture.completedFuture(refusal);
     }
     try {
-      return site.endpoint().answer(Request.withBody(request));
+      return site.endpoint().answer(Request.withBody(request).from(user));
     } catch (IllegalArgumentException undecodable) {
       return CompletableFuture.completedFuture(badRequest(undecodable.getMessage()));
     }
@@ -268,7 +272,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (malformed != null) {
       return badRequest(malformed.getMessage());
     }
-    var tls = context.pipeline().get(SslHandler.class);
+    var tls = tls(context);
     var host = request.headers().get(HttpHeaderNames.HOST);
     if (host == null && request.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
       return badRequest("missing required Host header");
@@ -288,6 +292,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
               + " expected");
     }
     return request.method().equals(HttpMethod.OPTIONS) ? Response.text("") : null;
+  }
+
+  private static @Nullable SslHandler tls(ChannelHandlerContext context) {
+    var channel = context.channel();
+    var socket = channel instanceof Http2Exchange ? channel.parent() : channel;
+    return socket.pipeline().get(SslHandler.class);
   }
 
   private static Response badRequest(@Nullable String why) {

@@ -5,15 +5,18 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.function.Consumer;
 import sampo.memory.ClientMemory;
 import sampo.memory.ClientWaits;
+import sampo.memory.Uploads;
 
-/// The HTTP/1.1 connections of a port: sets up new ones, and closes all on shutdown.
+/// The HTTP/1.1 connections of a port, and its HTTP/2 streams that are not gRPC: sets up new ones,
+/// and closes all on shutdown.
 public final class HttpConnections implements Consumer<ChannelPipeline>, AutoCloseable {
 
-  /// The endpoints of an HTTP/1.1 port and the rules of access to them.
+  /// The endpoints of an HTTP port and the rules of access to them.
   ///
   /// @param endpoint serves requests with a complete body
   /// @param streams serves requests whose body is a stream
@@ -53,9 +56,25 @@ public final class HttpConnections implements Consumer<ChannelPipeline>, AutoClo
             .setStrictLineParsing(false);
     pipeline.addLast(new GrpcWriteFilter());
     pipeline.addLast(new HttpServerCodec(decoder));
+    var channel = pipeline.channel();
+    // The connection has no window: it stops reading.
+    var uploads = new Uploads(channel.eventLoop(), memory.requests(), _ -> {});
+    serve(pipeline, uploads, new ClientWaits(channel, memory));
+  }
+
+  /// Serves the requests of a new HTTP/2 connection that are not those of gRPC.
+  ///
+  /// @param grpc the handler of the connection
+  /// @param uploads the admission of its requests
+  /// @param waits its waits for the client
+  public void serveBesideGrpc(Http2ConnectionHandler grpc, Uploads uploads, ClientWaits waits) {
+    Http2Requests.install(grpc, memory, pipeline -> serve(pipeline, uploads, waits));
+  }
+
+  /// Adds the handlers that follow the codec, to a connection or to a stream of HTTP/2.
+  private void serve(ChannelPipeline pipeline, Uploads uploads, ClientWaits waits) {
     var timeouts = new HttpTimeouts(limits.requestTimeout(), limits.idleTimeout());
-    var large = new LargeBodies(memory.requests().budget(), site, timeouts, limits.maxBodyBytes());
-    var waits = new ClientWaits(pipeline.channel(), memory);
+    var large = new LargeBodies(uploads, site, timeouts, limits);
     pipeline.addLast(timeouts, new HttpMemory(memory, site, large, waits), large);
     pipeline.addLast(new RequestAggregator(site.streams(), limits.maxBodyBytes()));
     var connection = new HttpConnection(site, limits.maxBodyBytes());

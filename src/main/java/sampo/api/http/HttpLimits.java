@@ -8,7 +8,7 @@ import java.time.Duration;
 /// @param maxLineBytes size limit of the request line
 /// @param maxHeaderBytes size limit of all headers of a request together
 /// @param maxBodyBytes size limit of the body
-/// @param requestTimeout how long a request may take from its first byte to its last
+/// @param requestTimeout how long the head of a request may take, and its body may make no progress
 /// @param idleTimeout how long a connection may be idle between two requests
 public record HttpLimits(
     int maxLineBytes,

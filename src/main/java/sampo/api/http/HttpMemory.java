@@ -23,8 +23,8 @@ import sampo.memory.ClientMemory;
 import sampo.memory.ClientWaits;
 
 /// Counts the memory of an HTTP/1.1 connection: the body of a request until it is answered, and
-/// each answer until the client has read it. Without memory, the request is refused, unless
-/// [LargeBodies] has claimed memory for it. This handler is placed between the codec and that one.
+/// each answer until the client has read it. Without memory, the request is rejected, unless
+/// [LargeBodies] has admitted it. This handler is placed between the codec and that one.
 final class HttpMemory extends ChannelDuplexHandler {
 
   private final ClientMemory memory;
@@ -41,6 +41,10 @@ final class HttpMemory extends ChannelDuplexHandler {
   private boolean isEndless;
   private boolean refused;
   private long request;
+
+  /// The bytes of an admitted body. They count only when it is complete, as over gRPC: slow clients
+  /// must not fill the memory of calls.
+  private long admitted;
 
   /// The bytes of complete requests that may wait without limit.
   private long lasting;
@@ -75,7 +79,13 @@ final class HttpMemory extends ChannelDuplexHandler {
   }
 
   private boolean receive(ByteBufHolder part) {
-    int bytes = part.content().readableBytes();
+    long bytes = part.content().readableBytes();
+    if (large.isAdmitted() && !(part instanceof LastHttpContent)) {
+      admitted += bytes;
+      return true;
+    }
+    bytes += admitted;
+    admitted = 0;
     if (bytes == 0) {
       return true;
     }
@@ -83,7 +93,7 @@ final class HttpMemory extends ChannelDuplexHandler {
     if (messageWait == null && part instanceof WebSocketFrame) {
       messageWait = waits.begin(0, true);
     }
-    return memory.calls().take(bytes) || large.isGranted();
+    return memory.calls().take(bytes) || large.isAdmitted();
   }
 
   /// Waits for locks must not take the memory of the calls that would release them.

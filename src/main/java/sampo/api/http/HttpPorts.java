@@ -27,6 +27,7 @@ import sampo.tls.LiveTls;
 public final class HttpPorts implements AutoCloseable {
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
 
   private final EventLoops loop = EventLoops.start("http-ports", 1, NioIoHandler.newFactory());
   private final ChannelGroup open =
@@ -115,9 +116,11 @@ public final class HttpPorts implements AutoCloseable {
     open.close().awaitUninterruptibly();
   }
 
+  /// Frees the ports. The JDK keeps a closed port until its thread looks at the sockets again.
   @Override
   public void close() {
     stopAccepting();
     loop.close(CLOSE_TIMEOUT);
+    var _ = loop.group().terminationFuture().awaitUninterruptibly(END_TIMEOUT.toMillis());
   }
 }

@@ -10,9 +10,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Closes a connection whose request takes too long to arrive, or that is idle for too long. There
-/// is no timeout while the client waits for a response, nor while it sends on a stream whose
-/// response has begun. This handler is placed behind the HTTP codec.
+/// Closes a connection that takes too long for the head of a request, pauses within a body, or is
+/// idle for too long. [LargeBodies] limits the time of a body that is collected. There is no
+/// timeout while the client waits for a response, nor while it sends on a stream whose response has
+/// begun. This handler is placed behind the HTTP codec.
 final class HttpTimeouts extends ChannelDuplexHandler {
 
   private final Duration requestTimeout;
@@ -44,7 +45,7 @@ final class HttpTimeouts extends ChannelDuplexHandler {
     if (message instanceof LastHttpContent) {
       reading = false;
       cancel();
-    } else if (!reading) {
+    } else if (!reading || deadline != null) {
       reading = true;
       closeAfter(context, requestTimeout);
     }
@@ -71,13 +72,13 @@ final class HttpTimeouts extends ChannelDuplexHandler {
     return reading;
   }
 
-  /// Stops all timeouts until [#resume], because the member does not read.
+  /// Stops all timeouts until [#resume], while a body is collected.
   void suspend() {
     isSuspended = true;
     cancel();
   }
 
-  /// Gives the client the whole timeout for the rest of its request.
+  /// The body has arrived. The next request may have begun.
   void resume() {
     isSuspended = false;
     if (reading && added != null) {

@@ -12,145 +12,163 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
-import sampo.memory.MemoryBudget;
+import sampo.fairness.Flow;
+import sampo.memory.Uploads;
 
-/// Lets a client send a large request body only when there is memory for it, as gRPC's flow control
-/// does. This handler is placed before the [RequestAggregator].
+/// Lets a client send a large request body only when [Uploads] admits it. This handler is placed
+/// before the [RequestAggregator].
 ///
-/// 1. The client can send [#UNCLAIMED_BYTES] of a body, and shows by it that it does send.
+/// 1. The client can send a window of a body, and shows by it that it does send.
 /// 2. The connection then stops reading, so that the rest stays in the sockets and at the client.
-///    The timeout of the request is suspended.
 /// 3. Memory for the whole body is claimed once the responses to earlier requests have been sent.
 ///    They could take any time, in which the memory would be unused.
-/// 4. When the memory is granted, the connection reads again. The memory is returned with the
-///    response, or with the end of the body if the response may wait without limit.
+/// 4. When the memory is granted, the connection reads again. A slow body may return to step 2.
+/// 5. The memory is returned with the response, or with the end of the body if the response may
+///    wait without limit.
 ///
-/// A client that disconnects while it waits is noticed only at its turn.
+/// A client of HTTP/1.1 that disconnects while it waits is noticed only at its turn.
 final class LargeBodies extends ChannelDuplexHandler {
 
-  static final int UNCLAIMED_BYTES = 64 << 10;
-
-  /// The state of the request that is arriving.
-  private enum State {
-    /// It needs no memory: it is a stream, is too large to be served, or has ended.
-    PASSING,
-    SMALL_SO_FAR,
-    WAITING,
-    GRANTED
-  }
-
-  private final MemoryBudget budget;
+  private final Uploads uploads;
   private final HttpConnections.Site site;
   private final HttpTimeouts timeouts;
-  private final int maxBodyBytes;
+  private final HttpLimits limits;
 
   /// The parts that had been read already when reading stopped.
   private final ArrayDeque<Object> held = new ArrayDeque<>(0);
 
-  private State state = State.PASSING;
-  private @Nullable HttpRequest head;
-  private long arrived;
+  /// The body that is arriving; null for a stream, and for one that is too large to be served.
+  private @Nullable Body body;
 
   /// The requests whose responses have not been sent completely, including the one that arrives.
   private int unanswered;
 
   /// The memory of the first of these.
-  private MemoryBudget.@Nullable Claim claim;
+  private Uploads.@Nullable Upload claimed;
 
-  /// @param budget the memory for large requests
   LargeBodies(
-      MemoryBudget budget, HttpConnections.Site site, HttpTimeouts timeouts, int maxBodyBytes) {
-    this.budget = budget;
+      Uploads uploads, HttpConnections.Site site, HttpTimeouts timeouts, HttpLimits limits) {
+    this.uploads = uploads;
     this.site = site;
     this.timeouts = timeouts;
-    this.maxBodyBytes = maxBodyBytes;
+    this.limits = limits;
   }
 
-  /// Whether the body that is arriving has its memory.
-  boolean isGranted() {
-    return state == State.GRANTED;
+  private final class Body implements Uploads.Transport {
+    final ChannelHandlerContext context;
+    final HttpRequest head;
+    final Uploads.Upload upload;
+    boolean isStopped;
+
+    Body(ChannelHandlerContext context, HttpRequest head, int length) {
+      this.context = context;
+      this.head = head;
+      this.upload = uploads.begin(length, limits.requestTimeout(), this);
+    }
+
+    /// [HttpMemory] rejects a request for which there is no memory.
+    void receive(int bytes) {
+      var _ = upload.receive(bytes);
+      isStopped = upload.hasUsedWindow() && unanswered > 0 && !claimAtTurn();
+      if (isStopped) {
+        upload.pause();
+      }
+    }
+
+    /// Returns whether the memory is granted now.
+    boolean claimAtTurn() {
+      if (unanswered > 1 || (claimed != null && claimed != upload)) {
+        return false;
+      }
+      claimed = upload;
+      return upload.claim();
+    }
+
+    @Override
+    public Flow flow() {
+      return site.senders().flow(head, context.channel().remoteAddress());
+    }
+
+    @Override
+    public void widenWindow(int bytes) {
+      if (context.channel() instanceof Http2Exchange stream) {
+        stream.widenWindow(bytes);
+      }
+    }
+
+    @Override
+    public void resume() {
+      isStopped = false;
+      // Before the parts are passed on: the next handlers, or the next body, may stop it again.
+      context.channel().config().setAutoRead(true);
+      var parts = new ArrayDeque<>(held);
+      held.clear();
+      parts.forEach(part -> channelRead(context, part));
+      if (context.channel().config().isAutoRead()) {
+        read(context);
+      }
+    }
+
+    @Override
+    public void expire() {
+      context.close();
+    }
+  }
+
+  /// Whether [Uploads] has admitted the body that is arriving, and bounds its memory.
+  boolean isAdmitted() {
+    return body != null && body.upload.isAdmitted();
+  }
+
+  private boolean isStopped() {
+    return body != null && body.isStopped;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    if (state == State.SMALL_SO_FAR && message instanceof HttpContent part) {
-      arrived += part.content().readableBytes();
-      if (arrived > UNCLAIMED_BYTES && unanswered > 0) {
-        state = State.WAITING;
-        claimAtTurn(context);
-      }
+    if (body != null && !body.isStopped && message instanceof HttpContent part) {
+      body.receive(part.content().readableBytes());
     }
-    if (state == State.WAITING) {
+    if (isStopped()) {
       held.add(message);
-      timeouts.suspend();
       context.channel().config().setAutoRead(false);
-    } else {
-      pass(context, message);
+      return;
     }
-  }
-
-  private void pass(ChannelHandlerContext context, Object message) {
     if (message instanceof HttpRequest request) {
-      head = request;
-      arrived = 0;
-      unanswered++;
-      boolean isCollected =
-          request.decoderResult().isSuccess()
-              && !RequestAggregator.beginsStream(site.streams(), request)
-              && bodyBytes(request) <= maxBodyBytes;
-      state = isCollected ? State.SMALL_SO_FAR : State.PASSING;
+      begin(context, request);
     }
-    if (message instanceof LastHttpContent) {
-      if (isGranted() && head != null && site.senders().mayWaitWithoutLimit(head)) {
+    if (body != null && message instanceof LastHttpContent) {
+      if (isAdmitted() && site.senders().mayWaitWithoutLimit(body.head)) {
         returnMemory();
       }
-      state = State.PASSING;
-      head = null;
+      body.upload.complete();
+      body = null;
+      timeouts.resume();
     }
     context.fireChannelRead(message);
   }
 
-  /// A body in chunks may have any length up to the limit.
-  private long bodyBytes(HttpRequest request) {
-    return HttpUtil.getContentLength(request, (long) maxBodyBytes);
-  }
-
-  private void claimAtTurn(ChannelHandlerContext context) {
-    if (state != State.WAITING || unanswered > 1 || claim != null || head == null) {
+  private void begin(ChannelHandlerContext context, HttpRequest request) {
+    unanswered++;
+    if (request.decoderResult().isFailure()
+        || RequestAggregator.beginsStream(site.streams(), request)) {
       return;
     }
-    Runnable granted = () -> context.executor().execute(() -> resume(context));
-    var flow = site.senders().flow(head, context.channel().remoteAddress());
-    claim = budget.claim(bodyBytes(head), flow, granted);
-    if (claim.isImmediate()) {
-      if (held.isEmpty()) {
-        state = State.GRANTED;
-      } else {
-        granted.run();
-      }
-    }
-  }
-
-  private void resume(ChannelHandlerContext context) {
-    if (state != State.WAITING || claim == null || !claim.isGranted()) {
-      return;
-    }
-    state = State.GRANTED;
-    timeouts.resume();
-    // Before the parts are passed on: the next handlers, or the next large body, may stop it again.
-    context.channel().config().setAutoRead(true);
-    var parts = new ArrayDeque<>(held);
-    held.clear();
-    parts.forEach(part -> channelRead(context, part));
-    if (context.channel().config().isAutoRead()) {
-      read(context);
+    // A body in chunks may have any length up to the limit.
+    long length =
+        HttpUtil.isTransferEncodingChunked(request)
+            ? limits.maxBodyBytes()
+            : HttpUtil.getContentLength(request, 0L);
+    if (length > 0 && length <= limits.maxBodyBytes()) {
+      timeouts.suspend();
+      body = new Body(context, request, (int) length);
     }
   }
 
   /// The next handlers ask for the rest of a request even if auto-read is off.
   @Override
   public void read(ChannelHandlerContext context) {
-    if (state != State.WAITING) {
+    if (!isStopped()) {
       context.read();
     }
   }
@@ -170,7 +188,10 @@ final class LargeBodies extends ChannelDuplexHandler {
           .addListener(
               _ -> {
                 unanswered--;
-                claimAtTurn(context);
+                var next = body;
+                if (next != null && next.isStopped && next.claimAtTurn()) {
+                  context.executor().execute(next::resume);
+                }
               });
     } else {
       context.write(message, promise);
@@ -179,16 +200,19 @@ final class LargeBodies extends ChannelDuplexHandler {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
-    state = State.PASSING;
+    if (body != null) {
+      body.upload.release();
+      body = null;
+    }
     returnMemory();
     held.forEach(ReferenceCountUtil::release);
     held.clear();
   }
 
   private void returnMemory() {
-    if (claim != null) {
-      claim.release();
-      claim = null;
+    if (claimed != null) {
+      claimed.release();
+      claimed = null;
     }
   }
 }

@@ -3,10 +3,13 @@ package sampo.api.http;
 import actors.RaftStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import sampo.etcd.EtcdError;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.raft.impairment.WithdrawalStatus;
 import sampo.service.Kv;
 import sampo.service.Maintenance;
 import sampo.service.request.MemberContext;
@@ -17,8 +20,12 @@ public final class MemberHealth {
   private final MemberContext member;
   private final Kv kv;
   private final Maintenance maintenance;
+  private final BooleanSupplier isDiskFull;
 
-  public MemberHealth(MemberContext member, Kv kv, Maintenance maintenance) {
+  /// @param isDiskFull whether the member rejects writes for lack of disk space
+  public MemberHealth(
+      MemberContext member, Kv kv, Maintenance maintenance, BooleanSupplier isDiskFull) {
+    this.isDiskFull = isDiskFull;
     this.member = member;
     this.kv = kv;
     this.maintenance = maintenance;
@@ -32,13 +39,20 @@ public final class MemberHealth {
     return member.hasLeader();
   }
 
-  boolean isLearner() {
-    return member.isLearner();
+  boolean rejectsAsLearner() {
+    return member.rejectsAsLearner();
   }
 
-  /// The types of the alarms that are a problem of this member or of the whole cluster.
+  WithdrawalStatus withdrawal() {
+    return member.withdrawal();
+  }
+
+  /// The types of the alarms that are a problem of this member or of the whole cluster. A full disk
+  /// raises no alarm, because other members can still write, but its clients get the same error.
   List<AlarmType> alarms() {
-    return maintenance.effectiveAlarms().stream().map(alarm -> alarm.getAlarm()).toList();
+    var raised = maintenance.effectiveAlarms().stream().map(alarm -> alarm.getAlarm());
+    var ofDisk = Stream.of(AlarmType.NOSPACE).filter(_ -> isDiskFull.getAsBoolean());
+    return Stream.concat(raised, ofDisk).toList();
   }
 
   /// Reads one key, and fails as a client's read would.

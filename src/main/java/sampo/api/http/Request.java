@@ -8,18 +8,21 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// An HTTP request.
 ///
 /// @param path the decoded path, without the query
 /// @param query the values of each query parameter, in order
 /// @param body empty if there is none
+/// @param certificateUser the user name in the client's certificate; null if there is none
 public record Request(
     HttpMethod method,
     String path,
     Map<String, List<String>> query,
     HttpHeaders headers,
-    byte[] body) {
+    byte[] body,
+    @Nullable String certificateUser) {
 
   /// A request with its complete body.
   ///
@@ -37,7 +40,12 @@ public record Request(
 
   private static Request of(HttpRequest request, byte[] body) {
     var uri = new QueryStringDecoder(request.uri());
-    return new Request(request.method(), uri.path(), uri.parameters(), request.headers(), body);
+    return new Request(
+        request.method(), uri.path(), uri.parameters(), request.headers(), body, null);
+  }
+
+  Request from(@Nullable String user) {
+    return new Request(method, path, query, headers, body, user);
   }
 
   /// The first value of a query parameter; empty if there is none.

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import sampo.etcd.EtcdVersion;
-import sampo.metrics.HealthMetrics;
-import sampo.metrics.Metrics;
+import sampo.monitoring.metrics.HealthMetrics;
+import sampo.monitoring.metrics.Metrics;
 
 /// Selects the endpoint for a request by its path.
 public final class Routes implements Endpoint {

@@ -4,7 +4,9 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -21,32 +23,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.api.Interceptor;
 import sampo.api.MemberServices;
+import sampo.api.Rpcs;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.FrameLimit;
-import sampo.api.ask.Receiver;
 import sampo.api.ask.WatchPoll;
 import sampo.api.ask.wire.WriterResponse;
 import sampo.api.pekko.OpenAsks.OpenAsk;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
-import sampo.etcd.etcdserverpb.AuthenticateRequest;
-import sampo.etcd.etcdserverpb.CompactionRequest;
-import sampo.etcd.etcdserverpb.DeleteRangeRequest;
-import sampo.etcd.etcdserverpb.LeaseGrantRequest;
+import sampo.etcd.etcdserverpb.AuthGrpc;
+import sampo.etcd.etcdserverpb.ClusterGrpc;
+import sampo.etcd.etcdserverpb.KVGrpc;
+import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
-import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
-import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
-import sampo.etcd.etcdserverpb.MemberListRequest;
-import sampo.etcd.etcdserverpb.PutRequest;
-import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.StatusRequest;
-import sampo.etcd.etcdserverpb.TxnRequest;
-import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.etcd.etcdserverpb.WatchGrpc;
+import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.memory.MemoryBudget;
-import sampo.protocol.LimitExceeded;
+import sampo.remoting.OlderReleases;
 import sampo.service.request.Caller;
-import sampo.threads.Failures;
+import sampo.util.LimitExceeded;
+import sampo.util.threads.Failures;
 
 /// The actor that serves requests from other actor systems: the same services as over gRPC, for
 /// [sampo.client.SampoClient].
@@ -101,7 +100,10 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
   @Override
   @SuppressWarnings("CatchingUnchecked") // the client must get any failure
   public Behavior<AskProtocol.Ask> onMessage(AskProtocol.Ask ask) {
-    var receiver = Receiver.of(ask.replyTo());
+    var receiver =
+        ask.receiver() != null
+            ? ask.receiver()
+            : OlderReleases.receiverNamed(ask.replyTo().path().name());
     var open = receiver == null ? null : openAsks.open(ask.kind(), receiver);
     try {
       if (ask.kind() == AskProtocol.Kind.CHUNK) {
@@ -156,7 +158,6 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
         : null;
   }
 
-  /// A request has the name of its gRPC method in the load and in the audit log.
   private CompletableFuture<? extends MessageLite> serve(
       AskProtocol.Kind kind, ByteString bytes, Caller caller)
       throws InvalidProtocolBufferException {
@@ -164,66 +165,41 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
     if (kind != AskProtocol.Kind.MEMBERSHIP && !via.permissions().servesClients()) {
       throw EtcdError.NO_LEADER.exception(); // which clients retry
     }
-    var kv = services.kv();
-    var leases = services.leases();
     return switch (kind) {
-      case RANGE -> via.call("Range", RangeRequest.parseFrom(bytes), caller, true, kv::range);
-      case PUT -> via.call("Put", PutRequest.parseFrom(bytes), caller, true, kv::put);
-      case DELETE_RANGE ->
-          via.call(
-              "DeleteRange", DeleteRangeRequest.parseFrom(bytes), caller, true, kv::deleteRange);
-      case TXN -> via.call("Txn", TxnRequest.parseFrom(bytes), caller, true, kv::txn);
-      case COMPACTION ->
-          via.call("Compact", CompactionRequest.parseFrom(bytes), caller, true, kv::compact);
-      case STATUS -> status(StatusRequest.parseFrom(bytes), caller);
-      case MEMBER_LIST ->
-          via.call(
-              "MemberList",
-              MemberListRequest.parseFrom(bytes),
-              caller,
-              true,
-              services.members()::list);
+      case RANGE -> call(KVGrpc.getRangeMethod(), bytes, caller);
+      case PUT -> call(KVGrpc.getPutMethod(), bytes, caller);
+      case DELETE_RANGE -> call(KVGrpc.getDeleteRangeMethod(), bytes, caller);
+      case TXN -> call(KVGrpc.getTxnMethod(), bytes, caller);
+      case COMPACTION -> call(KVGrpc.getCompactMethod(), bytes, caller);
+      case MEMBER_LIST -> call(ClusterGrpc.getMemberListMethod(), bytes, caller);
+      case AUTHENTICATE -> call(AuthGrpc.getAuthenticateMethod(), bytes, caller);
+      case LEASE_GRANT -> call(LeaseGrpc.getLeaseGrantMethod(), bytes, caller);
+      case LEASE_REVOKE -> call(LeaseGrpc.getLeaseRevokeMethod(), bytes, caller);
+      case LEASE_TIME_TO_LIVE -> call(LeaseGrpc.getLeaseTimeToLiveMethod(), bytes, caller);
+      case STATUS ->
+          services.call(
+              MaintenanceGrpc.getStatusMethod(), StatusRequest.parseFrom(bytes), caller, false);
       case MEMBERSHIP -> CompletableFuture.completedFuture(services.members().membership());
-      case AUTHENTICATE -> authenticate(AuthenticateRequest.parseFrom(bytes), caller);
       case WATCH -> next(WatchPoll.parseFrom(bytes), caller);
-      case LEASE_GRANT ->
-          via.call("LeaseGrant", LeaseGrantRequest.parseFrom(bytes), caller, true, leases::grant);
-      case LEASE_REVOKE ->
-          via.call(
-              "LeaseRevoke", LeaseRevokeRequest.parseFrom(bytes), caller, true, leases::revoke);
       case LEASE_KEEP_ALIVE -> keepAlive(LeaseKeepAliveRequest.parseFrom(bytes), caller);
-      case LEASE_TIME_TO_LIVE -> timeToLive(LeaseTimeToLiveRequest.parseFrom(bytes), caller);
       case REGISTER_WRITER -> registerWriter(caller);
       case CHUNK -> throw new IllegalArgumentException("no service has chunks");
     };
   }
 
-  private CompletableFuture<? extends MessageLite> authenticate(
-      AuthenticateRequest request, Caller caller) {
-    return services
-        .interceptor()
-        .call("Authenticate", request, caller, true, services.auth()::authenticate);
-  }
-
-  private CompletableFuture<? extends MessageLite> status(StatusRequest request, Caller caller) {
-    var maintenance = services.maintenance();
-    return services
-        .interceptor()
-        .call("Status", request, caller, false, (_, by) -> maintenance.status(by));
+  /// Serves a request as gRPC does, and counts it as load.
+  private <Q extends Message, R extends Message> CompletableFuture<R> call(
+      MethodDescriptor<Q, R> method, ByteString bytes, Caller caller)
+      throws InvalidProtocolBufferException {
+    return services.call(method, Rpcs.of(method).parser().parseFrom(bytes), caller, true);
   }
 
   private CompletableFuture<? extends MessageLite> keepAlive(
       LeaseKeepAliveRequest request, Caller caller) {
+    var as = LeaseGrpc.getLeaseKeepAliveMethod();
     return services
         .interceptor()
-        .call("LeaseKeepAlive", request, caller, false, services.leases()::keepAliveOnce);
-  }
-
-  private CompletableFuture<? extends MessageLite> timeToLive(
-      LeaseTimeToLiveRequest request, Caller caller) {
-    return services
-        .interceptor()
-        .call("LeaseTimeToLive", request, caller, true, services.leases()::timeToLive);
+        .call(as, request, caller, false, services.leases()::keepAliveOnce);
   }
 
   private CompletableFuture<WriterResponse> registerWriter(Caller caller) {
@@ -233,9 +209,7 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
                 .kv()
                 .registerWriter(by)
                 .thenApply(writer -> WriterResponse.newBuilder().setWriter(writer).build());
-    return services
-        .interceptor()
-        .call("RegisterWriter", Empty.getDefaultInstance(), caller, false, register);
+    return services.interceptor().call(caller, register);
   }
 
   /// A watcher needs a thread that runs one task after the other.
@@ -243,17 +217,18 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
     var inTurn =
         new Caller(MoreExecutors.newSequentialExecutor(executor), caller.identity())
             .from(caller.address());
-    Interceptor.Method<WatchCreateRequest, WatchResponse> next =
-        (create, _) ->
+    Interceptor.Method<WatchRequest, WatchResponse> next =
+        (_, _) ->
             services
                 .watches()
-                .next(create, poll.maxWait(), inTurn)
+                .next(poll.create(), poll.maxWait(), inTurn)
                 .thenApply(
                     found ->
                         caller.completion() instanceof OpenAsk
                             ? poll.partInChunks(found)
                             : poll.part(found, maxAnswerBytes));
-    return services.interceptor().call("Watch", poll.create(), caller, false, next);
+    var request = WatchRequest.newBuilder().setCreateRequest(poll.create()).build();
+    return services.interceptor().call(WatchGrpc.getWatchMethod(), request, caller, false, next);
   }
 
   /// The response to a client that takes no chunks. Remoting would drop one that is larger than a

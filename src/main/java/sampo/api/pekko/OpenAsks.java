@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
-import sampo.api.ask.Receiver;
 import sampo.etcd.EtcdError;
 import sampo.memory.MemoryBudget;
+import sampo.remoting.Receiver;
 import sampo.service.request.Caller;
 
 /// The requests whose clients have said how long they wait, and that they take chunks ([Receiver]).

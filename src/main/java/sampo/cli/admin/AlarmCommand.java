@@ -1,13 +1,13 @@
 package sampo.cli.admin;
 
 import picocli.CommandLine.Command;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Request;
 import sampo.cli.output.Answer;
 import sampo.etcd.etcdserverpb.AlarmMember;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.AlarmResponse;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
+import sampo.tools.client.Connection;
 
 /// `sampo alarm`.
 @Command(

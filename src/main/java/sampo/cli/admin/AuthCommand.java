@@ -2,7 +2,6 @@ package sampo.cli.admin;
 
 import io.grpc.StatusRuntimeException;
 import picocli.CommandLine.Command;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Request;
 import sampo.cli.output.Answer;
 import sampo.cli.output.Tabular;
@@ -13,6 +12,8 @@ import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
 import sampo.etcd.etcdserverpb.AuthStatusRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
+import sampo.net.GrpcErrors;
+import sampo.tools.client.Connection;
 
 /// `sampo auth`.
 @Command(
@@ -39,7 +40,7 @@ public final class AuthCommand {
       try {
         var _ = cluster.write(AuthGrpc.getAuthEnableMethod(), enable);
       } catch (StatusRuntimeException e) {
-        if (!EtcdError.ROOT_ROLE_NOT_EXIST.text().equals(e.getStatus().getDescription())) {
+        if (!GrpcErrors.is(EtcdError.ROOT_ROLE_NOT_EXIST, e.getStatus())) {
           throw e;
         }
         grantRoot(cluster);
@@ -54,7 +55,7 @@ public final class AuthCommand {
             cluster.write(
                 AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(ROOT).build());
       } catch (StatusRuntimeException e) {
-        if (!EtcdError.ROLE_ALREADY_EXISTS.text().equals(e.getStatus().getDescription())) {
+        if (!GrpcErrors.is(EtcdError.ROLE_ALREADY_EXISTS, e.getStatus())) {
           throw e;
         }
       }

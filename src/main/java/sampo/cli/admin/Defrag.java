@@ -8,13 +8,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.ExitCodes;
 import sampo.cli.connect.Targets;
 import sampo.cli.output.Tabular;
 import sampo.cli.text.GoText;
 import sampo.etcd.etcdserverpb.DefragmentRequest;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
+import sampo.tools.client.Connection;
 
 /// `sampo defrag`.
 @Command(

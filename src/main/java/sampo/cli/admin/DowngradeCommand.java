@@ -2,12 +2,12 @@ package sampo.cli.admin;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Request;
 import sampo.cli.output.Answer;
 import sampo.etcd.etcdserverpb.DowngradeRequest;
 import sampo.etcd.etcdserverpb.DowngradeRequest.DowngradeAction;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
+import sampo.tools.client.Connection;
 
 /// `sampo downgrade`.
 @Command(

@@ -17,7 +17,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.ExitCodes;
 import sampo.cli.connect.Targets;
 import sampo.cli.output.Answer;
@@ -37,6 +36,8 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
+import sampo.net.GrpcErrors;
+import sampo.tools.client.Connection;
 
 /// `sampo endpoint`.
 @Command(
@@ -128,7 +129,7 @@ public final class EndpointCommand {
       try {
         var _ = cluster.at(address, KVGrpc.getRangeMethod(), read);
       } catch (StatusRuntimeException e) {
-        if (!EtcdError.PERMISSION_DENIED.text().equals(e.getStatus().getDescription())) {
+        if (!GrpcErrors.is(EtcdError.PERMISSION_DENIED, e.getStatus())) {
           return ExitCodes.reason(e);
         }
       }

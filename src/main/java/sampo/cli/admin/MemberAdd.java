@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import sampo.cli.connect.Connection;
 import sampo.cli.process.CommandFailed;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberAddRequest;
 import sampo.etcd.etcdserverpb.MemberAddResponse;
+import sampo.tools.client.Connection;
 
 /// `sampo member add`. With `--peer-urls` it is etcdctl's command: one request, because the script
 /// that runs it starts the member afterwards. With the URL as an argument it guides a person.

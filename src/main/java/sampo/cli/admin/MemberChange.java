@@ -14,8 +14,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
-import sampo.cli.connect.ExitCodes;
 import sampo.cli.output.Answer;
 import sampo.cli.output.OutputFormat;
 import sampo.cli.process.CommandFailed;
@@ -30,7 +28,10 @@ import sampo.etcd.etcdserverpb.MemberRemoveResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
+import sampo.net.GrpcErrors;
 import sampo.net.RetryPolicy;
+import sampo.tools.client.Connection;
+import sampo.tools.client.Reasons;
 
 /// A command that changes the membership or the leader.
 ///
@@ -224,14 +225,14 @@ abstract class MemberChange implements Callable<Integer> {
       try {
         return cluster.write(method, request);
       } catch (StatusRuntimeException e) {
-        var text = ExitCodes.text(e.getStatus());
-        if (isRetry && applied != null && lostResponse != null && text.equals(applied.text())) {
+        boolean isApplied = isRetry && applied != null && GrpcErrors.is(applied, e.getStatus());
+        if (isApplied && lostResponse != null) {
           return lostResponse.apply(list(cluster));
         }
         if (!RetryPolicy.FAILOVER.isRetryable(e.getStatus()) || System.nanoTime() - deadline > 0) {
           throw e;
         }
-        say("not yet: " + text);
+        say("not yet: " + Reasons.of(e.getStatus()));
         Connection.pause();
       }
     }

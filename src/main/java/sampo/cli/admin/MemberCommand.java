@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import sampo.cli.connect.Connection;
 import sampo.cli.output.Answer;
 import sampo.cli.process.CommandFailed;
 import sampo.etcd.EtcdError;
@@ -17,6 +16,7 @@ import sampo.etcd.etcdserverpb.MemberPromoteResponse;
 import sampo.etcd.etcdserverpb.MemberUpdateRequest;
 import sampo.etcd.etcdserverpb.MoveLeaderRequest;
 import sampo.etcd.etcdserverpb.StatusRequest;
+import sampo.tools.client.Connection;
 
 /// `sampo member`: lists and changes the members of a running cluster.
 @Command(

@@ -10,7 +10,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.output.Answer;
 import sampo.cli.output.Json;
 import sampo.cli.output.Table;
@@ -21,6 +20,7 @@ import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.MemberListResponse;
+import sampo.tools.client.Connection;
 
 /// `sampo members` and `sampo member list`.
 @Command(

@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import sampo.cli.connect.Dial;
-import sampo.cli.connect.PortProtocol;
 import sampo.cli.text.GoText;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberAddRequest;
 import sampo.etcd.etcdserverpb.MemberAddResponse;
-import sampo.tools.proxy.Endpoint;
+import sampo.tools.client.Dial;
+import sampo.tools.client.Endpoint;
+import sampo.tools.client.PortProtocol;
 
 /// A member that was added to a cluster, and the settings that it needs at startup.
 record NewMember(String name, MemberAddRequest request, MemberAddResponse response) {

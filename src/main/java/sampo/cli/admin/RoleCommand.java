@@ -10,7 +10,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Keys;
 import sampo.cli.connect.Request;
 import sampo.cli.output.Answer;
@@ -26,6 +25,7 @@ import sampo.etcd.etcdserverpb.AuthRoleGetResponse;
 import sampo.etcd.etcdserverpb.AuthRoleGrantPermissionRequest;
 import sampo.etcd.etcdserverpb.AuthRoleListRequest;
 import sampo.etcd.etcdserverpb.AuthRoleRevokePermissionRequest;
+import sampo.tools.client.Connection;
 
 /// `sampo role`.
 @Command(

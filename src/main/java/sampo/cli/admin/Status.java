@@ -10,7 +10,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.ExitCodes;
 import sampo.cli.connect.Targets;
 import sampo.cli.output.Tabular;
@@ -18,6 +17,7 @@ import sampo.cli.process.CommandFailed;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
+import sampo.tools.client.Connection;
 
 /// `sampo status`: etcdctl's `endpoint status`.
 @Command(

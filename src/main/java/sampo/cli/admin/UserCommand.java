@@ -6,7 +6,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Request;
 import sampo.cli.output.Answer;
 import sampo.etcd.authpb.UserAddOptions;
@@ -19,6 +18,7 @@ import sampo.etcd.etcdserverpb.AuthUserGetRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 import sampo.etcd.etcdserverpb.AuthUserListRequest;
 import sampo.etcd.etcdserverpb.AuthUserRevokeRoleRequest;
+import sampo.tools.client.Connection;
 
 /// `sampo user`.
 @Command(

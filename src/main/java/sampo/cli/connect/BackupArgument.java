@@ -7,10 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import sampo.archive.Archive;
-import sampo.destination.Encryption;
-import sampo.state.backup.BackupFile;
-import sampo.state.backup.BackupFile.Digest;
+import sampo.backup.archive.Archive;
+import sampo.backup.archive.SavedBackup;
+import sampo.backup.destination.AccessFailure;
+import sampo.backup.destination.Encryption;
+import sampo.backup.file.BackupFile;
+import sampo.backup.file.BackupFile.Digest;
+import sampo.backup.history.Times;
 
 /// The argument of a command that reads one backup, or all files of a `--backup-dir`.
 public record BackupArgument(String text, BackupSource source) {
@@ -23,7 +26,7 @@ public record BackupArgument(String text, BackupSource source) {
   /// can say what else it is.
   public boolean isDirectory() throws IOException {
     if (isInBucket()) {
-      return !text.matches(".*/.*/.*/.*\\.(db|gz|zip|age)");
+      return isPrefix();
     }
     if (text.isEmpty() || !Files.isDirectory(Path.of(text))) {
       return false;
@@ -33,13 +36,66 @@ public record BackupArgument(String text, BackupSource source) {
     }
   }
 
+  /// Whether a URL names a prefix, and not an object. Credentials may allow only one of the two
+  /// questions. The name only decides if both exist, or neither.
+  private boolean isPrefix() throws IOException {
+    if (!text.matches("s3://[^/]*/.*[^/]")) {
+      return true;
+    }
+    if (text.matches(".*\\.(db|gz|zip|age)")) {
+      return !isObject() && hasScheduledBackups();
+    }
+    return hasScheduledBackups() || !isObject();
+  }
+
+  private boolean hasScheduledBackups() throws IOException {
+    try (var prefix = source.open(text)) {
+      return !Archive.owners(prefix).isEmpty();
+    } catch (AccessFailure failure) {
+      requireDenied(failure);
+      return false;
+    }
+  }
+
+  private boolean isObject() throws IOException {
+    int slash = text.lastIndexOf('/');
+    try (var bucket = source.open(text.substring(0, slash + 1));
+        var _ = bucket.read(text.substring(slash + 1))) {
+      return true;
+    } catch (AccessFailure failure) {
+      requireDenied(failure);
+      return false;
+    } catch (NoSuchFileException missing) {
+      return false;
+    }
+  }
+
+  private static void requireDenied(AccessFailure failure) throws AccessFailure {
+    if (failure.kind() != AccessFailure.Kind.DENIED) {
+      throw failure;
+    }
+  }
+
+  /// Says for the user when the one backup was saved, as far as that is known. etcd's format has no
+  /// place for the time.
+  public String describeTime() throws IOException {
+    var named = SavedBackup.timeOf(text.substring(text.lastIndexOf('/') + 1));
+    if (named.isPresent()) {
+      return "this state is of %s, by the name of the file".formatted(Times.format(named.get()));
+    }
+    return isInBucket() || text.equals("/dev/stdin") || !Files.isRegularFile(Path.of(text))
+        ? "the time of this state is unknown, because a backup does not record it"
+        : "this state is of %s or earlier: the file was last written then"
+            .formatted(Times.format(Files.getLastModifiedTime(Path.of(text)).toInstant()));
+  }
+
   /// Opens it as one backup.
   ///
   /// @param scratch the directory for a temporary copy
   public BackupFile open(Digest digest, Path scratch) throws IOException {
     if (isInBucket()) {
       int slash = text.lastIndexOf('/');
-      try (var bucket = source.open(text.substring(0, slash));
+      try (var bucket = source.open(text.substring(0, slash + 1));
           InputStream in = bucket.read(text.substring(slash + 1))) {
         return BackupFile.open(in, text, digest, scratch);
       } catch (NoSuchFileException missing) {

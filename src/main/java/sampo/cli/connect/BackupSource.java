@@ -7,14 +7,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import sampo.destination.Destination;
-import sampo.destination.Encryption;
-import sampo.destination.Location;
+import sampo.backup.destination.Destination;
+import sampo.backup.destination.Encryption;
+import sampo.backup.destination.Location;
 
 /// The options of a command that reads backups or the archive.
 public final class BackupSource {
@@ -32,6 +33,8 @@ public final class BackupSource {
   /// Read only once, because a file may be a pipe from a password manager.
   private @Nullable Encryption keys;
 
+  private final LongAdder bytesRead = new LongAdder();
+
   /// Opens a location for reading.
   ///
   /// @param location a directory, or `s3://BUCKET/PREFIX`
@@ -48,10 +51,15 @@ public final class BackupSource {
     return keys().decrypted(stored, name);
   }
 
+  /// The bytes that were read so far, but for files that are read in place. Thread-safe.
+  public long bytesRead() {
+    return bytesRead.sum();
+  }
+
   private Encryption keys() {
     try {
       if (keys == null) {
-        keys = Encryption.withIdentities(identities);
+        keys = Encryption.withIdentities(identities).counting(bytesRead);
       }
       return keys;
     } catch (NoSuchFileException missing) {

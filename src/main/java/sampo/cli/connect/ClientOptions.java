@@ -30,8 +30,10 @@ import sampo.cli.process.CommandFailed;
 import sampo.config.GoDuration;
 import sampo.config.InvalidSettings;
 import sampo.config.Urls;
-import sampo.text.Characters;
-import sampo.tools.proxy.Endpoint;
+import sampo.tools.client.Connection;
+import sampo.tools.client.Dial;
+import sampo.tools.client.Endpoint;
+import sampo.util.text.Characters;
 
 /// The options of every client command: endpoints, timeouts, output format, TLS and user.
 public final class ClientOptions {

@@ -1,6 +1,5 @@
 package sampo.cli.connect;
 
-import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import java.io.PrintWriter;
@@ -14,21 +13,24 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
+import sampo.backup.archive.UncertainTimelineException;
+import sampo.backup.history.HistoryException;
 import sampo.cli.process.CommandFailed;
 import sampo.cli.process.EtcdLogEncoder;
 import sampo.cli.process.Logging;
-import sampo.cli.process.NoMemberResponds;
 import sampo.config.InvalidSettings;
 import sampo.config.flags.Environment;
 import sampo.etcd.EtcdException;
-import sampo.history.HistoryException;
-import sampo.text.Characters;
+import sampo.tools.client.Connection;
+import sampo.tools.client.NoMemberResponds;
+import sampo.tools.client.Reasons;
+import sampo.util.text.Characters;
 
 /// Turns every error into one line of text and an exit code. The codes are those of etcdctl.
 public final class ExitCodes {
@@ -71,6 +73,15 @@ public final class ExitCodes {
         return reason.exitCode();
       }
       case EtcdException _, HistoryException _ -> report(command, "Error: " + oneLine(failure));
+      case UncertainTimelineException choices ->
+          report(
+              command,
+              name(command)
+                  + ": "
+                  + String.valueOf(choices.getMessage())
+                      .lines()
+                      .map(Characters::visible)
+                      .collect(Collectors.joining("\n")));
       case StatusRuntimeException refused -> report(command, "Error: " + reason(refused));
       default -> report(command, name(command) + ": " + reason(failure));
     }
@@ -86,17 +97,6 @@ public final class ExitCodes {
     }
   }
 
-  public static String text(Status status) {
-    String description = status.getDescription();
-    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && isOurs(description)) {
-      return "no answer in time (--command-timeout)";
-    }
-    return description == null || description.isBlank()
-        ? "the request failed with gRPC code %d and no message: see the log of the member"
-            .formatted(status.getCode().value())
-        : description.lines().findFirst().orElse("");
-  }
-
   /// Why something failed, in one line. The message of Java's exceptions for files is only a path.
   public static String reason(Throwable failure) {
     var cause = failure.getCause();
@@ -105,8 +105,8 @@ public final class ExitCodes {
           reason(cause);
       case StatusRuntimeException rejected ->
           Connection.neverReached(rejected)
-              ? "no member answers there: " + Connection.cause(rejected)
-              : text(rejected.getStatus());
+              ? "no member answers there: " + Reasons.ofConnection(rejected)
+              : Reasons.of(rejected.getStatus());
       case StatusException rejected -> reason(rejected.getStatus().asRuntimeException());
       case FileSystemException file when file.getReason() == null ->
           oneLine(file) + ": " + reasonOfFile(file);
@@ -124,12 +124,6 @@ public final class ExitCodes {
       case DirectoryNotEmptyException _ -> "directory not empty";
       default -> "cannot be used";
     };
-  }
-
-  /// Whether the deadline ended in this process. gRPC's client then adds a long text about its
-  /// timers, whereas a member returns etcd's text.
-  private static boolean isOurs(@Nullable String description) {
-    return description == null || description.contains("deadline exceeded after");
   }
 
   private static String oneLine(Throwable failure) {

@@ -4,6 +4,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import sampo.cli.output.Answer;
+import sampo.tools.client.Connection;
 
 /// A command that sends requests to the members, prints what they answer, and ends.
 @Command(exitCodeOnInvalidInput = 128, mixinStandardHelpOptions = true)

@@ -1,48 +1,18 @@
 package sampo.cli.connect;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.function.Supplier;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import sampo.cli.process.CommandFailed;
+import sampo.net.GrpcErrors;
+import sampo.tools.client.Connection;
 
-/// The size of the largest response that a command accepts. gRPC holds a response in memory until
-/// it is complete, and rejects a larger one as soon as it has read its length.
+/// Tells the user what to do about a response above [Connection#MAX_RESPONSE_BYTES].
 public final class ResponseLimit {
-
-  /// A decoded response needs more memory than its bytes, and a third of the heap is for new
-  /// objects.
-  private static final int OF_HEAP =
-      (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 3);
-
-  private static final ScopedValue<Integer> LOWERED = ScopedValue.newInstance();
-
-  /// gRPC logs each frame that arrives after it has rejected a response. The field keeps the level
-  /// from being collected with its logger.
-  private static final Logger FRAMES = Logger.getLogger("io.grpc.internal.AbstractClientStream");
-
-  static {
-    FRAMES.setLevel(Level.WARNING);
-  }
-
   private ResponseLimit() {}
 
-  /// The limit for a request of this thread.
-  static int bytes() {
-    return Math.min(OF_HEAP, LOWERED.orElse(OF_HEAP));
-  }
-
-  /// Sends a request with a lower limit.
-  public static <A> A lowered(int bytes, Supplier<A> request) {
-    return ScopedValue.where(LOWERED, bytes).call(request::get);
-  }
-
-  static boolean isExceeded(StatusRuntimeException failure) {
-    var status = failure.getStatus();
+  private static boolean isExceeded(StatusRuntimeException failure) {
     return failure.getCause() instanceof OutOfMemoryError
-        || (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
-            && String.valueOf(status.getDescription()).contains("message exceeds maximum size"));
+        || GrpcErrors.exceedsLocalLimit(failure.getStatus());
   }
 
   /// @throws CommandFailed with the limit and the remedy, if the response is too large
@@ -70,7 +40,7 @@ public final class ResponseLimit {
           CommandFailed.FAILED,
           ("%sthe response is too large for the memory of this command, which holds at most %d MiB,"
                   + " a third of its heap. %s the heap, as with SAMPO_JAVA_OPTS=-Xmx6g")
-              .formatted(outcome, OF_HEAP >> 20, remedy));
+              .formatted(outcome, Connection.MAX_RESPONSE_BYTES >> 20, remedy));
     }
   }
 }

@@ -6,6 +6,7 @@ import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.StatusRequest;
+import sampo.tools.client.Connection;
 
 /// The members that a command asks one by one.
 public final class Targets {

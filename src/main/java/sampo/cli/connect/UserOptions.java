@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 import sampo.cli.process.InputLines;
 import sampo.cli.process.Keyboard;
 import sampo.cli.text.RawText;
-import sampo.tools.probe.Login;
+import sampo.tools.client.Login;
 
 /// The user of a client command, with etcdctl's flags and environment variables.
 public final class UserOptions {

@@ -1,5 +1,5 @@
-/// The options that all client commands share ([ClientOptions]), their [Connection] to the members,
-/// and the messages and [ExitCodes] of its failures.
+/// The options that all client commands share ([ClientOptions]), from which they get their
+/// [sampo.tools.client.Connection], and the messages and [ExitCodes] of their failures.
 @NullMarked
 package sampo.cli.connect;
 

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import sampo.cli.connect.Connection;
 import sampo.tools.bench.Load;
 import sampo.tools.bench.Report;
+import sampo.tools.client.Connection;
 
 /// `sampo check`.
 @Command(

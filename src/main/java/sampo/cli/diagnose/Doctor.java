@@ -14,10 +14,10 @@ import sampo.cli.output.Table;
 import sampo.cli.output.Tabular;
 import sampo.cli.process.CommandFailed;
 import sampo.cli.text.GoText;
-import sampo.insight.ClusterDiagnosis;
-import sampo.insight.Finding;
-import sampo.insight.Health;
-import sampo.text.Characters;
+import sampo.monitoring.insight.ClusterDiagnosis;
+import sampo.monitoring.insight.Finding;
+import sampo.monitoring.insight.Health;
+import sampo.util.text.Characters;
 
 /// `sampo doctor`.
 @Command(

@@ -6,7 +6,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Keys;
 import sampo.cli.output.Tabular;
 import sampo.cli.process.CommandFailed;
@@ -22,6 +21,7 @@ import sampo.tools.bench.Generator;
 import sampo.tools.bench.Load;
 import sampo.tools.bench.Report;
 import sampo.tools.bench.Workload;
+import sampo.tools.client.Connection;
 
 /// A command of `sampo check`: it puts keys below a prefix of their own, and deletes them again.
 @Command(exitCodeOnInvalidInput = 128, mixinStandardHelpOptions = true)

@@ -5,7 +5,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /// The columns that a text takes on a terminal, as `wcwidth` counts them. The JDK has no API for
-/// that. The text must have no invisible characters ([sampo.text.Characters#visible]).
+/// that. The text must have no invisible characters ([sampo.util.text.Characters#visible]).
 final class TerminalWidth {
 
   private static final String ELLIPSIS = "…";

@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
@@ -13,7 +14,8 @@ import sampo.cli.output.Answer;
 import sampo.cli.output.OutputFormat;
 import sampo.cli.process.CommandFailed;
 import sampo.cli.process.Keyboard;
-import sampo.insight.Health;
+import sampo.monitoring.insight.Health;
+import sampo.util.text.Durations;
 
 /// `sampo top`.
 @Command(
@@ -45,11 +47,21 @@ public final class Top implements Callable<Integer> {
       names = "--interval",
       paramLabel = "SECONDS",
       defaultValue = "2",
-      description = "Refresh interval (default: ${DEFAULT-VALUE}).")
+      converter = Seconds.class,
+      description = "Refresh interval, or a time such as 1m (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(names = "--once", description = "Print once, also on a terminal.")
   private boolean once;
+
+  /// Converts a number of seconds, or a duration.
+  static final class Seconds implements ITypeConverter<Integer> {
+    @Override
+    public Integer convert(String text) {
+      var time = Durations.tryParse(text);
+      return time.isPresent() ? Math.toIntExact(time.get().toSeconds()) : Integer.parseInt(text);
+    }
+  }
 
   @Override
   public Integer call() throws InterruptedException {

@@ -19,10 +19,10 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import sampo.cli.connect.MemberReports;
-import sampo.insight.Health;
-import sampo.insight.History;
-import sampo.insight.Load;
-import sampo.text.Characters;
+import sampo.monitoring.insight.Health;
+import sampo.monitoring.insight.History;
+import sampo.monitoring.insight.Load;
+import sampo.util.text.Characters;
 
 /// The screen of `sampo top`: the members, and the load of all of them together.
 final class TopScreen {
@@ -48,7 +48,7 @@ final class TopScreen {
     answers
         .silent()
         .forEach(
-            (name, reason) -> lines.add(Characters.visible("%-12s %s".formatted(name, reason))));
+            (name, why) -> lines.add(Characters.visible("%-12s %s".formatted(name, why.reason()))));
     answers.members().stream()
         .map(member -> member.as("health", Health.class))
         .filter(health -> health.leader() == null)
@@ -123,7 +123,10 @@ final class TopScreen {
         answers.members().stream()
             .mapToLong(member -> member.as("health", Health.class).findings().size())
             .sum();
-    return "* leads" + (findings == 0 ? "" : "; sampo doctor explains " + findings + " findings");
+    return "* leads"
+        + (findings == 0
+            ? ""
+            : "; sampo doctor explains " + findings + (findings == 1 ? " finding" : " findings"));
   }
 
   private static double last(Map<String, double[]> series, String name) {
@@ -193,6 +196,7 @@ final class TopScreen {
                     a.writtenBytes() + b.writtenBytes(),
                     a.micros() + b.micros(),
                     a.watchers() + b.watchers()))
+        .filter(one -> one.reads() + one.writes() + one.watchers() > 0)
         .sorted(
             Comparator.comparingLong(
                 one ->

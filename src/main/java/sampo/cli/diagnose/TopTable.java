@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import sampo.text.Characters;
+import sampo.util.text.Characters;
 
 /// A table of `sampo top`, which adapts to the width of a terminal:
 ///

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Dial;
+import sampo.tools.client.Dial;
 import sampo.tools.probe.Findings;
 import sampo.tools.probe.FindingsReport;
 import sampo.tools.probe.Plan;

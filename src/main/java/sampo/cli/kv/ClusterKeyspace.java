@@ -4,30 +4,39 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import sampo.cli.connect.Connection;
-import sampo.cli.connect.ResponseLimit;
+import sampo.backup.history.wire.FindRevisionRequest;
+import sampo.backup.history.wire.FindRevisionResponse;
+import sampo.backup.history.wire.HistoryGrpc;
+import sampo.backup.history.wire.TimeMarksRequest;
+import sampo.backup.history.wire.TimeMarksResponse;
+import sampo.backup.past.HistoryRequests;
 import sampo.cli.process.CommandFailed;
-import sampo.cli.process.NoMemberResponds;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
+import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.LeaseLeasesRequest;
 import sampo.etcd.etcdserverpb.LeaseStatus;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
+import sampo.etcd.etcdserverpb.Member;
+import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.net.GrpcErrors;
 import sampo.net.RetryPolicy;
-import sampo.undo.Keyspace;
+import sampo.tools.client.Connection;
 
 /// The keys of Sampo or etcd over gRPC. Once the cluster has responded, requests are retried
 /// through elections and overload.
-final class ClusterKeyspace implements Keyspace {
+final class ClusterKeyspace implements HistoryRequests {
 
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
   private static final int MAX_PAGE_BYTES = 8 << 20;
@@ -46,22 +55,35 @@ final class ClusterKeyspace implements Keyspace {
 
   @Override
   public RangeResponse range(RangeRequest request) {
-    if (request.getLimit() <= 1) {
-      return call(KVGrpc.getRangeMethod(), request);
-    }
-    try {
-      return ResponseLimit.lowered(MAX_PAGE_BYTES, () -> call(KVGrpc.getRangeMethod(), request));
-    } catch (EtcdException rejected) {
-      if (rejected.error() != EtcdError.REQUEST_TOO_LARGE) {
-        throw rejected;
-      }
-      return range(request.toBuilder().setLimit(Math.ceilDiv(request.getLimit(), 8)).build());
-    }
+    int maxBytes = request.getLimit() <= 1 ? Connection.MAX_RESPONSE_BYTES : MAX_PAGE_BYTES;
+    return call(() -> cluster.read(KVGrpc.getRangeMethod(), request, maxBytes));
   }
 
   @Override
   public TxnResponse txn(TxnRequest request) {
     return call(KVGrpc.getTxnMethod(), request);
+  }
+
+  @Override
+  public @Nullable FindRevisionResponse findRevision(FindRevisionRequest request) {
+    try {
+      return call(HistoryGrpc.getFindRevisionMethod(), request);
+    } catch (StatusRuntimeException failed) {
+      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw failed;
+      }
+      return null;
+    }
+  }
+
+  @Override
+  public TimeMarksResponse timeMarks(TimeMarksRequest request) {
+    return call(HistoryGrpc.getTimeMarksMethod(), request);
+  }
+
+  List<Long> memberIds() {
+    var members = call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
+    return members.getMembersList().stream().map(Member::getID).toList();
   }
 
   @Override
@@ -90,45 +112,37 @@ final class ClusterKeyspace implements Keyspace {
     }
   }
 
+  private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+    return call(() -> cluster.read(method, request));
+  }
+
   /// Sends a request that may be sent twice. Fails with an [EtcdException] for etcd's errors, and
   /// with REQUEST_TOO_LARGE for a message above a limit of gRPC.
-  <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+  private <R> R call(Supplier<R> request) {
     long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
-    while (true) {
-      try {
-        R response = cluster.read(method, request);
-        hasResponded = true;
-        return response;
-      } catch (StatusRuntimeException | NoMemberResponds failed) {
-        RuntimeException reason =
-            failed instanceof StatusRuntimeException status ? translated(status) : failed;
-        if (!hasResponded
-            || System.nanoTime() > deadline
-            || (reason instanceof EtcdException known
-                && known.error() == EtcdError.REQUEST_TOO_LARGE)
-            || !Connection.isRetryable(RetryPolicy.CLIENT_RECIPE, failed)) {
-          throw reason;
-        }
-        backOff();
-      }
-    }
-  }
-
-  private static RuntimeException translated(StatusRuntimeException failed) {
-    String text = String.valueOf(failed.getStatus().getDescription());
-    if (failed.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED
-        && text.matches("(?s).*(larger than max|exceeds maximum size).*")) {
-      return EtcdError.REQUEST_TOO_LARGE.exception();
-    }
-    return EtcdError.ofText(text).<RuntimeException>map(EtcdError::exception).orElse(failed);
-  }
-
-  static void backOff() {
     try {
-      Connection.pause();
+      R response =
+          Connection.retry(
+              request,
+              failed ->
+                  hasResponded
+                      && System.nanoTime() <= deadline
+                      && Connection.isRetryable(RetryPolicy.CLIENT_RECIPE, failed));
+      hasResponded = true;
+      return response;
+    } catch (StatusRuntimeException failed) {
+      throw translated(failed);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new CommandFailed(CommandFailed.INTERRUPTED, "interrupted");
     }
+  }
+
+  private static RuntimeException translated(StatusRuntimeException failed) {
+    var status = failed.getStatus();
+    if (GrpcErrors.exceedsRemoteLimit(status) || GrpcErrors.exceedsLocalLimit(status)) {
+      return EtcdError.REQUEST_TOO_LARGE.exception();
+    }
+    return GrpcErrors.of(status).<RuntimeException>map(EtcdError::exception).orElse(failed);
   }
 }

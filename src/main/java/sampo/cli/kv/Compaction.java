@@ -3,12 +3,12 @@ package sampo.cli.kv;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Request;
 import sampo.cli.output.Answer;
 import sampo.cli.output.Tabular;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.KVGrpc;
+import sampo.tools.client.Connection;
 
 /// `sampo compaction`.
 @Command(name = "compaction", description = "Discards the history before a revision.")

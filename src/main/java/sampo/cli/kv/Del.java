@@ -5,11 +5,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Keys;
 import sampo.cli.connect.ResponseLimit;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.KVGrpc;
+import sampo.tools.client.Connection;
 
 /// `sampo del`.
 @Command(

@@ -9,12 +9,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.output.RangeView;
 import sampo.cli.process.ClosedPipe;
 import sampo.cli.process.CommandFailed;
 import sampo.cli.process.GracefulShutdownHook;
-import sampo.cli.process.NoMemberResponds;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
@@ -23,6 +21,8 @@ import sampo.etcd.v3electionpb.CampaignRequest;
 import sampo.etcd.v3electionpb.ElectionGrpc;
 import sampo.etcd.v3electionpb.LeaderRequest;
 import sampo.net.RetryPolicy;
+import sampo.tools.client.Connection;
+import sampo.tools.client.NoMemberResponds;
 
 /// `sampo elect`.
 @Command(

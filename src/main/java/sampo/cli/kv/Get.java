@@ -1,8 +1,6 @@
 package sampo.cli.kv;
 
 import java.io.IOException;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -13,8 +11,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import sampo.backup.history.Moment;
+import sampo.backup.past.StoreHistory;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Keys;
 import sampo.cli.connect.ResponseLimit;
 import sampo.cli.output.RangeView;
@@ -24,7 +23,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeRequest.SortOrder;
 import sampo.etcd.etcdserverpb.RangeRequest.SortTarget;
 import sampo.etcd.etcdserverpb.RangeResponse;
-import sampo.history.Moment;
+import sampo.tools.client.Connection;
 
 /// `sampo get`.
 @Command(
@@ -50,7 +49,7 @@ public final class Get implements Callable<Integer> {
       description = "Read at a time: RFC 3339, 14:01, 10m.")
   private @Nullable String at;
 
-  @Mixin private PastSource source = new PastSource();
+  @Mixin private SourceOptions source = new SourceOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   /// The arguments of the command, and of a `get` in a transaction.
@@ -183,13 +182,14 @@ public final class Get implements Callable<Integer> {
     if (request.getRevision() > 0 || (at == null && !isFile)) {
       throw new IllegalArgumentException("give the time or the revision with --at, and no --rev");
     }
-    return at == null ? null : Moment.parse(at, ZonedDateTime.now(ZoneId.systemDefault()));
+    return at == null ? null : Moment.parse(at);
   }
 
   private void printPast(Connection cluster, RangeRequest request, @Nullable Moment moment)
       throws IOException {
-    var store = new ClusterHistory(cluster, KeyRange.of(request.getKey(), request.getRangeEnd()));
-    try (var past = source.find(store, moment)) {
+    var keyspace = new ClusterKeyspace(cluster);
+    var store = new StoreHistory(keyspace, KeyRange.of(request.getKey(), request.getRangeEnd()));
+    try (var past = source.find(keyspace, store, store.range(), moment)) {
       past.notes().forEach(spec.commandLine().getErr()::println);
       if (past.isInStore()) {
         options

@@ -1,11 +1,11 @@
 package sampo.cli.kv;
 
 import io.grpc.StatusRuntimeException;
-import sampo.cli.connect.Connection;
-import sampo.cli.process.NoMemberResponds;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
+import sampo.tools.client.Connection;
+import sampo.tools.client.NoMemberResponds;
 
 /// A lease that lives as long as this command: its keys, such as a lock, are deleted when the
 /// command ends, or when it has been cut off for the time of the lease.

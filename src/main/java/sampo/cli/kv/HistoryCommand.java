@@ -2,35 +2,32 @@ package sampo.cli.kv;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.Duration;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import sampo.archive.Archive;
-import sampo.archive.NoBackupException;
+import sampo.backup.archive.Archive;
+import sampo.backup.archive.NoBackupException;
+import sampo.backup.history.HistoryException;
+import sampo.backup.history.Moment;
+import sampo.backup.history.TimeMark;
+import sampo.backup.past.ArchiveSource;
+import sampo.backup.past.StoreHistory;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.ExitCodes;
 import sampo.cli.output.Output;
 import sampo.cli.output.OutputFormat;
 import sampo.cli.process.CommandFailed;
-import sampo.etcd.etcdserverpb.WatchCreateRequest;
-import sampo.etcd.etcdserverpb.WatchResponse;
-import sampo.history.HistoryException;
-import sampo.history.Moment;
-import sampo.history.TimeMark;
+import sampo.tools.client.Connection;
 
-/// `sampo history`. It reads compacted changes from the archive, and the others by a watch, which
-/// etcd has too.
+/// `sampo history`. It reads compacted changes from the archive, and the others as [StoredChanges].
 @Command(
     name = "history",
     description = "Lists when keys were put and deleted, and by whom.",
@@ -42,7 +39,7 @@ public final class HistoryCommand implements Callable<Integer> {
 
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private PrefixArgument keys = new PrefixArgument();
-  @Mixin private PastSource source = new PastSource();
+  @Mixin private SourceOptions source = new SourceOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -60,6 +57,9 @@ public final class HistoryCommand implements Callable<Integer> {
   /// Why the member's archive could not be read. The changes of the store are still listed.
   private @Nullable String archiveFailure;
 
+  /// Whether revisions within the list are missing.
+  private boolean hasGap;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     var range = options.checked(keys::range);
@@ -74,21 +74,18 @@ public final class HistoryCommand implements Callable<Integer> {
       throw options.format().unsupported();
     }
     try (Connection cluster = options.connect()) {
-      var store = new ClusterHistory(cluster, range);
-      long last = end == null ? store.header().getRevision() : store.revisionAt(end);
+      var store = new StoreHistory(new ClusterKeyspace(cluster), range);
+      long last = end == null ? store.header().getRevision() : revisionAt(store, end);
       var lines =
           new ChangeLines(Output.buffered(System.out), isJson, revision -> markOf(store, revision));
       long unseen;
       try {
-        unseen = list(store, begin, last, lines);
+        unseen = list(cluster, store, begin, last, lines);
       } finally {
         lines.finish();
       }
-      if (lines.isEmpty() && unseen == 0) {
-        err().println("No changes.");
-      } else if (lines.isEmpty() && (end == null || unseen < last)) {
-        String upTo = end == null ? "" : ", up to revision " + last;
-        err().println("No changes after " + store.describe(unseen) + upTo + ".");
+      if (lines.isEmpty()) {
+        reportNoChanges(store, unseen, end == null ? null : last);
       }
     }
     if (archiveFailure != null) {
@@ -100,14 +97,26 @@ public final class HistoryCommand implements Callable<Integer> {
     return 0;
   }
 
+  /// @param unseen the result of [#list]
+  /// @param until the revision of `--until`
+  private void reportNoChanges(StoreHistory store, long unseen, @Nullable Long until) {
+    if (hasGap) {
+      err().println("No changes in the other revisions.");
+    } else if (unseen == 0) {
+      err().println("No changes.");
+    } else if (until == null || unseen < until) {
+      String upTo = until == null ? "" : ", up to revision " + until;
+      err().println("No changes after " + store.describe(unseen) + upTo + ".");
+    }
+  }
+
   private @Nullable Moment moment(@Nullable String text) {
-    return text == null
-        ? null
-        : options.checked(() -> Moment.parse(text, ZonedDateTime.now(ZoneId.systemDefault())));
+    return text == null ? null : options.checked(() -> Moment.parse(text));
   }
 
   /// @return the revision up to which requested changes are not listed; 0 if all are
-  private long list(ClusterHistory store, @Nullable Moment begin, long last, ChangeLines lines)
+  private long list(
+      Connection cluster, StoreHistory store, @Nullable Moment begin, long last, ChangeLines lines)
       throws IOException, InterruptedException {
     long stored = store.oldestRevision() + 1;
     long first = begin == null ? (source.isGiven() ? 0 : stored) : firstRevision(store, begin);
@@ -115,23 +124,32 @@ public final class HistoryCommand implements Callable<Integer> {
       throw options.misuse("--since is later than --until");
     }
     long listed = Math.max(first, stored);
-    if (first < stored && stored > 2 && !source.location(store).isEmpty()) {
-      listed = listArchived(store, begin, first, Math.min(last, stored - 1), lines);
+    ArchiveSource backups = source.archive(store);
+    if (first < stored && stored > 2 && backups != null) {
+      listed = listArchived(backups, store, begin, first, Math.min(last, stored - 1), lines);
     }
     boolean isPartial = listed > Math.max(first, 2) || (begin == null && listed > 2);
     if (isPartial) {
       err().println("Changes before " + store.describe(listed) + " are compacted, and not listed.");
     }
     if (Math.max(first, stored) <= last) {
-      watch(store, Math.max(first, stored), last, lines);
+      StoredChanges.read(cluster, store, Math.max(first, stored), last, lines);
     }
     return isPartial ? listed - 1 : 0;
   }
 
+  private long revisionAt(StoreHistory store, Moment moment) {
+    var found = store.find(moment);
+    if (!found.warning().isEmpty()) {
+      err().println("Note: " + found.warning());
+    }
+    return found.revision();
+  }
+
   /// The first revision to list; 0 if the moment is before the times that the cluster has.
-  private static long firstRevision(ClusterHistory store, Moment begin) {
+  private long firstRevision(StoreHistory store, Moment begin) {
     try {
-      return store.revisionAt(begin) + (begin instanceof Moment.Revision ? 0 : 1);
+      return revisionAt(store, begin) + (begin instanceof Moment.Revision ? 0 : 1);
     } catch (HistoryException unknown) {
       if (!unknown.isTooOld() || !store.hasTimes()) {
         throw unknown;
@@ -144,20 +162,17 @@ public final class HistoryCommand implements Callable<Integer> {
   ///
   /// @return the first revision that was listed
   private long listArchived(
-      ClusterHistory store, @Nullable Moment begin, long first, long last, ChangeLines lines)
+      ArchiveSource backups,
+      StoreHistory store,
+      @Nullable Moment begin,
+      long first,
+      long last,
+      ChangeLines lines)
       throws IOException {
     try {
-      Archive archive = source.archive(store, last);
-      long from =
-          Math.max(
-              first == 0 && begin != null ? firstRevision(archive, begin, store) : first,
-              archive.oldestRevision());
-      if (archive.oldestRevision() == 0 || from > last) {
-        return store.oldestRevision() + 1;
-      }
-      marks.addAll(archive.marks(from, last));
-      archive.changes(store.range(), from, last, lines);
-      return from;
+      Archive archive = backups.openChanges(last);
+      long from = first == 0 && begin != null ? firstRevision(archive, begin, store) : first;
+      return listSpans(archive, store, from, last, lines);
     } catch (IOException | HistoryException lacking) {
       if (source.isGiven()) {
         throw lacking;
@@ -167,7 +182,7 @@ public final class HistoryCommand implements Callable<Integer> {
             .println(
                 "The member's --backup-dir has no backup of this cluster, as seen from this"
                     + " machine: "
-                    + source.location(store));
+                    + backups.location());
       } else {
         archiveFailure = ExitCodes.reason(lacking);
       }
@@ -175,7 +190,41 @@ public final class HistoryCommand implements Callable<Integer> {
     }
   }
 
-  private static long firstRevision(Archive archive, Moment begin, ClusterHistory store)
+  /// Lists the changes before, between and after the gaps, and returns as [#listArchived] does.
+  private long listSpans(
+      Archive archive, StoreHistory store, long first, long last, ChangeLines lines)
+      throws IOException {
+    var ends = new TreeSet<>(List.of(last));
+    archive.spans().forEach(span -> ends.add(Math.min(last, span.toRevision())));
+    long listed = 0;
+    long next = Math.max(1, first);
+    for (long end : ends) {
+      long start = end < next ? 0 : archive.changesBeginAt(end);
+      if (start > 0) {
+        start = Math.max(start, next);
+        reportGap(listed, next, start);
+        listed = listed == 0 ? start : listed;
+        marks.addAll(archive.marks(start, end));
+        archive.changes(store.range(), start, end, lines);
+        next = end + 1;
+      }
+    }
+    reportGap(listed, next, last + 1);
+    return listed == 0 ? store.oldestRevision() + 1 : listed;
+  }
+
+  /// Reports the revisions from `first` to before `end`, unless the list has not begun.
+  private void reportGap(long listed, long first, long end) {
+    if (listed > 0 && first < end) {
+      hasGap = true;
+      err()
+          .println(
+              "The changes of revisions %d to %d are not in the archive, and not listed."
+                  .formatted(first, end - 1));
+    }
+  }
+
+  private static long firstRevision(Archive archive, Moment begin, StoreHistory store)
       throws IOException {
     try {
       return archive.find(begin, store.now()).revision() + 1;
@@ -187,7 +236,7 @@ public final class HistoryCommand implements Callable<Integer> {
     }
   }
 
-  private @Nullable TimeMark markOf(ClusterHistory store, long revision) {
+  private @Nullable TimeMark markOf(StoreHistory store, long revision) {
     while (!marks.isEmpty() && marks.element().last() < revision) {
       marks.remove();
     }
@@ -199,62 +248,6 @@ public final class HistoryCommand implements Callable<Integer> {
       }
     }
     return marks.element().contains(revision) ? marks.element() : null;
-  }
-
-  /// Lists the changes of the store. A watch has no end, so it is asked for its progress whenever
-  /// it is silent. Old releases of etcd report progress before they have sent all events, hence
-  /// their longer silence.
-  private static void watch(ClusterHistory store, long first, long last, ChangeLines lines)
-      throws InterruptedException {
-    var request =
-        WatchCreateRequest.newBuilder()
-            .setKey(store.range().toSpan().from())
-            .setRangeEnd(store.range().rangeEnd())
-            .setStartRevision(first);
-    var isActive = new AtomicBoolean(true);
-    var feed =
-        new WatchFeed(
-            store.connection(),
-            request.build(),
-            response -> {
-              isActive.set(true);
-              return receive(response, last, lines);
-            });
-    Duration silence = Duration.ofMillis(store.hasTimes() ? 20 : 500);
-    Thread asker = Thread.ofVirtual().start(() -> askWhenSilent(feed, isActive, silence));
-    try {
-      feed.run();
-    } finally {
-      asker.interrupt();
-    }
-  }
-
-  private static void askWhenSilent(WatchFeed feed, AtomicBoolean isActive, Duration silence) {
-    try {
-      feed.awaitStart();
-      while (true) {
-        if (!isActive.getAndSet(false)) {
-          feed.askForProgress();
-        }
-        Thread.sleep(silence);
-      }
-    } catch (InterruptedException | IllegalStateException ended) {
-      // The watch is complete.
-    }
-  }
-
-  /// @return whether more is to come
-  private static boolean receive(WatchResponse response, long last, ChangeLines lines) {
-    if (response.getCanceled()) {
-      throw new CommandFailed(
-          CommandFailed.FAILED, "the list is incomplete: " + WatchFeed.cancelReason(response));
-    }
-    var events = response.getEventsList();
-    events.stream().filter(event -> event.getKv().getModRevision() <= last).forEach(lines);
-    return last
-        > (events.isEmpty()
-            ? response.getHeader().getRevision()
-            : events.getLast().getKv().getModRevision());
   }
 
   private PrintWriter err() {

@@ -10,8 +10,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
-import sampo.cli.connect.ExitCodes;
 import sampo.cli.connect.Request;
 import sampo.cli.output.Answer;
 import sampo.cli.output.Json;
@@ -27,6 +25,8 @@ import sampo.etcd.etcdserverpb.LeaseLeasesRequest;
 import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.ResponseHeader;
+import sampo.tools.client.Connection;
+import sampo.tools.client.Reasons;
 
 /// `sampo lease`.
 @Command(
@@ -84,7 +84,7 @@ public final class LeaseCommand {
     } catch (StatusRuntimeException e) {
       throw new CommandFailed(
           CommandFailed.FAILED,
-          "failed to %s lease (%s)".formatted(verb, ExitCodes.text(e.getStatus())));
+          "failed to %s lease (%s)".formatted(verb, Reasons.of(e.getStatus())));
     }
   }
 

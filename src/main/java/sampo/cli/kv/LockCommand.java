@@ -10,7 +10,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.output.RangeView;
 import sampo.cli.process.CommandFailed;
 import sampo.cli.process.GracefulShutdownHook;
@@ -21,6 +20,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.v3lockpb.LockGrpc;
 import sampo.etcd.v3lockpb.LockRequest;
 import sampo.etcd.v3lockpb.LockResponse;
+import sampo.tools.client.Connection;
 
 /// `sampo lock`.
 @Command(

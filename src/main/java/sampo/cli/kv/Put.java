@@ -11,11 +11,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.ResponseLimit;
 import sampo.cli.process.CommandFailed;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.tools.client.Connection;
 
 /// `sampo put`.
 @Command(

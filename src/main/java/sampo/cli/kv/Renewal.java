@@ -3,12 +3,12 @@ package sampo.cli.kv;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import sampo.cli.connect.Connection;
-import sampo.cli.process.NoMemberResponds;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveResponse;
 import sampo.net.RetryPolicy;
+import sampo.tools.client.Connection;
+import sampo.tools.client.NoMemberResponds;
 
 /// Keeps a lease alive: renews it after each third of its time. If no member answers, it tries
 /// again until the lease must have ended.

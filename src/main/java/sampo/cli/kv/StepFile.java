@@ -9,14 +9,19 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import java.util.function.Consumer;
-import sampo.undo.Action;
-import sampo.undo.Step;
+import org.jspecify.annotations.Nullable;
+import sampo.backup.undo.Action;
+import sampo.backup.undo.Step;
+import sampo.etcd.mvccpb.KeyValue;
 
 /// The steps of a plan, in a temporary file. An undo thus writes exactly what it has shown, even if
 /// its source is compacted while the user reads the preview. The file is unlinked before it is
 /// written, so that a killed process leaves no values behind.
 final class StepFile implements Consumer<Step>, AutoCloseable {
+
+  private static final KeyValue ABSENT = KeyValue.getDefaultInstance();
 
   private final Path directory;
   private final FileChannel file;
@@ -38,9 +43,9 @@ final class StepFile implements Consumer<Step>, AutoCloseable {
     try {
       out.writeStringNoTag(step.action().name());
       out.writeBytesNoTag(step.key());
-      out.writeBytesNoTag(step.value());
-      out.writeInt64NoTag(step.lease());
-      out.writeInt64NoTag(step.modRevision());
+      out.writeMessageNoTag(Objects.requireNonNullElse(step.past(), ABSENT));
+      out.writeMessageNoTag(
+          step.current() == null ? ABSENT : step.current().toBuilder().clearValue().build());
     } catch (IOException failed) {
       throw new UncheckedIOException(
           new IOException(
@@ -50,20 +55,24 @@ final class StepFile implements Consumer<Step>, AutoCloseable {
     }
   }
 
-  /// Passes all steps on, once no more are added.
+  void clear() throws IOException {
+    out.flush();
+    file.truncate(0);
+  }
+
+  /// Passes all steps on, once no more are added. They lack the current values.
   void replay(Consumer<Step> steps) throws IOException {
     out.flush();
     var in = CodedInputStream.newInstance(Channels.newInputStream(file.position(0)), 1 << 16);
     while (!in.isAtEnd()) {
-      steps.accept(
-          new Step(
-              Action.valueOf(in.readString()),
-              in.readBytes(),
-              in.readBytes(),
-              in.readInt64(),
-              in.readInt64()));
+      steps.accept(new Step(Action.valueOf(in.readString()), in.readBytes(), read(in), read(in)));
       in.resetSizeCounter();
     }
+  }
+
+  private static @Nullable KeyValue read(CodedInputStream in) throws IOException {
+    KeyValue keyValue = KeyValue.parseFrom(in.readBytes());
+    return keyValue.equals(ABSENT) ? null : keyValue;
   }
 
   @Override

@@ -7,13 +7,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.ResponseLimit;
 import sampo.cli.process.InputLines;
 import sampo.cli.process.Keyboard;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.TxnRequest;
-import sampo.text.Characters;
+import sampo.tools.client.Connection;
+import sampo.util.text.Characters;
 
 /// `sampo txn`. It sends nothing until it has understood all of its input.
 @Command(

@@ -19,7 +19,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
 import sampo.cli.connect.Keys;
 import sampo.cli.output.Answer;
 import sampo.cli.output.Json;
@@ -35,6 +34,8 @@ import sampo.cli.text.RawText;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
+import sampo.tools.client.Connection;
+import sampo.tools.client.WatchFeed;
 
 /// `sampo watch`.
 @Command(
@@ -89,13 +90,14 @@ public final class Watch implements Callable<Integer> {
       if (wanted == null) {
         throw interact(cluster);
       }
-      feed(cluster, wanted).run();
+      follow(new WatchFeed(wanted.request()), cluster, wanted);
     }
     throw new CommandFailed(CommandFailed.INTERRUPTED, "watch is canceled by the server");
   }
 
-  private WatchFeed feed(Connection cluster, Wanted wanted) {
-    return new WatchFeed(cluster, wanted.request(), response -> print(response, wanted.command()));
+  private void follow(WatchFeed feed, Connection cluster, Wanted wanted)
+      throws InterruptedException {
+    feed.run(cluster, response -> print(response, wanted.command()));
   }
 
   /// Follows the lines of standard input on one thread, and each watch on another.
@@ -143,8 +145,9 @@ public final class Watch implements Callable<Integer> {
       switch (all.isEmpty() ? "" : all.getFirst()) {
         case "watch" -> {
           try {
-            var feed = feed(cluster, parse(all.subList(1, all.size())));
-            start.accept(feed::run);
+            var wanted = parse(all.subList(1, all.size()));
+            var feed = new WatchFeed(wanted.request());
+            start.accept(() -> follow(feed, cluster, wanted));
             // The next line may ask for its progress.
             feed.awaitStart();
             feeds.add(feed);
@@ -152,11 +155,7 @@ public final class Watch implements Callable<Integer> {
             complain("Invalid command %s (%s)".formatted(line, misuse.getMessage()));
           }
         }
-        case "progress" -> {
-          for (var feed : feeds) {
-            feed.askForProgress();
-          }
-        }
+        case "progress" -> feeds.forEach(WatchFeed::askForProgress);
         default -> complain("Invalid command %s (watch and progress supported)".formatted(line));
       }
     }

@@ -50,7 +50,7 @@ public record ProgressBar(PrintStream out) implements Generator.Progress {
   }
 
   public void clear() {
-    out.print("\r" + " ".repeat(WIDTH + 20) + "\r");
+    out.print("\r" + " ".repeat(WIDTH + 38) + "\r");
     out.flush();
   }
 }

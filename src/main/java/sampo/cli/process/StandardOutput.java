@@ -8,6 +8,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import sampo.storage.SystemError;
 
 /// The standard output of a client command, which ends the process if a write fails. The JVM
 /// ignores SIGPIPE, and `System.out` hides errors, so `get | head` would read all keys, and a dump
@@ -32,7 +33,7 @@ public final class StandardOutput extends OutputStream {
     try {
       out.write(bytes, from, length);
     } catch (IOException failure) {
-      boolean isClosedPipe = String.valueOf(failure.getMessage()).contains("Broken pipe");
+      boolean isClosedPipe = SystemError.BROKEN_PIPE.isReportedBy(failure);
       if (!isClosedPipe) {
         System.err.println("Error: cannot write to standard output: " + failure.getMessage());
       }

@@ -8,8 +8,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
 import sampo.config.flags.FlagNames;
+import sampo.tools.client.Endpoint;
 import sampo.tools.proxy.Dialer;
-import sampo.tools.proxy.Endpoint;
 import sampo.tools.proxy.EndpointPool;
 import sampo.tools.proxy.TcpProxy;
 

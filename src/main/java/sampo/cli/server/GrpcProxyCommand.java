@@ -13,8 +13,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
-import sampo.cli.connect.Dial;
 import sampo.cli.connect.Security;
 import sampo.config.InvalidSettings;
 import sampo.config.Urls;
@@ -22,17 +20,19 @@ import sampo.config.flags.FlagNames;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.MemberListResponse;
-import sampo.threads.Worker;
 import sampo.tls.CertificateSource;
 import sampo.tls.ClientContext;
 import sampo.tls.LiveTls;
 import sampo.tls.TlsProtocols;
 import sampo.tls.TlsSettings;
+import sampo.tools.client.Connection;
+import sampo.tools.client.Dial;
+import sampo.tools.client.Endpoint;
 import sampo.tools.proxy.Dialer;
-import sampo.tools.proxy.Endpoint;
 import sampo.tools.proxy.EndpointPool;
 import sampo.tools.proxy.GrpcProxy;
 import sampo.tools.proxy.ProxyPort;
+import sampo.util.threads.Worker;
 
 /// `sampo grpc-proxy start`: etcd's `grpc-proxy`, as far as it forwards requests. It has no flags
 /// that would change them, such as `--namespace`.

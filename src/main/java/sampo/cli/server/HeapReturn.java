@@ -3,7 +3,7 @@ package sampo.cli.server;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import sampo.threads.Worker;
+import sampo.util.threads.Worker;
 
 /// Returns the heap that a load has left to the operating system, once the member is quiet.
 ///

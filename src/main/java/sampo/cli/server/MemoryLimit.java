@@ -2,6 +2,7 @@ package sampo.cli.server;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import sampo.config.InvalidSettings;
 import sampo.memory.HeapNeed;
 
 /// Compares the heap with the memory that this process may use, in MiB. `ops/sampo` finds out how
@@ -14,10 +15,18 @@ public final class MemoryLimit {
   /// The heap of a member where there is enough memory.
   private static final long USUAL_HEAP = 512;
 
+  /// The least memory of a member, with the options in `ops/jvm/server-small.options`.
+  private static final long LEAST_MIB = 256;
+
+  /// A limit of 256 MB, or a machine whose kernel has taken its part, has a little less.
+  private static final long REJECTED_BELOW_MIB = 240;
+
   private MemoryLimit() {}
 
   /// Writes what an operator should know.
-  static void log(Logger logger) {
+  ///
+  /// @throws InvalidSettings if the memory is too small for a member
+  static void check(Logger logger) {
     var note =
         note(
             Long.getLong(MEMORY, 0),
@@ -32,9 +41,16 @@ public final class MemoryLimit {
   ///
   /// @param memory the memory that this process may use; 0 if unknown
   /// @param chosen the value of `SAMPO_HEAP`; null if it is not set
+  /// @throws InvalidSettings if the memory is too small, and no operator has chosen the heap
   public static @Nullable String note(long memory, long heap, @Nullable String chosen) {
     if (memory == 0) {
       return null;
+    }
+    if (chosen == null && memory < REJECTED_BELOW_MIB) {
+      throw new InvalidSettings(
+          ("a member needs at least %d MiB of memory, and this process may use only %d MiB: raise"
+                  + " the limit of its container or service")
+              .formatted(LEAST_MIB, memory));
     }
     if (heap + HeapNeed.BESIDE_HEAP_MIB > memory) {
       return ("this process may use %d MiB of memory, and is killed if it needs more. With a heap"

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 import sampo.cli.process.SystemdNotice;
 import sampo.config.InvalidSettings;
 import sampo.config.Urls;
-import sampo.tools.proxy.Endpoint;
+import sampo.tools.client.Endpoint;
 import sampo.tools.proxy.ProxyPort;
 
 /// The options that [Gateway] and [GrpcProxyCommand] share, and the process that both are.

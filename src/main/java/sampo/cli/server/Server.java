@@ -82,7 +82,7 @@ public final class Server implements Callable<Integer> {
     Logging.configure(configuration.settings().log());
     var etcd = new EtcdLines(configuration);
     configuration.notes().forEach(LOGGER::warn);
-    MemoryLimit.log(LOGGER);
+    MemoryLimit.check(LOGGER);
     SampoNode member = startMember(configuration.settings());
     Logging.writeInBackground();
     HeapReturn.start();
@@ -107,9 +107,8 @@ public final class Server implements Callable<Integer> {
 
   private SampoNode startMember(Settings settings) throws Exception {
     try {
-      return start.start(
-          InitialSnapshot.restoreIfFirst(
-              settings, words -> program.get().execute(words.toArray(String[]::new))));
+      return Recovery.start(
+          settings, start, words -> program.get().execute(words.toArray(String[]::new)));
     } catch (IndexTooLarge tooLarge) {
       // A second JVM would find a pipe empty, and start with the default settings.
       Path file = spec.findOption("--config-file").getValue();

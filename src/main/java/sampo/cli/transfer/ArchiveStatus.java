@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import sampo.archive.ArchiveCheck;
-import sampo.history.Times;
+import sampo.backup.archive.ArchiveCheck;
+import sampo.backup.history.Times;
 
 /// The content of a `--backup-dir`, as `snapshot status` prints it.
 record ArchiveStatus(List<ArchiveCheck.Cluster> clusters) {
@@ -29,6 +29,7 @@ record ArchiveStatus(List<ArchiveCheck.Cluster> clusters) {
     var lines = new ArrayList<String>();
     for (var cluster : clusters) {
       lines.add("cluster %016x".formatted(cluster.id()));
+      lines.add("  " + cluster.timeline());
       cluster.spans().forEach(span -> lines.add("  restorable: " + span));
       if (cluster.spans().isEmpty()) {
         boolean hasBackup = cluster.members().stream().anyMatch(m -> !m.backups().isEmpty());
@@ -72,6 +73,10 @@ record ArchiveStatus(List<ArchiveCheck.Cluster> clusters) {
     var all = gson.toJsonTree(clusters).getAsJsonArray();
     for (int i = 0; i < clusters.size(); i++) {
       all.get(i).getAsJsonObject().addProperty("id", "%016x".formatted(clusters.get(i).id()));
+      var timeline = all.get(i).getAsJsonObject().getAsJsonObject("timeline");
+      timeline.remove("clusterId");
+      timeline.remove("timeline");
+      timeline.addProperty("id", "%016x".formatted(clusters.get(i).timeline().timeline()));
     }
     var json = new JsonObject();
     json.add("clusters", all);

@@ -11,15 +11,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
-import sampo.cli.connect.Dial;
 import sampo.cli.process.ProgressBar;
 import sampo.cli.process.StopSignals;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.StatusRequest;
-import sampo.text.Characters;
+import sampo.tools.client.Connection;
+import sampo.tools.client.Dial;
 import sampo.tools.copy.Copy;
 import sampo.tools.copy.Endpoints;
+import sampo.util.text.Characters;
 
 /// `sampo import`: copies a running cluster into this one.
 @Command(

@@ -12,16 +12,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
-import sampo.cli.connect.Dial;
 import sampo.cli.connect.Keys;
 import sampo.cli.connect.Security;
 import sampo.cli.connect.UserOptions;
 import sampo.cli.kv.RangeChunks;
-import sampo.cli.kv.WatchFeed;
 import sampo.cli.process.ClosedPipe;
 import sampo.cli.process.CommandFailed;
-import sampo.cli.process.NoMemberResponds;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -34,6 +30,9 @@ import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.net.RetryPolicy;
 import sampo.tls.ClientContext;
+import sampo.tools.client.Connection;
+import sampo.tools.client.Dial;
+import sampo.tools.client.WatchFeed;
 
 /// `sampo make-mirror`.
 @Command(
@@ -148,7 +147,7 @@ public final class MakeMirror implements Callable<Integer> {
               .build();
       var reporter = Thread.ofVirtual().start(this::report);
       try (var _ = ClosedPipe.watch()) {
-        new WatchFeed(from, changes, response -> hasCopied(response, to)).run();
+        new WatchFeed(changes).run(from, response -> hasCopied(response, to));
       } finally {
         reporter.interrupt();
       }
@@ -256,17 +255,10 @@ public final class MakeMirror implements Callable<Integer> {
   /// Writes to the other cluster, again and again while none of its members answers. That is safe:
   /// the same keys get the same values.
   private void commit(Connection to, TxnRequest request) throws InterruptedException {
-    while (true) {
-      try {
-        var _ = to.write(KVGrpc.getTxnMethod(), request);
-        copied.addAndGet(request.getSuccessCount());
-        return;
-      } catch (NoMemberResponds | io.grpc.StatusRuntimeException failed) {
-        if (copied.get() == 0 || !Connection.isRetryable(RetryPolicy.FAILOVER, failed)) {
-          throw failed;
-        }
-        Connection.pause();
-      }
-    }
+    var _ =
+        Connection.retry(
+            () -> to.write(KVGrpc.getTxnMethod(), request),
+            failed -> copied.get() > 0 && Connection.isRetryable(RetryPolicy.FAILOVER, failed));
+    copied.addAndGet(request.getSuccessCount());
   }
 }

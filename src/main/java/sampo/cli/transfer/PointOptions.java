@@ -2,19 +2,21 @@ package sampo.cli.transfer;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.ZoneId;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.ZonedDateTime;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import sampo.archive.Archive;
-import sampo.archive.Point;
-import sampo.destination.Destination;
-import sampo.history.HistoryException;
-import sampo.history.Moment;
-import sampo.history.Times;
+import sampo.backup.archive.Archive;
+import sampo.backup.archive.Point;
+import sampo.backup.destination.Destination;
+import sampo.backup.history.HistoryException;
+import sampo.backup.history.Moment;
+import sampo.backup.history.Times;
 
 /// The options that choose the state that is restored from a `--backup-dir`.
 final class PointOptions {
@@ -33,16 +35,47 @@ final class PointOptions {
       description = "The cluster, if the --backup-dir has several.")
   private @Nullable String cluster;
 
+  @Option(
+      names = "--timeline",
+      paramLabel = "HEX",
+      description = "The timeline, if the --backup-dir has several; snapshot status lists them.")
+  private @Nullable String timeline;
+
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command = CommandSpec.create();
 
   /// A state in an archive.
   ///
-  /// @param description names the state for the user
-  record Choice(Archive archive, Point point, String description) {}
+  /// @param moment null for the newest state
+  /// @param wanted names the request for the user
+  record Choice(Archive archive, Point point, @Nullable Moment moment, String wanted) {
+
+    /// Names the state and its time for the user.
+    ///
+    /// @param written the time of its revision, if that is known
+    String describe(Optional<Instant> written) {
+      boolean isExact = moment instanceof Moment.Revision && written.isPresent();
+      Instant time = isExact ? written.get() : point.time();
+      long hours = Duration.between(time, Instant.now()).toHours();
+      return "%s of cluster %016x is revision %d%nthis state is of %s%s, on timeline %016x"
+          .formatted(
+              wanted,
+              point.clusterId(),
+              point.revision(),
+              Times.format(time),
+              hours < 2
+                  ? ""
+                  : " (%s ago)".formatted(hours < 48 ? hours + " hours" : hours / 24 + " days"),
+              point.timeline());
+    }
+  }
 
   /// Rejects the options for a single backup.
   void requireNone(String file) {
+    if (timeline != null) {
+      throw misuse(
+          "--timeline needs a --backup-dir, and %s is no directory with backups".formatted(file));
+    }
     if (to != null || cluster != null) {
       throw misuse(
           "--to and --cluster-id need a --backup-dir, and %s is no directory with backups"
@@ -52,9 +85,9 @@ final class PointOptions {
 
   /// @throws HistoryException if the files do not have the state
   Choice choose(Destination destination, Path scratch) throws IOException {
-    var now = ZonedDateTime.now(ZoneId.systemDefault());
+    var now = ZonedDateTime.now(Times.localZone());
     Moment moment = moment(now);
-    var archive = Archive.open(destination, clusterId(), scratch);
+    var archive = Archive.open(destination, clusterId(), timeline(), scratch);
     Point point = moment == null ? archive.newest() : archive.find(moment, now.toInstant());
     String state =
         switch (moment) {
@@ -68,11 +101,7 @@ final class PointOptions {
           "no archive in %s covers %s. For the last backup before that, give --to %s"
               .formatted(destination, state, Times.format(point.earlierBackup().get())));
     }
-    return new Choice(
-        archive,
-        point,
-        "%s of cluster %016x is revision %d"
-            .formatted(state, archive.clusterId(), point.revision()));
+    return new Choice(archive, point, moment, state);
   }
 
   private @Nullable Moment moment(ZonedDateTime now) {
@@ -89,6 +118,13 @@ final class PointOptions {
           "--cluster-id is the hexadecimal id in the names of the backups, not " + cluster);
     }
     return cluster == null ? 0 : Long.parseUnsignedLong(cluster, 16);
+  }
+
+  private long timeline() {
+    if (timeline != null && !timeline.matches("(?!0*$)\\p{XDigit}{1,16}")) {
+      throw misuse("--timeline is a hexadecimal id that snapshot status lists, not " + timeline);
+    }
+    return timeline == null ? 0 : Long.parseUnsignedLong(timeline, 16);
   }
 
   private ParameterException misuse(String message) {

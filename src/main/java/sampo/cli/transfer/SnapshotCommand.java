@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.DoubleConsumer;
@@ -22,25 +21,29 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import sampo.archive.ArchiveCheck;
+import sampo.backup.archive.ArchiveCheck;
+import sampo.backup.file.BackupFile;
+import sampo.backup.file.BackupFile.Digest;
 import sampo.cli.connect.BackupArgument;
 import sampo.cli.connect.BackupSource;
-import sampo.cli.process.ProgressBar;
 import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
 import sampo.config.Urls;
 import sampo.node.datadir.PrivateFiles;
 import sampo.node.datadir.RestoredDirectory;
 import sampo.node.datadir.RestoredMembers;
-import sampo.state.backup.BackupFile;
-import sampo.state.backup.BackupFile.Digest;
 
 /// `sampo snapshot`: backups of Sampo and of etcd. The subcommands take the options of `etcdctl
 /// snapshot` and `etcdutl snapshot`, so that run books for etcd hold.
 @Command(
     name = "snapshot",
     description = "Saves, verifies or restores a backup of Sampo or etcd.",
-    subcommands = {SnapshotSave.class, SnapshotCommand.Status.class, SnapshotCommand.Restore.class},
+    subcommands = {
+      SnapshotSave.class,
+      SnapshotNow.class,
+      SnapshotCommand.Status.class,
+      SnapshotCommand.Restore.class
+    },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 public final class SnapshotCommand {
@@ -116,7 +119,7 @@ public final class SnapshotCommand {
     }
 
     private void checkDirectory() throws IOException {
-      var progress = ProgressBar.onTerminal();
+      var progress = new Progress(spec.commandLine().getErr());
       ArchiveStatus status;
       try (var destination = source.open(file)) {
         status =
@@ -124,9 +127,9 @@ public final class SnapshotCommand {
                 ArchiveCheck.run(
                     destination,
                     BackupFile.temporaryDirectory(),
-                    done -> progress.ifPresent(bar -> bar.show("verifying", done))));
+                    done -> progress.show("verifying", done)));
       } finally {
-        progress.ifPresent(ProgressBar::clear);
+        progress.clear();
       }
       if (!status.clusters().isEmpty()) {
         spec.commandLine().getOut().println(status.in(format));
@@ -234,14 +237,14 @@ public final class SnapshotCommand {
       Path into = dataDir();
       var members = members();
       var argument = new BackupArgument(file, source);
-      var progress = ProgressBar.onTerminal();
+      var progress = new Progress(spec.commandLine().getErr());
       Restored restored;
       try {
         boolean isDirectory = argument.isDirectory();
         if (!isDirectory) {
           point.requireNone(file);
         }
-        progress.ifPresent(bar -> bar.say("step 1 of 2: verifying the backup"));
+        progress.follow("step 1 of 2: verifying the backup", source::bytesRead);
         try (var directory = RestoredDirectory.begin(into)) {
           restored =
               isDirectory
@@ -251,7 +254,7 @@ public final class SnapshotCommand {
       } catch (FileSystemException e) {
         throw explained(e);
       } finally {
-        progress.ifPresent(ProgressBar::clear);
+        progress.clear();
       }
       restored.notes.forEach(spec.commandLine().getErr()::println);
       spec.commandLine().getOut().println("restored " + restored + " into " + into);
@@ -270,34 +273,31 @@ public final class SnapshotCommand {
         BackupArgument argument,
         RestoredDirectory directory,
         @Nullable RestoredMembers members,
-        Optional<ProgressBar> progress)
+        Progress progress)
         throws IOException {
       var digest = skipsDigest ? Digest.IGNORED : Digest.REQUIRED;
       try (var backup = argument.open(digest, directory.scratch())) {
         var content = backup.verify();
-        beforeWriting(content.revision(), content.indexBytes(), progress);
+        beforeWriting(content.revision(), content.indexBytes(), directory, progress);
         directory.fill(backup, content, backup.digest(), bump, members);
         return new Restored(
             content.revision(),
             content.compactRevision(),
             content.rows(),
             content.bytes(),
-            List.of());
+            List.of(argument.describeTime()));
       }
     }
 
     private Restored fromDirectory(
-        RestoredDirectory directory,
-        @Nullable RestoredMembers members,
-        Optional<ProgressBar> progress)
+        RestoredDirectory directory, @Nullable RestoredMembers members, Progress progress)
         throws IOException {
       try (var destination = source.open(file)) {
         var choice = point.choose(destination, directory.scratch());
-        DoubleConsumer reading =
-            done -> progress.ifPresent(bar -> bar.show("step 1 of 2: reading the archive", done));
+        DoubleConsumer reading = done -> progress.show("step 1 of 2: reading the archive", done);
         try (var state = choice.archive().load(choice.point(), bump == 0, reading)) {
-          var content = state.summary(choice.archive().clusterId());
-          beforeWriting(content.revision(), content.indexBytes(), progress);
+          var content = state.summary(choice.point().clusterId());
+          beforeWriting(content.revision(), content.indexBytes(), directory, progress);
           RestoredDirectory.Rows rows =
               (store, skipped) -> {
                 // The temporary files must not become part of the member's directory.
@@ -306,7 +306,7 @@ public final class SnapshotCommand {
                 }
               };
           directory.fill(rows, content.bytes(), content.digest().toByteArray(), bump, members);
-          var notes = new ArrayList<>(List.of(choice.description()));
+          var notes = new ArrayList<>(List.of(choice.describe(state.written())));
           state.warnings().forEach(warning -> notes.add("warning: " + warning));
           return new Restored(
               content.revision(),
@@ -318,14 +318,15 @@ public final class SnapshotCommand {
       }
     }
 
-    private void beforeWriting(long revision, long indexBytes, Optional<ProgressBar> progress) {
+    private void beforeWriting(
+        long revision, long indexBytes, RestoredDirectory directory, Progress progress) {
       long most = Math.max(0, BackupFile.MAX_BUMPED_REVISION - revision);
       if (bump > most) {
         throw new InvalidSettings("--bump-revision can be at most " + most + " for this backup");
       }
-      progress.ifPresent(ProgressBar::clear);
+      progress.clear();
       MemoryWarning.beforeRestore(indexBytes, spec.commandLine().getErr());
-      progress.ifPresent(bar -> bar.say("step 2 of 2: writing the data directory"));
+      progress.follow("step 2 of 2: writing the data directory", directory::bytesWritten);
     }
 
     /// An empty flag is a variable of a script that was not set.

@@ -17,17 +17,19 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import sampo.backup.file.BackupFile;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Connection;
+import sampo.cli.process.CommandFailed;
 import sampo.cli.process.ProgressBar;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.SnapshotResponse;
 import sampo.node.datadir.PrivateFiles;
-import sampo.state.backup.BackupFile;
 import sampo.storage.Directories;
+import sampo.tools.client.Connection;
 
 /// `sampo snapshot save`. The file has its name only once it is whole and its digest is right.
 @Command(
@@ -35,7 +37,7 @@ import sampo.storage.Directories;
     description = {
       "Saves a backup of one member's keys, leases, users and roles.",
       "The file has etcd's format, and gets its name only when it is complete and verified.",
-      "With authentication, the user must have the role root. It needs no quorum."
+      "With authentication, the user must have the role root, and the member a leader."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
@@ -45,6 +47,11 @@ final class SnapshotSave implements Callable<Integer> {
 
   @Parameters(paramLabel = "FILE", description = "The new file, or a pipe such as /dev/stdout.")
   private Path file = Path.of("");
+
+  @Option(
+      names = "--allow-stale",
+      description = "Log in also at a member without a leader, whose data may be out of date.")
+  private boolean allowsStale;
 
   @Mixin private ClientOptions options = new ClientOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -107,12 +114,24 @@ final class SnapshotSave implements Callable<Integer> {
     }
   }
 
+  /// A job that gets a stale backup with exit code 0 would rotate the good ones away.
+  private static void rejectStale(String member) {
+    throw new CommandFailed(
+        CommandFailed.FAILED,
+        ("%s has no leader, so its backup may lack writes of the cluster: use the --endpoints of"
+                + " other members, or --allow-stale to save it anyway")
+            .formatted(member));
+  }
+
   /// Writes the chunks of a backup, and compares the digest, which is the last chunk.
   private void receive(Connection cluster, OutputStream out) throws IOException {
     var members = cluster.logIn();
     Iterator<SnapshotResponse> pieces =
         cluster.stream(
             members, MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
+    if (!allowsStale) {
+      members.stream().filter(cluster::isStale).findFirst().ifPresent(SnapshotSave::rejectStale);
+    }
     options.warnIfStale(cluster, members);
     MessageDigest digest = BackupFile.sha256();
     var progress = ProgressBar.onTerminal();

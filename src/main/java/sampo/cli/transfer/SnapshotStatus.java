@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import sampo.state.backup.BackupFile;
+import sampo.backup.file.BackupFile;
 
 /// The content of a snapshot, as `etcdutl snapshot status` prints it.
 record SnapshotStatus(BackupFile.Status status) {
@@ -87,6 +87,8 @@ record SnapshotStatus(BackupFile.Status status) {
       size /= 1000;
     }
     var number = size < 9.95 && unit > 0 ? "%.1f" : "%.0f";
-    return number.formatted(size) + " " + List.of("B", "kB", "MB", "GB", "TB").get(unit);
+    return String.format(Locale.ROOT, number, size)
+        + " "
+        + List.of("B", "kB", "MB", "GB", "TB").get(unit);
   }
 }

@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
-import sampo.cli.connect.Dial;
 import sampo.cli.connect.Security;
 import sampo.cli.connect.UserOptions;
 import sampo.tls.ClientContext;
+import sampo.tools.client.Dial;
 
 /// The options for the cluster that `sampo import` reads: those of every client command, with
 /// `from-` before their names.

@@ -3,7 +3,7 @@ package sampo.client.transport;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -12,8 +12,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.PromiseActorRef;
 import org.apache.pekko.util.Timeout;
+import org.jspecify.annotations.Nullable;
+import sampo.api.ask.AskProtocol.Announcement;
 import sampo.api.ask.FrameLimit;
-import sampo.api.ask.Receiver;
+import sampo.remoting.OlderReleases;
+import sampo.remoting.Receiver;
 
 /// Sends questions to actors of other processes. Each answer reaches the question that it belongs
 /// to, or none. Thread-safe.
@@ -34,18 +37,24 @@ final class Asker {
     this.threads = ClientThreads.of(system);
   }
 
-  /// Sends a question to an actor whose present incarnation is known. The receiver of the answer is
-  /// a [Receiver].
+  /// Sends a question to an actor whose present incarnation is known.
   ///
-  /// @param question creates the question, given the receiver of the answer
+  /// @param takesReceiver whether the question may have a [Receiver]; otherwise it gets null
+  /// @param question creates the question, given the receiver of the answer and its properties
   /// @return the answer; fails with an [java.util.concurrent.TimeoutException] after `timeout`
-  CompletionStage<Object> ask(ActorRef to, Function<ActorRef, Object> question, Duration timeout) {
-    var answer = receiver(to, prefix + new Receiver(timeout, chunkBytes).suffix(), timeout);
-    to.tell(question.apply(answer), answer);
+  CompletionStage<Object> ask(
+      ActorRef to,
+      boolean takesReceiver,
+      BiFunction<ActorRef, @Nullable Receiver, Object> question,
+      Duration timeout) {
+    var properties = new Receiver(timeout, chunkBytes);
+    String name = takesReceiver ? prefix : prefix + OlderReleases.nameSuffix(properties);
+    var answer = receiver(to, name, timeout);
+    to.tell(question.apply(answer, takesReceiver ? properties : null), answer);
     return threads.stageOf(answer.result().future());
   }
 
-  /// Asks for the present incarnation of an actor.
+  /// Asks for the present incarnation of an actor, and for the [Announcement] of its process.
   ///
   /// After another process has stopped in good order, remoting drops all messages to its address,
   /// also after its restart, except those to a selection.
@@ -54,7 +63,7 @@ final class Asker {
   /// @return the answer; fails with an [java.util.concurrent.TimeoutException] after `timeout`
   CompletionStage<ActorIdentity> identify(String path, Duration timeout) {
     var answer = receiver(path, prefix, timeout);
-    system.actorSelection(path).tell(new Identify(path), answer);
+    system.actorSelection(path).tell(new Identify(Announcement.REQUESTED), answer);
     return threads.stageOf(answer.result().future()).thenApply(ActorIdentity.class::cast);
   }
 

@@ -3,23 +3,20 @@ package sampo.client.transport;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import sampo.client.transport.MemberConnection.Outlook;
 import sampo.client.transport.MemberConnection.Unreachable;
+import sampo.net.GrpcErrors;
+import sampo.tls.HandshakeFailure;
 
 /// Says why a call over gRPC has no answer.
 final class GrpcFailures {
-
-  /// The first bytes of an alert of TLS, where gRPC expects HTTP/2.
-  private static final String ALERT = "bytes: 1503";
 
   private GrpcFailures() {}
 
   static Unreachable explain(Throwable failure, Duration timeout) {
     var causes = Stream.iterate(failure, cause -> cause != null, Throwable::getCause).toList();
-    var text = causes.stream().map(String::valueOf).collect(Collectors.joining("; "));
     if (has(causes.stream(), UnknownHostException.class)) {
       return new Unreachable("has an unknown host", Outlook.PASSING);
     }
@@ -27,10 +24,10 @@ final class GrpcFailures {
       return new Unreachable(
           "refuses connections: no member listens at this port", Outlook.PASSING);
     }
-    if (text.contains("NotSslRecordException")) {
+    if (HandshakeFailure.of(failure) == HandshakeFailure.PLAINTEXT) {
       return new Unreachable("has no TLS: begin its URL with http://", Outlook.LASTING);
     }
-    if (text.contains(ALERT)) {
+    if (causes.stream().anyMatch(GrpcErrors::isTlsInsteadOfHttp2)) {
       return new Unreachable("has TLS: begin its URL with https://", Outlook.LASTING);
     }
     return causes.stream()

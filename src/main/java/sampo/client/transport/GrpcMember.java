@@ -32,6 +32,7 @@ import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
+import sampo.net.GrpcErrors;
 import sampo.net.HostNameResolver;
 import sampo.net.RetryPolicy;
 import sampo.raft.WriteId;
@@ -64,8 +65,6 @@ public final class GrpcMember
   private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,5}).*");
-
-  private static final String NO_LEARNERS = EtcdError.NOT_SUPPORTED_FOR_LEARNER.text();
 
   private final String url;
   private final ManagedChannel channel;
@@ -184,6 +183,22 @@ public final class GrpcMember
     };
   }
 
+  @Override
+  public CompletionStage<AskProtocol.Answer> askWithin(
+      AskProtocol.Kind kind,
+      ByteString request,
+      @Nullable String token,
+      @Nullable WriteId write,
+      Duration timeout,
+      Duration total) {
+    if (kind == AskProtocol.Kind.RANGE) {
+      return call(KVGrpc.getRangeMethod(), request, token, timeout, total);
+    }
+    return kind == AskProtocol.Kind.TXN
+        ? call(KVGrpc.getTxnMethod(), request, token, timeout, total)
+        : ask(kind, request, token, write, timeout);
+  }
+
   private CompletionStage<AskProtocol.Answer> watch(
       ByteString request, @Nullable String token, Duration timeout) {
     try {
@@ -261,13 +276,25 @@ public final class GrpcMember
     return headers;
   }
 
-  /// Sends one request, and waits for one response, also if the method has streams.
   private <Q, R extends MessageLite> CompletionStage<AskProtocol.Answer> call(
       MethodDescriptor<Q, R> method, ByteString request, @Nullable String token, Duration timeout) {
+    return call(method, request, token, timeout, timeout);
+  }
+
+  /// Sends one request, and waits for one response, also if the method has streams.
+  ///
+  /// @param silence the longest time without a byte of the response
+  /// @param total the longest time for all of it
+  private <Q, R extends MessageLite> CompletionStage<AskProtocol.Answer> call(
+      MethodDescriptor<Q, R> method,
+      ByteString request,
+      @Nullable String token,
+      Duration silence,
+      Duration total) {
     var answer = new CompletableFuture<AskProtocol.Answer>();
-    var sent = new SentCall();
+    var sent = new SentCall(System::nanoTime, threads::after);
     var message = method.parseRequest(request.newInput());
-    var call = channel.newCall(method, within(timeout).withStreamTracerFactory(sent));
+    var call = channel.newCall(method, within(total).withStreamTracerFactory(sent));
     call.start(
         new ClientCall.Listener<>() {
           @Override
@@ -277,26 +304,33 @@ public final class GrpcMember
 
           @Override
           public void onClose(Status status, Metadata trailers) {
-            // With auth enabled, this is how the client learns it.
-            if (NO_LEARNERS.equals(status.getDescription())) {
-              isLearner = true;
-            }
-            boolean isSilent =
-                status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                    || RetryPolicy.FAILOVER.isRetryable(status);
-            if (sent.isSent() || !isSilent) {
-              complete(answer, status);
-            } else {
-              answer.completeExceptionally(
-                  new MemberConnection.NotSent(status.asRuntimeException()));
-            }
+            closed(answer, sent, status);
           }
         },
         headers(token, !isServedByAll(message)));
     call.request(1);
     call.sendMessage(message);
     call.halfClose();
+    if (total.compareTo(silence) > 0) {
+      sent.whenSilent(silence, () -> call.cancel("the member is silent", null));
+    }
     return answer;
+  }
+
+  private void closed(CompletableFuture<AskProtocol.Answer> answer, SentCall sent, Status status) {
+    sent.end();
+    // With auth enabled, this is how the client learns it.
+    if (GrpcErrors.is(EtcdError.NOT_SUPPORTED_FOR_LEARNER, status)) {
+      isLearner = true;
+    }
+    boolean isSilent =
+        status.getCode() == Status.Code.DEADLINE_EXCEEDED
+            || RetryPolicy.FAILOVER.isRetryable(status);
+    if (sent.isSent() || !isSilent) {
+      complete(answer, status);
+    } else {
+      answer.completeExceptionally(new MemberConnection.NotSent(status.asRuntimeException()));
+    }
   }
 
   /// A member without a leader can serve a serializable read.
@@ -310,8 +344,7 @@ public final class GrpcMember
 
   /// Completes a request that ends without a response. It fails if the member has not said why.
   static void complete(CompletableFuture<AskProtocol.Answer> answer, Status status) {
-    var text = String.valueOf(status.getDescription());
-    var known = EtcdError.ofText(text);
+    var known = GrpcErrors.of(status);
     if (known.isPresent()) {
       answer.complete(new AskProtocol.Refused(known.get()));
       return;
@@ -324,7 +357,7 @@ public final class GrpcMember
     if (isSilent) {
       answer.completeExceptionally(status.asRuntimeException());
     } else {
-      answer.complete(new AskProtocol.Failed(status.getCode() + ": " + text));
+      answer.complete(new AskProtocol.Failed(status.getCode() + ": " + status.getDescription()));
     }
   }
 

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.WatchPoll;
+import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.etcdserverpb.WatchProgressRequest;
@@ -31,6 +32,8 @@ import sampo.etcd.mvccpb.Event;
 ///    is over, and completes the request with that.
 /// 4. etcd does not tell the progress of a watcher that still reads the history. If the member has
 ///    a leader by its status, the request completes without events, otherwise it fails.
+/// 5. If the member creates the watcher at a revision before the client's, the request completes
+///    immediately with that revision, so that the client can check for a restore.
 ///
 /// The stream requires a leader, so a member that loses it ends the stream.
 final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
@@ -47,9 +50,6 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
     /// it before events that are older.
     boolean hasExactProgress();
   }
-
-  /// Separates the gRPC status from the text of etcd's error in the reason of a cancellation.
-  private static final String BEFORE_TEXT = " desc = ";
 
   /// An answer, and the first revision after it.
   private record Reply(AskProtocol.Answer answer, long next) {}
@@ -68,6 +68,9 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
   private @Nullable Reply early;
   private boolean isResponseDue;
   private boolean isOver;
+
+  /// The id of the member's cluster; 0 before the watcher is created.
+  private volatile long cluster;
 
   /// How the stream has ended; null before that.
   private @Nullable Status ended;
@@ -185,8 +188,8 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
     return nothingUntil(next - 1);
   }
 
-  private static AskProtocol.Answer nothingUntil(long revision) {
-    var header = ResponseHeader.newBuilder().setRevision(revision);
+  private AskProtocol.Answer nothingUntil(long revision) {
+    var header = ResponseHeader.newBuilder().setClusterId(cluster).setRevision(revision);
     return new AskProtocol.Done(
         WatchResponse.newBuilder().setHeader(header).build().toByteString());
   }
@@ -206,14 +209,25 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
       reply(new AskProtocol.Done(response.toByteString()), 0);
     } else if (response.getCanceled()) {
       close();
-      refused(response.getCancelReason());
+      end(Status.UNKNOWN.withDescription(EtcdError.textOfCancelReason(response.getCancelReason())));
     } else if (response.getCreated()) {
-      synchronized (this) {
-        requestResponse();
-      }
+      created(response.getHeader());
     } else {
       progressed(response.getHeader().getRevision());
     }
+  }
+
+  private void created(ResponseHeader header) {
+    cluster = header.getClusterId();
+    long first;
+    synchronized (this) {
+      first = next;
+      if (header.getRevision() >= first - 1) {
+        requestResponse();
+        return;
+      }
+    }
+    reply(nothingUntil(header.getRevision()), first);
   }
 
   /// The header of etcd has the revision of the store, which may have more events. A response ends
@@ -246,12 +260,6 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
       known = member.hasExactProgress() ? Math.max(next - 1, revision) : next - 1;
     }
     reply(nothingUntil(known), known + 1);
-  }
-
-  private void refused(String reason) {
-    int before = reason.indexOf(BEFORE_TEXT);
-    var text = before < 0 ? reason : reason.substring(before + BEFORE_TEXT.length());
-    end(Status.UNKNOWN.withDescription(text));
   }
 
   private void reply(AskProtocol.Answer answer, long after) {

@@ -68,6 +68,20 @@ public final class MemberConnection {
         @Nullable String token,
         @Nullable WriteId write,
         Duration timeout);
+
+    /// As [#ask], but a response that is still arriving may take longer than `timeout`. A member
+    /// that sends chunks needs nothing for that.
+    ///
+    /// @param total the longest time for the whole response
+    default CompletionStage<AskProtocol.Answer> askWithin(
+        AskProtocol.Kind kind,
+        ByteString request,
+        @Nullable String token,
+        @Nullable WriteId write,
+        Duration timeout,
+        Duration total) {
+      return ask(kind, request, token, write, timeout);
+    }
   }
 
   /// The last known state of the member.
@@ -230,23 +244,28 @@ public final class MemberConnection {
   /// @param write the number of a write that may be sent again; otherwise null
   public CompletionStage<AskProtocol.Answer> ask(
       AskProtocol.Kind kind, ByteString request, @Nullable WriteId write, Duration timeout) {
-    return ask(kind, request, write, timeout, () -> true);
+    return ask(kind, request, write, timeout, timeout, () -> true);
   }
 
-  /// As [#ask(AskProtocol.Kind, ByteString, WriteId, Duration)]. Each chunk of a large response has
-  /// the whole `timeout`.
+  /// As [#ask(AskProtocol.Kind, ByteString, WriteId, Duration)]. The `timeout` starts again
+  /// whenever a part of a large response arrives.
   ///
+  /// @param total the longest time for a response that is not sent in chunks
   /// @param isAwaited whether further chunks are still of use
   public CompletionStage<AskProtocol.Answer> ask(
       AskProtocol.Kind kind,
       ByteString request,
       @Nullable WriteId write,
       Duration timeout,
+      Duration total,
       BooleanSupplier isAwaited) {
     return login.ask(
         kind,
         token ->
-            send(server -> server.ask(kind, request, token, write, timeout), timeout, isAwaited),
+            send(
+                server -> server.askWithin(kind, request, token, write, timeout, total),
+                timeout,
+                isAwaited),
         who ->
             send(
                 server -> server.ask(AskProtocol.Kind.AUTHENTICATE, who, null, null, timeout),

@@ -16,6 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.api.ask.AskProtocol;
 import sampo.raft.WriteId;
+import sampo.remoting.Capability;
 
 /// A member of Sampo, over Pekko remoting.
 ///
@@ -29,7 +30,9 @@ public final class RemotingMember implements MemberConnection.Transport {
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
 
   /// @param actor the current incarnation of the member's server
-  private record Server(Asker asker, ActorRef actor) implements MemberConnection.Server {
+  /// @param takesReceiver whether it has announced [Capability#RECEIVER_IN_REQUEST]
+  private record Server(Asker asker, ActorRef actor, boolean takesReceiver)
+      implements MemberConnection.Server {
 
     @Override
     public CompletionStage<AskProtocol.Answer> ask(
@@ -41,7 +44,10 @@ public final class RemotingMember implements MemberConnection.Transport {
       return asker
           .ask(
               actor,
-              replyTo -> new AskProtocol.Ask(kind, request, Adapter.toTyped(replyTo), token, write),
+              takesReceiver,
+              (replyTo, receiver) ->
+                  new AskProtocol.Ask(
+                      kind, request, Adapter.toTyped(replyTo), token, write, receiver),
               timeout)
           .thenApply(AskProtocol.Answer.class::cast);
     }
@@ -147,9 +153,12 @@ public final class RemotingMember implements MemberConnection.Transport {
 
   private MemberConnection.State stateOf(ActorIdentity identity) {
     Optional<ActorRef> server = identity.getActorRef();
+    boolean takesReceiver =
+        identity.correlationId() instanceof AskProtocol.Announcement announced
+            && announced.capabilities().contains(Capability.RECEIVER_IN_REQUEST);
     return server
         .<MemberConnection.State>map(
-            actor -> new MemberConnection.Reachable(new Server(asker, actor)))
+            actor -> new MemberConnection.Reachable(new Server(asker, actor, takesReceiver)))
         .orElseGet(
             () ->
                 new MemberConnection.Unreachable(

@@ -28,8 +28,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import sampo.config.InvalidSettings;
 import sampo.config.flags.FlagNames.Flag;
-import sampo.text.Characters;
-import sampo.text.TextDecoder;
+import sampo.util.text.Characters;
+import sampo.util.text.TextDecoder;
 
 /// A configuration file in etcd's format, which is YAML or JSON (etcd: `etcd.conf.yml.sample`).
 ///
@@ -136,16 +136,10 @@ record ConfigFile(Path file, CommandSpec command) {
 
   private String explain(MarkedYAMLException malformed, String text) {
     var mark = malformed.getProblemMark();
-    String problem = String.valueOf(malformed.getProblem()).strip().replaceAll("\\s+", " ");
+    String why = YamlProblems.explain(malformed);
     if (mark == null) {
-      return "%s: %s".formatted(file, problem);
+      return "%s: %s".formatted(file, why);
     }
-    String why =
-        problem.contains("(TAB)")
-            ? "a tab indents this line, which YAML does not allow: indent it with spaces"
-            : problem.startsWith("mapping values are not allowed")
-                ? "this line or the one above it is no \"key: value\""
-                : problem;
     String near =
         text.lines()
             .skip(Math.max(0, mark.getLine() - 1))
@@ -190,7 +184,7 @@ record ConfigFile(Path file, CommandSpec command) {
   }
 
   private void add(Content content, ConfigSection section, Entry entry) {
-    if (isEmpty(entry.value)) {
+    if (isEmpty(entry.value) && !BackupFlags.takesEmpty(entry.name())) {
       return;
     }
     String name = section.flag(entry.name());
@@ -208,7 +202,7 @@ record ConfigFile(Path file, CommandSpec command) {
                   section.where(),
                   section.suggestion(entry.name(), command)));
     }
-    String value = value(entry);
+    String value = isEmpty(entry.value) ? "" : value(entry);
     Flag flag = FlagNames.today(new Flag(name, value));
     boolean isQuoted = entry.value instanceof ScalarNode scalar && !scalar.isPlain();
     var place = "\"%s\" in line %d".formatted(entry.key, entry.line);

@@ -17,7 +17,7 @@ import sampo.config.InvalidSettings;
 import sampo.config.flags.FlagNames.Flag;
 
 /// Flags from environment variables: `ETCD_DATA_DIR` sets `--data-dir`, as in etcd. An empty
-/// variable counts as not set.
+/// variable counts as not set, unless it is about encryption.
 ///
 /// @param variables the environment
 public record Environment(Map<String, String> variables) implements IDefaultValueProvider {
@@ -96,7 +96,7 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
         .forEach(
             name -> {
               String value = variables.get(FlagNames.variable(name));
-              if (value != null && !value.isEmpty()) {
+              if (value != null && (!value.isEmpty() || BackupFlags.takesEmpty(name))) {
                 var today = FlagNames.today(new Flag(name, value)).value();
                 values.add(GoSyntax.translate(option, String.valueOf(today)));
               }

@@ -140,7 +140,9 @@ public final class Flags {
   /// @throws InvalidSettings if a flag is unknown or a value is wrong, or a library is too old
   public static Settings parse(String... flags) {
     Libraries.requireUsable();
-    return Configuration.parse(flags).settings();
+    Settings settings = Configuration.parse(flags).settings();
+    RecoveryFlags.requireNoneForEmbedded(settings.service().membership());
+    return settings;
   }
 
   /// @throws InvalidSettings if a value is wrong, or if values contradict each other

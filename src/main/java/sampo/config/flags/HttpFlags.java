@@ -43,7 +43,7 @@ final class HttpFlags {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "true",
-      description = "Serve the JSON gateway over HTTP/1.1 (default: true).")
+      description = "Serve the JSON gateway over HTTP (default: true).")
   private boolean gateway;
 
   @Option(

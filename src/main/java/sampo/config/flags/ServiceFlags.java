@@ -6,8 +6,10 @@ import picocli.CommandLine.Option;
 import sampo.config.AuthSettings;
 import sampo.config.AutoCompaction;
 import sampo.config.ConnectionSettings;
+import sampo.config.LeaderPriorities;
 import sampo.config.MembershipSettings;
 import sampo.config.RequestSettings;
+import sampo.config.RoleSettings;
 import sampo.config.ServiceSettings;
 import sampo.config.SpaceSettings;
 import sampo.config.WatchSettings;
@@ -121,6 +123,29 @@ final class ServiceFlags {
   private int maxLearners;
 
   @Option(
+      names = "--serve-as-learner",
+      arity = "0..1",
+      fallbackValue = "true",
+      defaultValue = "false",
+      description = "Serve watches, linearizable reads and writes also as a learner.")
+  private boolean servesAsLearner;
+
+  @Option(
+      names = "--leader-priority",
+      paramLabel = "N|NAME=N,...",
+      defaultValue = "1",
+      description = "The healthy voter with the highest priority leads; 0 hands on (default: 1).")
+  private String leaderPriority = "";
+
+  @Option(
+      names = "--withdraw-when-impaired",
+      arity = "0..1",
+      fallbackValue = "true",
+      defaultValue = "true",
+      description = "Send clients away when cut off or stalled; hand over if slow (default: true).")
+  private boolean withdraws;
+
+  @Option(
       names = "--force-new-cluster",
       arity = "0..1",
       fallbackValue = "true",
@@ -135,12 +160,6 @@ final class ServiceFlags {
       defaultValue = "false",
       description = "Leave the cluster at shutdown if the Kubernetes StatefulSet was scaled in.")
   private boolean leaveOnScaleIn;
-
-  @Option(
-      names = "--initial-snapshot",
-      paramLabel = "BACKUP",
-      description = "Restore this backup if the member bootstraps the cluster (with state auto).")
-  private String initialSnapshot = "";
 
   @Option(
       names = "--initial-election-tick-advance",
@@ -178,6 +197,7 @@ final class ServiceFlags {
   @Mixin private final HttpFlags http = new HttpFlags();
   @Mixin private final IntegrityFlags integrity = new IntegrityFlags();
   @Mixin private final BackupFlags backups = new BackupFlags();
+  @Mixin private final RecoveryFlags recovery = new RecoveryFlags();
 
   /// @throws InvalidSettings if a value is wrong
   ServiceSettings settings() {
@@ -194,7 +214,9 @@ final class ServiceFlags {
             electionTickAdvance,
             forceNewCluster,
             leaveOnScaleIn,
-            initialSnapshot),
+            new RoleSettings(withdraws, LeaderPriorities.parse(leaderPriority), servesAsLearner),
+            recovery.restore(),
+            recovery.survivor()),
         backups.settings());
   }
 

@@ -10,7 +10,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
-import sampo.text.Characters;
+import sampo.util.text.Characters;
 
 /// The place that has set a flag, when that is not the command line.
 ///

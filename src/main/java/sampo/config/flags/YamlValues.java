@@ -27,7 +27,9 @@ final class YamlValues {
       return whole(value);
     } else if (type.equals(Duration.class)) {
       String nanos = whole(GoSyntax.decimal(value));
-      return nanos.matches("[+-]?\\d+") ? nanos + "ns" : value;
+      // Sampo's own keys take nanoseconds only if they are whole seconds: 168 is a mistake.
+      String number = BackupFlags.needsUnit(option) ? "[+-]?\\d+0{9}" : "[+-]?\\d+";
+      return nanos.matches(number) ? nanos + "ns" : value;
     }
     return value;
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.config.HttpUrl;
 import sampo.config.Settings;
 import sampo.config.ThreadCount;
-import sampo.metrics.Metrics;
+import sampo.monitoring.metrics.Metrics;
 import sampo.raft.MemberId;
 import sampo.remoting.peerport.PeerTls;
 import sampo.tls.LiveTls;
@@ -71,9 +71,9 @@ public final class Certificates implements AutoCloseable {
     return url.secure() ? clients : null;
   }
 
-  /// Whether the certificate of a client's connection names a user.
-  public boolean nameUser(SSLSession session) {
-    return clients != null && clients.certificateUser(session) != null;
+  /// The user name in the certificate of a client's connection; null if there is none.
+  public @Nullable String userOf(SSLSession session) {
+    return clients == null ? null : clients.certificateUser(session);
   }
 
   /// The setup of the actor system, with TLS for its remoting if the settings ask for that.

@@ -13,7 +13,7 @@ import sampo.config.Settings;
 import sampo.raft.journal.DiskGuard;
 import sampo.raft.journal.JournalSettings;
 import sampo.storage.DiskReserve;
-import sampo.threads.Worker;
+import sampo.util.threads.Worker;
 
 /// Watches the disk of the data folder, which other programs may fill.
 ///
@@ -97,8 +97,14 @@ public final class DiskSpace implements AutoCloseable {
     }
   }
 
-  private long free() {
+  /// The free bytes, with those of the [DiskReserve].
+  public long free() {
     return usable() + reserve.held();
+  }
+
+  /// Whether requests that may grow the store are rejected.
+  public boolean isFull() {
+    return free() < settings.diskReserve();
   }
 
   private void look() {

@@ -2,10 +2,10 @@ package sampo.node.components;
 
 import java.time.Duration;
 import sampo.api.dashboard.Reports;
-import sampo.metrics.DiskMetrics;
-import sampo.metrics.LeaseMetrics;
-import sampo.metrics.Metrics;
-import sampo.metrics.StoreMetrics;
+import sampo.monitoring.metrics.DiskMetrics;
+import sampo.monitoring.metrics.LeaseMetrics;
+import sampo.monitoring.metrics.Metrics;
+import sampo.monitoring.metrics.StoreMetrics;
 
 /// The metrics of a member that its store and its actors update.
 ///

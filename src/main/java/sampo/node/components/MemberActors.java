@@ -1,6 +1,7 @@
 package sampo.node.components;
 
 import actors.Applier;
+import actors.DiskWriter;
 import actors.Guardian;
 import actors.Lessor;
 import actors.Raft;
@@ -73,6 +74,14 @@ public record MemberActors(
                 parts.peers().members().entrySet().stream()
                     .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey)),
             heartbeats);
+    parts
+        .state()
+        .files()
+        .onStall(
+            lasts -> {
+              parts.status().noteStall(DiskWriter.STORE, lasts);
+              actors.raft().tell(new Raft.DiskStall(DiskWriter.STORE, lasts));
+            });
     return new MemberActors(system, actors.raft(), actors.applier(), contacts, transfer.join());
   }
 

@@ -4,13 +4,14 @@ import actors.peers.PeerAddresses;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
-import sampo.audit.AuditLog;
-import sampo.audit.AuditSettings;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
-import sampo.insight.Insight;
-import sampo.metrics.Metrics;
+import sampo.monitoring.audit.AuditLog;
+import sampo.monitoring.audit.AuditSettings;
+import sampo.monitoring.insight.Insight;
+import sampo.monitoring.metrics.Metrics;
 import sampo.raft.MemberId;
+import sampo.raft.impairment.WithdrawalStatus;
 import sampo.raft.proposal.PendingReplies;
 import sampo.raft.proposal.RequestIds;
 import sampo.raft.proposal.wire.ProposalOrBuilder;
@@ -28,6 +29,7 @@ import sampo.storage.IoFailure;
 /// @param leaderHistory the leaders that this member has seen, by which a timeout is explained
 /// @param replies the requests that wait for their proposal to be applied
 /// @param insight the load by kind, prefix and client
+/// @param withdrawal whether the member sends its clients to other members
 public record MemberComponents(
     Settings settings,
     NodeConfig config,
@@ -40,7 +42,8 @@ public record MemberComponents(
     MemberStatus status,
     LeaderHistory leaderHistory,
     PendingReplies replies,
-    Insight insight) {
+    Insight insight,
+    WithdrawalStatus withdrawal) {
 
   /// Opens the store and creates the other parts.
   ///
@@ -84,7 +87,8 @@ public record MemberComponents(
         status,
         leaderHistory,
         replies(config, leaderHistory),
-        insight(config, status, audit));
+        insight(config, status, audit),
+        new WithdrawalStatus());
   }
 
   private static PendingReplies replies(NodeConfig config, LeaderHistory leaderHistory) {
@@ -133,7 +137,7 @@ public record MemberComponents(
         status::refusedProposals);
     registry.counter(
         "sampo_disk_stalls_total",
-        "Times that a write to the log took longer than sampo.journal.stall-after.",
+        "Times that a write to the log or the store took longer than sampo.journal.stall-after.",
         status::diskStalls);
   }
 
@@ -150,7 +154,9 @@ public record MemberComponents(
         config.limits(),
         auth.permissions(),
         config.clientMemory(this::indexBytes),
-        insight);
+        insight,
+        withdrawal,
+        settings.service().membership().role().servesAsLearner());
   }
 
   /// The memory of the keys, their revisions and the leases.

@@ -1,5 +1,6 @@
 package sampo.node.components;
 
+import actors.DiskWriter;
 import actors.ElectionCause;
 import actors.JournalFailure;
 import actors.RaftContext;
@@ -11,10 +12,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +58,13 @@ public final class MemberStatus implements RaftContext.Listener {
   private final LongSupplier applied;
   private final CountDownLatch recovered = new CountDownLatch(1);
   private volatile RaftStatus status;
+  private volatile boolean hasLostData;
   private volatile long refusedProposals;
-  private volatile long diskStalls;
-  private long stalledSince;
+  private final AtomicLong diskStalls = new AtomicLong();
+
+  /// The beginning of each write that stalls, as [System#nanoTime].
+  private final Map<DiskWriter, Long> stalledSince = new ConcurrentHashMap<>();
+
   private final Map<List<MemberId>, String> missingVotes = new ConcurrentHashMap<>();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile @Nullable PartFailure storeFailure;
@@ -82,12 +89,23 @@ public final class MemberStatus implements RaftContext.Listener {
   }
 
   public RaftStatus status() {
-    return status.withApplied(applied.getAsLong());
+    var now = status.withApplied(applied.getAsLong());
+    return stalls(DiskWriter.STORE) ? now.withStall() : now;
   }
 
   @Override
   public void members(Membership now) {
     onMembers.accept(now);
+  }
+
+  @Override
+  public void lostData(boolean isLost) {
+    hasLostData = isLost;
+  }
+
+  /// Whether the member has lost its data, and may not vote yet.
+  public boolean hasLostData() {
+    return hasLostData;
   }
 
   public @Nullable MemberId leader() {
@@ -125,7 +143,10 @@ public final class MemberStatus implements RaftContext.Listener {
 
   /// Whether the member has failed because its log is lost or damaged.
   public boolean hasLostLog() {
-    return hasFailed() && JournalFailure.isLossOfLog(failure.join());
+    // A corrupt store says nothing about the journal.
+    return hasFailed()
+        && !(failure.join() instanceof PartFailure)
+        && JournalFailure.isLossOfLog(failure.join());
   }
 
   /// Whether the member has stopped because its cluster has removed it.
@@ -163,7 +184,7 @@ public final class MemberStatus implements RaftContext.Listener {
   @Override
   public void status(RaftStatus status) {
     if (status.diskStalls() != this.status.diskStalls()) {
-      noteStall(status.diskStalls());
+      noteStall(DiskWriter.JOURNAL, status.diskStalls());
     }
     if (status.leader() != null && this.status.leader() == null) {
       missingVotes.clear();
@@ -172,29 +193,37 @@ public final class MemberStatus implements RaftContext.Listener {
     recovered.countDown();
   }
 
-  /// Called by the Raft actor only.
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
-  private void noteStall(boolean begins) {
+  /// Notes the beginning or the end of a stall. The calls for one writer alternate.
+  public void noteStall(DiskWriter writer, boolean begins) {
     long now = System.nanoTime();
     if (begins) {
-      diskStalls++;
-      stalledSince = now - stallAfter.toNanos();
+      diskStalls.incrementAndGet();
+      stalledSince.put(writer, now - stallAfter.toNanos());
       LOGGER.warn(
-          "{}: the disk stalls, or the machine is overloaded: a write to the journal is not"
-              + " complete after {} ms",
+          "{}: the disk stalls, or the machine is overloaded: a write to the {} is not complete"
+              + " after {} ms",
           name,
+          writer.label(),
           stallAfter.toMillis());
     } else {
+      long since = Objects.requireNonNullElse(stalledSince.remove(writer), now);
       LOGGER.info(
-          "{}: the write to the journal is complete after {} ms",
+          "{}: the write to the {} is complete after {} ms",
           name,
-          TimeUnit.NANOSECONDS.toMillis(now - stalledSince));
+          writer.label(),
+          TimeUnit.NANOSECONDS.toMillis(now - since));
     }
+  }
+
+  /// Whether a write of a component has taken longer than `sampo.journal.stall-after`, and still
+  /// waits.
+  public boolean stalls(DiskWriter writer) {
+    return stalledSince.containsKey(writer);
   }
 
   /// The number of times that the disk has stalled.
   long diskStalls() {
-    return diskStalls;
+    return diskStalls.get();
   }
 
   @Override

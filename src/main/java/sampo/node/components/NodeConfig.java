@@ -29,7 +29,7 @@ import sampo.raft.Membership;
 import sampo.raft.journal.JournalSettings;
 import sampo.remoting.HostNameDns;
 import sampo.remoting.peerport.MemberRefProvider;
-import sampo.remoting.peerport.PeerDispatcher;
+import sampo.remoting.peerport.PeerPortSettings;
 import sampo.service.AutoCompaction;
 import sampo.service.request.Quota;
 import sampo.service.request.RequestLimits;
@@ -37,7 +37,7 @@ import sampo.state.lease.LeaseTimes;
 import sampo.state.mvcc.IndexCheckpoint;
 import sampo.state.mvcc.StoreLimits;
 import sampo.state.watch.WatchLimits;
-import sampo.text.HostNames;
+import sampo.util.text.HostNames;
 
 /// The configuration of one member: its flags combined with `application.conf`. Flags win.
 public final class NodeConfig {
@@ -46,8 +46,6 @@ public final class NodeConfig {
 
   /// The name of the actor system, which is part of every member's Pekko address.
   public static final String SYSTEM = "sampo";
-
-  private static final String FRAME_SIZE = "pekko.remote.artery.advanced.maximum-frame-size";
 
   /// The Pekko cluster role of every member. A second role has the member's name appended. Roles of
   /// Raft are not among them: they change, and those of a Pekko node cannot.
@@ -91,7 +89,6 @@ public final class NodeConfig {
   }
 
   /// The frames of remoting hold the largest request of an application, and the messages of Raft.
-  /// Its transport is always `tcp`, because TLS is below it ([sampo.remoting.peerport.PeerTls]).
   private static Map<String, Object> remoting(Settings settings, Config defaults) {
     long largest =
         LongStream.of(
@@ -100,14 +97,7 @@ public final class NodeConfig {
                 defaults.getBytes("sampo.raft.max-forward-bytes"))
             .max()
             .orElseThrow();
-    long frame = largest + MESSAGE_OVERHEAD;
-    return Map.of(
-        "pekko.remote.artery.transport",
-        "tcp",
-        PeerDispatcher.SETTING,
-        PeerDispatcher.choose(defaults, Runtime.getRuntime().availableProcessors()),
-        FRAME_SIZE,
-        Math.max(frame, defaults.getBytes(FRAME_SIZE)));
+    return PeerPortSettings.of(defaults, largest + MESSAGE_OVERHEAD, settings.electionTimeout());
   }
 
   /// Whether the peer URLs have TLS, or the members share a secret.

@@ -12,6 +12,7 @@ import actors.snapshot.SnapshotTransfer.Progress;
 import actors.snapshot.Transfers;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.typesafe.config.Config;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -19,10 +20,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import sampo.metrics.Metrics;
+import sampo.monitoring.metrics.Metrics;
 import sampo.node.datadir.ReceivedStore;
 import sampo.node.datadir.SentFiles;
 import sampo.raft.MemberId;
+import sampo.remoting.Capability;
 
 /// Connects [SnapshotTransfer] to the store, the log, the data directory and the metrics.
 public final class StoreTransfers implements AutoCloseable {
@@ -46,12 +48,11 @@ public final class StoreTransfers implements AutoCloseable {
     var file = parts.config().file();
     var store = parts.state().store();
     MemberId self = parts.settings().memberId();
-    long minRate =
-        file.getBytes("sampo.raft.busy-snapshot-speed")
-            * Runtime.getRuntime().availableProcessors();
+    long minRate = minRate(file);
     var files =
         new FileTransfer(
             () -> parts.peers().othersThan(self),
+            member -> parts.peers().supports(member, Capability.FILE_PROBE),
             store::appliedIndex,
             commits,
             this::open,
@@ -72,6 +73,11 @@ public final class StoreTransfers implements AutoCloseable {
                 received.target(file),
                 file.getBoolean("sampo.raft.snapshot-files") ? files : null));
     register(parts.instruments().registry());
+  }
+
+  private static long minRate(Config file) {
+    return file.getBytes("sampo.raft.busy-snapshot-speed")
+        * Runtime.getRuntime().availableProcessors();
   }
 
   private record KeptLog(ActorRef<Raft.Message> raft) implements SnapshotTransfer.Listener {

@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import sampo.storage.Directories;
@@ -52,6 +53,16 @@ final class CheckedText {
       throw new Damaged(file);
     }
     return all.substring(0, end);
+  }
+
+  /// Whether a file is missing, empty or all zeros. A power cut during its first write may leave a
+  /// file so. The caller must know that the file has had no content before.
+  static boolean isUnwritten(Path file) throws IOException {
+    if (Files.notExists(file)) {
+      return true;
+    }
+    byte[] bytes = Files.readAllBytes(file);
+    return Arrays.equals(bytes, new byte[bytes.length]);
   }
 
   /// Writes a file durably.

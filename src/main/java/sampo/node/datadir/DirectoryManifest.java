@@ -1,11 +1,17 @@
 package sampo.node.datadir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.raft.MemberId;
+import sampo.storage.Directories;
 
 /// The file in a data folder that says what belongs together. Each number is 0 as long as there is
 /// no such thing.
@@ -33,6 +39,9 @@ record DirectoryManifest(
 
   static final String FILE = "manifest";
 
+  /// The names that a folder without data may contain.
+  private static final Set<String> NO_DATA = Set.of(DirectoryLock.FILE, FILE, "lost+found");
+
   /// The layout of the folder, to be raised with every change that an older program cannot read.
   private static final String FIRST_LINE = "sampo data folder, layout 1";
 
@@ -47,9 +56,13 @@ record DirectoryManifest(
     }
   }
 
-  /// The manifest of a folder; null if it has none.
+  /// The manifest of a folder; null if it has none, or a power cut has interrupted the first one.
   static @Nullable DirectoryManifest read(Path folder) throws IOException {
-    String text = CheckedText.read(folder.resolve(FILE));
+    Path file = folder.resolve(FILE);
+    boolean hasNoData =
+        Files.notExists(DataDirectory.journal(folder))
+            && Files.notExists(DataDirectory.store(folder));
+    String text = hasNoData && CheckedText.isUnwritten(file) ? null : CheckedText.read(file);
     if (text == null) {
       return null;
     }
@@ -65,6 +78,52 @@ record DirectoryManifest(
         number(lines[5]),
         number(lines[6]) != 0,
         number(lines[7]) != 0);
+  }
+
+  /// The manifest of a locked directory; a new one if the directory has no data.
+  ///
+  /// @throws InvalidSettings if it has data, and no manifest that this program can read
+  static DirectoryManifest readOrCreate(Path folder) throws IOException {
+    try {
+      DirectoryManifest found = read(folder);
+      if (found != null) {
+        return found;
+      }
+      requireUnused(folder);
+      EMPTY.write(folder);
+      Directories.sync(folder);
+      return EMPTY;
+    } catch (OtherLayout other) {
+      throw new InvalidSettings(
+          "%s was written by another version of Sampo: %s; start that version"
+              .formatted(folder, other.getMessage()));
+    } catch (CheckedText.Damaged damaged) {
+      throw new InvalidSettings(
+          "%s is damaged (%s): bring back its file %s from a copy, or move the folder away; %s"
+              .formatted(folder, damaged.getMessage(), FILE, DataDirectory.LOST));
+    }
+  }
+
+  static boolean holdsNoData(Path entry) {
+    return NO_DATA.contains(entry.getFileName().toString());
+  }
+
+  /// @throws InvalidSettings if a directory without a manifest has data
+  static void requireUnused(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      List<String> others =
+          files
+              .filter(file -> !holdsNoData(file))
+              .map(file -> file.getFileName().toString())
+              .sorted()
+              .toList();
+      if (!others.isEmpty()) {
+        throw new InvalidSettings(
+            ("%s has no file \"%s\", which says whose data these are, but it has %s: bring the file"
+                    + " back, or give an empty --data-dir; if they were a member's only data, %s")
+                .formatted(folder, FILE, others, DataDirectory.LOST));
+      }
+    }
   }
 
   private static long number(String line) {

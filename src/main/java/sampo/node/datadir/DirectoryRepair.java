@@ -64,7 +64,7 @@ final class DirectoryRepair {
               + " if it is lost, "
               + DataDirectory.LOST);
     }
-    String storeFault = fault(store, manifest.store());
+    String storeFault = fault(store, store.isNew() ? 0 : manifest.store());
     if (storeFault != null && !mayReplaceStore(storeFault)) {
       throw new InvalidSettings(
           "the store %s %s. %s".formatted(store.folder(), storeFault, advice()));
@@ -109,7 +109,7 @@ final class DirectoryRepair {
     return hasPeers() && file().getBoolean("sampo.store.self-repair");
   }
 
-  /// An operator removes a store to get a new one, so a missing one needs no permission.
+  /// An operator moves a store away to get a new one, so a missing one needs no permission.
   private boolean mayReplaceStore(String fault) {
     return switch (fault) {
       case FOREIGN -> false;
@@ -135,6 +135,7 @@ final class DirectoryRepair {
         store.folder(),
         fault);
     setAside(store, DataDirectory.storeIndex(folder));
+    store.createAnew();
   }
 
   private void setAside(StampedDirectory part, Path index) throws IOException {
@@ -157,10 +158,11 @@ final class DirectoryRepair {
     }
   }
 
-  /// Tells an operator how to get a sound store.
+  /// Tells an operator how to get a sound store. The old one may be the only copy of the data.
   String advice() {
-    return "Remove %s and %s, never the journal: the next start makes the store again from the log,"
+    return "Move %s and %s to another place and keep them, never the journal: the next start makes"
             .formatted(DataDirectory.store(folder), DataDirectory.storeIndex(folder))
-        + " or takes it from another member";
+        + " the store again from the log, or takes it from another member. If the log was compacted"
+        + " and there is no other member, restore a backup into another --data-dir";
   }
 }

@@ -11,14 +11,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.backup.file.BackupFile;
+import sampo.backup.file.BackupFile.Digest;
 import sampo.config.HttpUrl;
 import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.Urls;
 import sampo.config.flags.Flags;
-import sampo.state.backup.BackupFile;
-import sampo.state.backup.BackupFile.Digest;
 
 /// The folder `member` of an etcd.
 ///
@@ -73,8 +73,8 @@ final class EtcdDirectory {
       case EtcdWal.Restored(var members) -> members(members, flags);
       case EtcdWal.Incomplete _ when !hasSnapFile(directory) ->
           throw new InvalidSettings(
-              ("%s has no complete log: its restore by etcdutl has failed or was interrupted."
-                   + " Remove the directory, and restore the backup again. If it is that of an etcd"
+              ("%s has no complete log: its restore by etcdutl has failed or was interrupted. Move"
+                   + " the directory aside, and restore the backup again. If it is that of an etcd"
                    + " member with a --wal-dir instead, %s")
                   .formatted(folder, conversion()));
       case EtcdWal.Incomplete _, EtcdWal.Used _ ->

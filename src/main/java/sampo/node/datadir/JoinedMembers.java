@@ -13,7 +13,8 @@ import sampo.raft.proposal.wire.ClusterMember;
 /// in hexadecimal per line.
 ///
 /// The ids of added members cannot be computed from `--initial-cluster`. So a member needs this
-/// list if it restarts while its store does not name the members, as during its first transfer.
+/// list if it restarts while its store does not name the members, as during its first transfer. So
+/// does an initial member that has lost its data: its flags may name only itself.
 final class JoinedMembers {
 
   private static final String FILE = "joined";

@@ -30,7 +30,7 @@ import sampo.raft.MemberId;
 import sampo.storage.Directories;
 import sampo.storage.IoFailure;
 import sampo.storage.LevelDbCheck;
-import sampo.threads.Threads;
+import sampo.util.threads.Threads;
 
 /// The files of another member's store while they arrive.
 ///

@@ -19,7 +19,7 @@ import sampo.storage.Backend;
 import sampo.storage.BackendException;
 import sampo.storage.Directories;
 import sampo.storage.IoFailure;
-import sampo.threads.Worker;
+import sampo.util.threads.Worker;
 
 /// The store that another member sends, because the logs no longer have the entries that this
 /// member needs. It is written beside the store that is in use, and replaces it at a start of the

@@ -1,9 +1,9 @@
 package sampo.node.datadir;
 
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
@@ -13,12 +13,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import sampo.backup.file.BackupFile;
 import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
-import sampo.state.backup.BackupFile;
 import sampo.storage.Backend;
 import sampo.storage.Directories;
-import sampo.storage.IoFailure;
 
 /// The data directory of a member of a new cluster, made from a backup.
 ///
@@ -40,7 +39,7 @@ public final class RestoredDirectory implements Closeable {
   /// The directories that did not exist before, the deepest first.
   private final List<Path> created;
 
-  private @Nullable FileChannel lock;
+  private @Nullable DirectoryLock lock;
   private boolean finished;
 
   private RestoredDirectory(Path dataDir) {
@@ -81,7 +80,7 @@ public final class RestoredDirectory implements Closeable {
       throw new NotDirectoryException(existing.toString());
     }
     PrivateFiles.createFolder(unfinished);
-    lock = DataDirectory.lock(unfinished, "another restore");
+    lock = DirectoryLock.acquire(unfinished, "another restore");
     clear();
     Files.deleteIfExists(member); // empty; a mount point fails here, and not after all the work
   }
@@ -89,7 +88,7 @@ public final class RestoredDirectory implements Closeable {
   /// Deletes all files but the lock.
   private void clear() throws IOException {
     for (Path entry : entries(unfinished)) {
-      if (!entry.endsWith(DataDirectory.LOCK)) {
+      if (!entry.endsWith(DirectoryLock.FILE)) {
         new StampedDirectory(entry).delete();
       }
     }
@@ -113,8 +112,8 @@ public final class RestoredDirectory implements Closeable {
     if (!Files.exists(member.resolve(DirectoryManifest.FILE))) {
       throw new InvalidSettings(
           ("%s is a restore that was interrupted or is still running: run \"sampo snapshot"
-                  + " restore\" again, or wait for it. To start without the backup, remove that"
-                  + " directory")
+                  + " restore\" again, or wait for it. To start without the backup, move that"
+                  + " directory to another place")
               .formatted(unfinished));
     }
     // Sampo 0.2 has started in spite of it, and may have acknowledged writes since.
@@ -122,37 +121,15 @@ public final class RestoredDirectory implements Closeable {
         .warn("{} is an interrupted restore, whose backup this member has not loaded", unfinished);
   }
 
-  /// Makes room for a restore, unless a member has data in the directory. A member that was stopped
-  /// while it looked for its cluster leaves only its lock and an empty manifest.
-  ///
-  /// @return whether a backup can be restored into the data directory
-  /// @throws InvalidSettings if the directory cannot be used
-  public static boolean clearIfUnused(Path dataDir) {
-    Path member = DataDirectory.of(dataDir);
-    try {
-      if (!Files.isDirectory(member)) {
-        return true;
-      }
-      var manifest = member.resolve(DirectoryManifest.FILE);
-      var lock = member.resolve(DataDirectory.LOCK);
-      if (!List.of(manifest, lock).containsAll(entries(member))
-          || (Files.exists(manifest)
-              && !DirectoryManifest.EMPTY.equals(DirectoryManifest.read(member)))) {
-        return false;
-      }
-      try (var _ = DataDirectory.lock(member, "another member")) {
-        Files.deleteIfExists(manifest);
-        Files.delete(lock);
-      }
-      return true;
-    } catch (IOException unusable) {
-      throw new InvalidSettings(IoFailure.explain(member, unusable));
-    }
-  }
-
   /// A directory for temporary files, on the disk of the data.
   public Path scratch() {
     return unfinished;
+  }
+
+  /// The size of the store so far. Thread-safe.
+  public long bytesWritten() {
+    File[] files = DataDirectory.store(unfinished).toFile().listFiles();
+    return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
   }
 
   /// Writes the content of a backup, and puts the directory into its place.
@@ -220,13 +197,13 @@ public final class RestoredDirectory implements Closeable {
 
   @Override
   public void close() throws IOException {
-    try (FileChannel held = lock) {
+    try (DirectoryLock held = lock) {
       if (finished) {
         return;
       }
       if (held != null) {
         clear();
-        Files.delete(unfinished.resolve(DataDirectory.LOCK));
+        Files.delete(unfinished.resolve(DirectoryLock.FILE));
       }
       // A parent stays if the restore of another member has begun to use it.
       for (Path directory : created) {

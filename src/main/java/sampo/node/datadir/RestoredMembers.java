@@ -105,7 +105,7 @@ public record RestoredMembers(InitialCluster cluster, String name) {
     if (!isOwner) {
       throw new InvalidSettings(
           ("%s was restored for another member than these flags describe, in the cluster %s: give"
-                  + " --name=%s --initial-advertise-peer-urls=%s, or remove it and restore the"
+                  + " --name=%s --initial-advertise-peer-urls=%s, or move it aside and restore the"
                   + " backup again with the flags of this member")
               .formatted(directory, text(), name, cluster.urls(name).getFirst()));
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 import sampo.state.mvcc.IndexCheckpoint;
 import sampo.state.mvcc.View;
 import sampo.storage.LevelDbImage;
-import sampo.threads.Worker;
+import sampo.util.threads.Worker;
 
 /// The images of this member's store that other members fetch. Each is a directory in `store.sent`
 /// with hard links to the files of the store, and with a checkpoint of its index. A startup deletes

@@ -28,6 +28,9 @@ record StampedDirectory(Path folder) {
   /// still be readable.
   private static final String DAMAGED = "damaged";
 
+  /// The empty file of a directory that replaces a lost one, until it has its first stamp.
+  private static final String NEW = "new";
+
   /// The file that LevelDB creates first and never deletes, see [RecordLog#hasLostRoot].
   private static final String LEVELDB_ROOT = "CURRENT";
 
@@ -47,6 +50,9 @@ record StampedDirectory(Path folder) {
     if (isEmpty()) {
       return State.MISSING;
     }
+    if (expected == 0 && CheckedText.isUnwritten(folder.resolve(FILE))) {
+      return State.OWN;
+    }
     String text;
     try {
       text = CheckedText.read(folder.resolve(FILE));
@@ -54,7 +60,7 @@ record StampedDirectory(Path folder) {
       return State.UNKNOWN;
     }
     if (text == null) {
-      return expected == 0 ? State.OWN : State.FOREIGN;
+      return State.FOREIGN;
     }
     boolean own =
         Arrays.stream(text.strip().split(" ", -1))
@@ -71,11 +77,11 @@ record StampedDirectory(Path folder) {
         return true;
       }
     }
-    return volumes.isEmpty() && !Files.exists(folder.resolve(LEVELDB_ROOT));
+    return volumes.isEmpty() && Files.notExists(folder.resolve(LEVELDB_ROOT));
   }
 
   private boolean isEmpty() throws IOException {
-    if (!Files.exists(folder)) {
+    if (Files.notExists(folder)) {
       return true;
     }
     try (Stream<Path> files = Files.list(folder)) {
@@ -94,6 +100,19 @@ record StampedDirectory(Path folder) {
     Files.writeString(folder.resolve(DAMAGED), damage);
   }
 
+  /// Creates the directory in the place of a lost one. The manifest still has the number of that
+  /// one, so without this note the new files would look foreign after a crash before [#stamp].
+  void createAnew() throws IOException {
+    PrivateFiles.createFolder(folder);
+    Files.createFile(folder.resolve(NEW));
+    Directories.sync(folder);
+  }
+
+  /// Whether the directory is from [#createAnew], and has no number yet.
+  boolean isNew() throws IOException {
+    return Files.exists(folder.resolve(NEW)) && CheckedText.isUnwritten(folder.resolve(FILE));
+  }
+
   /// Gives the part a new number, and remembers the one before.
   void stamp(long number, long before) throws IOException {
     PrivateFiles.createFolder(folder);
@@ -101,6 +120,7 @@ record StampedDirectory(Path folder) {
         folder.resolve(FILE),
         "%s %s\n".formatted(DirectoryManifest.hex(number), DirectoryManifest.hex(before)));
     Directories.sync(folder);
+    Files.deleteIfExists(folder.resolve(NEW));
   }
 
   /// Gives a new part the numbers of another one.
@@ -109,14 +129,20 @@ record StampedDirectory(Path folder) {
     Files.copy(other.folder.resolve(FILE), folder.resolve(FILE));
   }
 
-  /// Keeps the files of this part as `aside`, in place of those that were kept there before.
+  /// Keeps the files of this part as `aside`, and those that were kept there before as `aside.1`,
+  /// `aside.2` and so on. Any of them may have the only copy of a write.
   ///
   /// @return false if the part has no files
   boolean setAside(Path aside) throws IOException {
     if (isEmpty()) {
       return false;
     }
-    new StampedDirectory(aside).delete();
+    for (int number = 1; Files.exists(aside); number++) {
+      Path earlier = aside.resolveSibling(aside.getFileName() + "." + number);
+      if (!Files.exists(earlier)) {
+        Files.move(aside, earlier);
+      }
+    }
     Files.move(folder, aside);
     return true;
   }

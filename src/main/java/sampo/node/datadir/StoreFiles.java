@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ public final class StoreFiles {
 
   private final Path directory;
   private final CompletableFuture<BackendException> failure = new CompletableFuture<>();
+  private volatile Consumer<Boolean> stalls = _ -> {};
   private long size;
   private long sizedAt = System.nanoTime() - FRESH_NANOS;
 
@@ -62,7 +64,13 @@ public final class StoreFiles {
             ? NativeLevelDb.open(directory, tables)
             : JavaLevelDb.open(directory, tables);
     backend.onFailure(this::note);
+    backend.onStall(file.getDuration("sampo.journal.stall-after"), lasts -> stalls.accept(lasts));
     return backend;
+  }
+
+  /// Sets the receiver of the stalls of the open store, see [Backend#onStall].
+  public void onStall(Consumer<Boolean> listener) {
+    stalls = listener;
   }
 
   /// Notes the first failure. If the files are damaged, they are not used again.

@@ -1,5 +1,5 @@
-/// The data directory of a member: who owns it ([DataDirectory], [DirectoryManifest]), its repair
-/// at startup ([DirectoryRepair]), and the directories that a restore, etcd or a store transfer has
+/// The data directory of a member: who owns it ([DataDirectory], [DirectoryOwner]), its repair at
+/// startup ([DirectoryRepair]), and the directories that a restore, etcd or a store transfer has
 /// written.
 @NullMarked
 package sampo.node.datadir;

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.storage.IoFailure;
-import sampo.threads.Threads;
+import sampo.util.threads.Threads;
 
 /// Measures a disk by syncs of its own, because the log of an idle member tells nothing about it.
 ///

@@ -4,6 +4,7 @@ import actors.RaftStatus;
 import com.google.protobuf.ByteString;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import sampo.config.AutoCompaction;
@@ -19,12 +21,13 @@ import sampo.config.HttpUrl;
 import sampo.config.SampoVersion;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.Member;
-import sampo.insight.Delays;
-import sampo.insight.Diagnosis;
-import sampo.insight.Health;
-import sampo.insight.History;
-import sampo.insight.Insight;
 import sampo.memory.HeapNeed;
+import sampo.monitoring.insight.Delays;
+import sampo.monitoring.insight.Diagnosis;
+import sampo.monitoring.insight.Health;
+import sampo.monitoring.insight.History;
+import sampo.monitoring.insight.Insight;
+import sampo.monitoring.metrics.Metrics;
 import sampo.node.components.MemberComponents;
 import sampo.raft.MemberId;
 import sampo.state.watch.Hub;
@@ -47,6 +50,7 @@ final class HealthChecks {
   private final Delays delays;
   private final Supplier<List<Member>> members;
   private final DiskProbe probe;
+  private final long started = System.nanoTime();
 
   HealthChecks(
       MemberComponents parts,
@@ -68,6 +72,7 @@ final class HealthChecks {
     var known = new LinkedHashMap<String, String>();
     members.get().forEach(member -> known.put(hex(member.getID()), member.getName()));
     var leader = status.leader();
+    var disk = status.diskStalls() ? new DiskProbe.Stalled() : probe.result();
     return new Health(
         settings.name(),
         hex(settings.memberId().value()),
@@ -83,8 +88,42 @@ final class HealthChecks {
         status.voters().stream().map(voter -> hex(voter.value())).toList(),
         silent(status),
         shared(),
-        diagnosis().findings(),
-        setup());
+        diagnosis(disk).findings(),
+        setup(),
+        new Health.State(
+            Duration.ofNanos(System.nanoTime() - started).toSeconds(),
+            parts.status().hasLostData(),
+            !(disk instanceof DiskProbe.Synced)));
+  }
+
+  /// Registers the states that alerts need, and that no other metric has.
+  void register(Metrics metrics) {
+    metrics.gauge(
+        "sampo_disk_free_bytes", "Free bytes of the data directory's disk.", parts.disk()::free);
+    metrics.gauge(
+        "sampo_disk_reserve_bytes",
+        "Free bytes below which writes are rejected.",
+        parts.config().journal()::diskReserve);
+    metrics.gauge(
+        "sampo_lost_data",
+        "1 while this member has lost its data, and may not vote.",
+        () -> parts.status().hasLostData() ? 1 : 0);
+    metrics.gauge(
+        "sampo_cluster_members",
+        "Members of the cluster, with learners.",
+        () -> members.get().size());
+    metrics.gauges(
+        "sampo_peer_connected",
+        "1 if this member has heard from another voter in the last seconds.",
+        set -> {
+          var status = parts.status().status();
+          status.voters().stream()
+              .filter(voter -> !voter.equals(status.self()))
+              .forEach(
+                  voter ->
+                      set.of(parts.leaderHistory().isConnected(voter) ? 1 : 0, hex(voter.value())));
+        },
+        "From");
   }
 
   private Health.Setup setup() {
@@ -149,25 +188,29 @@ final class HealthChecks {
     };
   }
 
-  private Diagnosis diagnosis() {
+  private Diagnosis diagnosis(DiskProbe.Result disk) {
     var found = new Diagnosis(parts.settings().name());
     var status = parts.status().status();
     boolean leads = parts.settings().memberId().equals(status.leader());
     found.leader(status.leader() != null, parts.status().missingVotes());
+    if (parts.status().hasLostData()) {
+      found.lostData();
+    }
+    Optional.ofNullable(parts.withdrawal().cause()).ifPresent(found::withdrawn);
     parts.state().alarms().effective().stream()
         .map(alarm -> alarm.getAlarm().name())
         .distinct()
         .forEach(found::alarm);
     found.lag(status.commitIndex() - status.lastApplied());
-    disk(found, leads);
+    disk(found, disk, leads);
     found.space(
         parts.state().store().view().liveBytes(),
         parts.config().quota(),
-        history.growthPerSecond("bytesInUse"));
+        history.growthPerSecond("bytesInUse").orElse(0));
     found.index(
         parts.indexBytes(),
         parts.config().memory().indexLimit(),
-        history.growthPerSecond("indexBytes"),
+        history.growthPerSecond("indexBytes").orElse(0),
         bytes -> new HeapNeed(bytes).advice());
     growth(found);
     process(found);
@@ -177,15 +220,14 @@ final class HealthChecks {
     found.clients(parts.insight().clients());
     found.delays(delays.clients());
     found.audit(parts.insight().audit().lost());
+    var metrics = parts.instruments().registry();
+    found.rejectedEntries((long) metrics.value("sampo_refused_entries").orElse(0));
+    found.backups(name -> (long) metrics.value(name).orElse(-1));
     return found;
   }
 
-  private void disk(Diagnosis found, boolean leads) {
-    if (parts.status().status().diskStalls()) {
-      found.diskStalls();
-      return;
-    }
-    switch (probe.result()) {
+  private void disk(Diagnosis found, DiskProbe.Result disk, boolean leads) {
+    switch (disk) {
       case DiskProbe.Stalled _ -> found.diskStalls();
       case DiskProbe.Failed(var reason) -> found.diskFails(reason);
       case DiskProbe.Synced(var time) -> diskSpeed(found, time, leads);
@@ -232,9 +274,8 @@ final class HealthChecks {
       found.files(unix.getOpenFileDescriptorCount(), unix.getMaxFileDescriptorCount());
     }
     try {
-      var disk = Files.getFileStore(parts.config().memberDir());
-      found.freeDisk(disk.getUsableSpace(), parts.config().journal().diskReserve());
-    } catch (IOException unknown) {
+      found.freeDisk(parts.disk().free(), parts.config().journal().diskReserve());
+    } catch (UncheckedIOException unknown) {
       return; // The member itself will say more about such a disk.
     }
   }
@@ -265,21 +306,5 @@ final class HealthChecks {
           .value("sampo_%s_certificate_expiry_seconds".formatted(side))
           .ifPresent(left -> found.certificate(side, Duration.ofSeconds((long) left)));
     }
-    metrics
-        .value("sampo_archive_lag_seconds")
-        .ifPresent(
-            lag ->
-                found.archive(
-                    Duration.ofSeconds((long) lag),
-                    metrics.value("sampo_archive_gap_open").orElse(0) > 0,
-                    (long) metrics.value("sampo_archive_gaps").orElse(0)));
-    metrics
-        .value("sampo_backup_age_seconds")
-        .ifPresent(
-            age ->
-                found.backup(
-                    Duration.ofSeconds((long) age),
-                    Duration.ofSeconds(
-                        (long) metrics.value("sampo_backup_interval_seconds").orElse(age))));
   }
 }

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import sampo.config.HttpSettings;
 import sampo.fairness.Backlog;
-import sampo.insight.Delays;
-import sampo.insight.Insight;
-import sampo.insight.Load;
-import sampo.metrics.Metrics;
+import sampo.monitoring.insight.Delays;
+import sampo.monitoring.insight.Insight;
+import sampo.monitoring.insight.Load;
+import sampo.monitoring.metrics.Metrics;
 import sampo.node.components.MemberComponents;
-import sampo.text.Characters;
+import sampo.util.text.Characters;
 
 /// The load of a member as metrics.
 public final class InsightMetrics {

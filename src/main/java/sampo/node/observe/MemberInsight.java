@@ -20,11 +20,11 @@ import sampo.api.dashboard.WatcherList;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.insight.Delays;
-import sampo.insight.History;
-import sampo.insight.Insight;
-import sampo.insight.Load;
-import sampo.metrics.ProcessMetrics;
+import sampo.monitoring.insight.Delays;
+import sampo.monitoring.insight.History;
+import sampo.monitoring.insight.Insight;
+import sampo.monitoring.insight.Load;
+import sampo.monitoring.metrics.ProcessMetrics;
 import sampo.node.components.MemberComponents;
 import sampo.raft.MemberId;
 import sampo.state.watch.Hub;
@@ -66,6 +66,7 @@ public final class MemberInsight {
             System::nanoTime,
             System::currentTimeMillis);
     this.health = new HealthChecks(parts, hub, history, delays, members);
+    health.register(parts.instruments().registry());
   }
 
   private static Map<String, DoubleSupplier> series(MemberComponents parts, Hub hub) {
@@ -126,12 +127,22 @@ public final class MemberInsight {
         .with(PeerHistories.RECENT, Reports.Readers.MONITORS, this::recent)
         .with("copies", Reports.Readers.MONITORS, copies::json)
         .with("counts", Reports.Readers.MONITORS, this::counts)
+        .with("growth", Reports.Readers.MONITORS, this::growth)
         .with("health", Reports.Readers.MONITORS, () -> Json.WRITER.toJsonTree(health.report()))
         .with("watchers", Reports.Readers.ROOT, () -> WatcherList.of(hub));
   }
 
   private JsonObject recent() {
     return PeerHistories.json(history.hour().last(PeerHistories.RECENT_POINTS));
+  }
+
+  /// The steady growth per second of what has a limit; nothing while it is not known.
+  private JsonObject growth() {
+    var json = new JsonObject();
+    for (var series : List.of("bytesInUse", "indexBytes")) {
+      history.growthPerSecond(series).ifPresent(growth -> json.addProperty(series, growth));
+    }
+    return json;
   }
 
   private JsonObject counts() {

@@ -10,7 +10,7 @@ import sampo.etcd.EtcdVersion;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.memory.ClientMemory;
-import sampo.metrics.Metrics;
+import sampo.monitoring.metrics.Metrics;
 import sampo.raft.proposal.PendingReplies;
 import sampo.service.Maintenance;
 import sampo.service.request.MemberContext;
@@ -187,7 +187,7 @@ public final class MemberMetrics {
         () -> member.isLearner() ? 1 : 0);
     metrics.gauge(
         "sampo_disk_stalled",
-        "1 while a write to the log takes longer than sampo.journal.stall-after.",
+        "1 while a write to the log or the store takes longer than sampo.journal.stall-after.",
         () -> status.get().diskStalls() ? 1 : 0);
     metrics.counter(
         "etcd_server_leader_changes_seen_total",

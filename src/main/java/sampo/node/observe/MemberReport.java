@@ -9,16 +9,17 @@ import com.google.protobuf.ByteString;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import sampo.api.dashboard.Reports;
 import sampo.config.SampoVersion;
-import sampo.metrics.ProcessMetrics;
+import sampo.monitoring.metrics.ProcessMetrics;
 import sampo.node.components.MemberActors;
 import sampo.node.components.MemberComponents;
 import sampo.raft.MemberId;
 import sampo.remoting.peerport.PeerTraffic;
-import sampo.threads.Worker;
+import sampo.util.threads.Worker;
 
 /// The report of a member about itself on the web pages of all members: its role, its progress, its
 /// sizes, and the elections that it has seen. Exchanges all reports of the members.
@@ -79,6 +80,8 @@ public final class MemberReport implements AutoCloseable {
     addSizes(json);
     var errors = new JsonArray();
     parts.state().alarms().raised().forEach(alarm -> errors.add("alarm " + alarm.getAlarm()));
+    Optional.ofNullable(parts.withdrawal().cause())
+        .ifPresent(cause -> errors.add("withdrawn: " + cause.text()));
     parts.status().missingVotes().forEach(errors::add);
     json.add("errors", errors);
     json.add("roundTrips", roundTrips());

@@ -1,41 +1,48 @@
 package sampo.node.tasks;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.DoubleConsumer;
 import org.jspecify.annotations.Nullable;
-import sampo.archive.Label;
-import sampo.archive.MemberFiles;
-import sampo.archive.Owner;
-import sampo.archive.Retention;
-import sampo.archive.SavedBackup;
+import org.slf4j.LoggerFactory;
+import sampo.backup.archive.Archive;
+import sampo.backup.archive.Label;
+import sampo.backup.archive.MemberFiles;
+import sampo.backup.archive.Owner;
+import sampo.backup.archive.SavedBackup;
+import sampo.backup.archive.UnstampedFiles;
+import sampo.backup.destination.Destination;
+import sampo.backup.destination.Upload;
+import sampo.backup.file.BackupFile;
+import sampo.backup.file.BackupFile.Digest;
+import sampo.backup.file.EtcdBackup;
 import sampo.config.BackupSettings;
-import sampo.destination.Destination;
-import sampo.destination.Upload;
 import sampo.node.datadir.PrivateFiles;
-import sampo.state.backup.BackupFile;
-import sampo.state.backup.BackupFile.Digest;
-import sampo.state.backup.EtcdBackup;
+import sampo.raft.Lineage;
+import sampo.state.mvcc.Store;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.IoFailure;
 
 /// The backups of one member in `--backup-dir`. Members and clusters can share it: a file has the
-/// name of its member, the id of the cluster, and the time. Only one thread may use it, except for
-/// [#requireSpace].
+/// name of its member, the id of the cluster, and the time, and its label says whose data it has.
+/// Only one thread may call [#prepare] and [#save]. The other methods are thread-safe.
 ///
-/// A backup gets its name in these steps, so that no file with such a name is partial or corrupt:
+/// A backup gets its name in these steps, so that no file with such a name is partial or corrupt,
+/// and none of a twin is replaced:
 ///
 /// 1. A local disk must have the space.
-/// 2. The file is written, invisibly.
-/// 3. If it is local and unencrypted, it is read again, as a restore would read it.
-/// 4. It is committed, and then its label is written.
-/// 5. Only then does the caller delete older backups.
+/// 2. The label is written, and claims the second. If a listing then shows another claim, the
+///    member gives up this second. Of two writers, at least one sees the other.
+/// 3. The file is written, invisibly.
+/// 4. If it is local and unencrypted, it is read again, as a restore would read it.
+/// 5. It is committed.
 final class BackupDirectory {
 
   private final BackupSettings settings;
@@ -44,8 +51,13 @@ final class BackupDirectory {
   private final Path dataDir;
   private final long reserve;
 
-  /// Whether backups without a label have keys, by their time.
-  private final Map<Instant, Boolean> hasKeys = new HashMap<>();
+  private final AtomicLong attempts = new AtomicLong();
+  private volatile @Nullable SavedBackup lastSaved;
+
+  /// The backups without a label that were read already.
+  private final Set<Instant> examined = new HashSet<>();
+
+  private boolean isPrepared;
 
   /// @param dataDir the directory of the member's data
   /// @param reserve the bytes that must stay free if the data are on the same disk
@@ -68,40 +80,124 @@ final class BackupDirectory {
   }
 
   MemberFiles list() throws IOException {
-    return MemberFiles.list(destination, owner);
+    return MemberFiles.list(destination, owner, settings.folder() != null);
   }
 
-  /// Saves a backup.
+  /// The number of backups that were saved or have failed.
+  long attempts() {
+    return attempts.get();
+  }
+
+  void countAttempt() {
+    attempts.incrementAndGet();
+  }
+
+  /// The last backup that this process has saved; null for none.
+  @Nullable SavedBackup lastSaved() {
+    return lastSaved;
+  }
+
+  /// Removes the remains of interrupted backups, and adopts those of an older release.
   ///
-  /// @param label describes it. It is written if an archive needs it, or if the member cannot read
-  ///   the backup again
+  /// @param store has all commits, and an epoch
+  /// @return the listing before that
+  MemberFiles prepare(Store store, Throttle throttle) throws IOException {
+    MemberFiles all = list();
+    MemberFiles own = all.in(store.lineage());
+    if (!isPrepared && all.labels().stream().noneMatch(label -> label.stamp().exists())) {
+      destination.discardUnfinished(owner.backups());
+    }
+    isPrepared = true;
+    for (Label label : own.labels()) {
+      if (own.backups().stream().noneMatch(backup -> label.equals(backup.label()))) {
+        if (!all.hasBackupAt(label.backup())) {
+          destination.discardUnfinished(SavedBackup.name(owner, label.backup()));
+        }
+        withdraw(all.path(label));
+      }
+    }
+    for (Label label :
+        UnstampedFiles.adopt(all, store, backup -> content(backup, store.lineage(), throttle))) {
+      write(label, store.lineage());
+    }
+    return all;
+  }
+
+  /// Deletes a label that has no backup. It does no harm if it stays.
+  private void withdraw(String label) {
+    try {
+      if (settings.keep().deletes()) {
+        destination.delete(label);
+      }
+    } catch (IOException rejected) {
+      LoggerFactory.getLogger("sampo.node").debug("{} stays", label, rejected);
+    }
+  }
+
+  private String path(Label label) {
+    boolean isPlain =
+        settings.folder() != null
+            && !settings.continuous()
+            && settings.encryption().fingerprint() == 0;
+    return (isPlain ? owner.hiddenDirectory() : owner.directory()) + label.name();
+  }
+
+  void write(Label label, Lineage lineage) throws IOException {
+    destination.write(path(label), label.content(owner, lineage));
+  }
+
+  void delete(String name) throws IOException {
+    destination.delete(name);
+  }
+
+  private static boolean isClaimed(MemberFiles files, Label own) {
+    return files.hasBackupAt(own.backup())
+        || files.labels().stream().anyMatch(l -> l.backup().equals(own.backup()) && !l.equals(own));
+  }
+
+  /// Claims the name of a backup.
+  ///
+  /// @param before the result of [#prepare]
+  /// @return false if another backup has that second
+  boolean claim(Label label, Lineage lineage, MemberFiles before) throws IOException {
+    if (isClaimed(before, label)) {
+      return false;
+    }
+    requireSpace(label.bytes(), 1);
+    write(label, lineage);
+    if (isClaimed(list(), label)) {
+      withdraw(path(label));
+      return false;
+    }
+    return true;
+  }
+
+  /// Saves a backup whose name is claimed.
+  ///
   /// @param throttle slows down writing and reading
-  SavedBackup save(EtcdBackup backup, Label label, Throttle throttle) throws IOException {
-    destination.discardUnfinished(owner.backups());
-    requireSpace(backup.length(), 1);
-    String name = new SavedBackup(owner, label.backup(), 0, null, false).name();
+  /// @param progress receives the fraction that is written
+  SavedBackup save(EtcdBackup backup, Label label, Throttle throttle, DoubleConsumer progress)
+      throws IOException {
+    String name = SavedBackup.name(owner, label.backup());
     long bytes = 0;
-    Optional<Path> written;
     try (Upload upload = destination.create(name, backup.length())) {
       long begun = System.nanoTime();
       for (byte[] chunk = backup.next(); chunk != null; chunk = backup.next()) {
         upload.write(chunk);
         bytes += chunk.length;
+        progress.accept(Math.min(1, bytes / (double) backup.length()));
         throttle.rest(System.nanoTime() - begun);
         begun = System.nanoTime();
       }
-      written = upload.written();
+      Optional<Path> written = upload.written();
       if (written.isPresent()) {
         var _ = verify(written.get(), throttle);
       }
       upload.commit();
     }
-    if (label.history() > 0 || written.isEmpty()) {
-      destination.write(owner.directory() + label.name(), new byte[0]);
-    } else {
-      hasKeys.put(label.backup(), label.hasKeys());
-    }
-    return new SavedBackup(owner, label.backup(), bytes, label, false);
+    var saved = new SavedBackup(owner, label.backup(), bytes, label, false);
+    lastSaved = saved;
+    return saved;
   }
 
   private static BackupFile.Content verify(Path file, Throttle throttle) throws IOException {
@@ -110,59 +206,34 @@ final class BackupDirectory {
     }
   }
 
-  /// The content of a backup; empty if the member cannot read it.
-  private Optional<BackupFile.Content> content(SavedBackup backup, Throttle throttle) {
-    Optional<Path> file = destination.inPlace(backup.name());
+  /// The content of a backup; empty if it names a foreign source, or if the member cannot read it
+  /// or has read it before.
+  private Optional<BackupFile.Content> content(
+      SavedBackup backup, Lineage lineage, Throttle throttle) {
+    Optional<Path> file = destination.inPlace(backup.name()).filter(_ -> examined.add(backup.at()));
     try {
-      return file.isPresent() ? Optional.of(verify(file.get(), throttle)) : Optional.empty();
+      boolean isOwn =
+          file.isPresent() && backup.source(destination).map(lineage::contains).orElse(true);
+      return isOwn ? Optional.of(verify(file.get(), throttle)) : Optional.empty();
     } catch (IOException corrupt) {
       return Optional.empty();
     }
   }
 
-  /// Deletes the files that [Retention] does not keep.
-  ///
-  /// @param saved the time in the name of the backup that was just saved; null for none
-  void deleteObsolete(@Nullable Instant saved, Instant now, Throttle throttle) throws IOException {
-    MemberFiles files = list();
-    hasKeys.keySet().retainAll(files.backups().stream().map(SavedBackup::at).toList());
-    Retention.Content content =
-        backup ->
-            backup.label() != null
-                ? backup.label().hasKeys()
-                : hasKeys.computeIfAbsent(
-                    backup.at(),
-                    _ -> content(backup, throttle).map(c -> c.status().keys() > 0).orElse(true));
-    for (String name : Retention.obsolete(files, settings.keep(), saved, now, content)) {
-      destination.delete(name);
+  /// The keys of a cluster with this id that had ended when a store was founded empty; 0 for none.
+  long displacedKeys(Lineage lineage) throws IOException {
+    long keys = 0;
+    if (lineage.origins().isEmpty()
+        && lineage.isComplete()
+        && lineage.epochs().getFirst().revision() == 1) {
+      for (Owner each : Archive.owners(destination)) {
+        if (each.clusterId() == owner.clusterId()) {
+          var files = MemberFiles.list(destination, each, settings.folder() != null);
+          keys = Math.max(keys, files.keysBefore(lineage.bornMillis()));
+        }
+      }
     }
-  }
-
-  /// Exempts a backup from retention if the cluster was emptied after it. An archive does that for
-  /// the backups of its histories.
-  ///
-  /// @param revision the revision of the cluster at the startup of this member
-  /// @param storeBytes the size of the store then
-  /// @return whether the cluster was emptied
-  boolean keepIfEmptied(SavedBackup backup, long revision, long storeBytes, Throttle throttle)
-      throws IOException {
-    Label label = backup.label();
-    if (backup.isLast() || (label != null && label.history() > 0 && settings.continuous())) {
-      return false;
-    }
-    // Reading a backup takes long, and is needless if the store is about as large.
-    boolean isEmptied =
-        label != null
-            ? label.position().revision() > revision
-            : storeBytes < backup.bytes() / 2
-                && content(backup, throttle).filter(c -> c.revision() > revision).isPresent();
-    if (isEmptied) {
-      destination.write(
-          backup.name() + SavedBackup.LAST,
-          "The cluster was emptied after this backup, which stays until this file is deleted.\n"
-              .getBytes(StandardCharsets.US_ASCII));
-    }
-    return isEmptied;
+    return keys;
   }
 
   /// Requires free space on a local disk. Thread-safe.

@@ -18,7 +18,7 @@ final class BackupTimes {
 
   private static final Duration LONGEST_RETRY = Duration.ofHours(1);
 
-  /// The least time from a backup to one that the archive needs, however often it has gaps.
+  /// The least time from a backup to one that the files need. It doubles while that does not help.
   private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(10);
 
   private final Duration interval;
@@ -26,6 +26,9 @@ final class BackupTimes {
   private @Nullable Instant last;
   private @Nullable Instant retry;
   private int failures;
+
+  /// The number of backups that were needed since the files were last in order.
+  private int needs;
 
   /// The position of a member among all of its cluster.
   ///
@@ -46,8 +49,19 @@ final class BackupTimes {
 
   /// Asks for a backup at once, or shortly after the last one.
   void needed(Instant now) {
-    retry = last == null || last.isAfter(now) ? now : last.plus(SHORTEST_INTERVAL);
+    var doubled = SHORTEST_INTERVAL.multipliedBy(1L << Math.min(needs++, 10));
+    var least = min(min(LONGEST_RETRY, interval), doubled);
+    retry = last == null || last.isAfter(now) ? now : last.plus(least);
     failures = 0;
+  }
+
+  /// Notes that the files are in order.
+  void healed() {
+    needs = 0;
+  }
+
+  boolean hasSaved() {
+    return last != null;
   }
 
   void failed(Instant now) {
@@ -61,7 +75,8 @@ final class BackupTimes {
   /// @param now a last backup after it is not believed: the clock was wrong
   Instant next(Turn turn, Instant now) {
     if (retry != null) {
-      return retry;
+      // A retry that is further away than any was planned by a clock that has stepped back since.
+      return retry.isAfter(now.plus(LONGEST_RETRY)) ? now : retry;
     }
     Instant soon =
         started.plus(

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 import sampo.node.components.MemberState;
 import sampo.state.mvcc.IndexCheckpoint;
 import sampo.state.mvcc.View;
-import sampo.threads.Worker;
+import sampo.util.threads.Worker;
 
 /// Makes the next start fast, on a thread of its own: it writes a checkpoint of the store's index,
 /// which is read instead of all rows, and syncs the store, so that the log has little to repeat

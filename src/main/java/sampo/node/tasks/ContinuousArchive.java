@@ -2,6 +2,7 @@ package sampo.node.tasks;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -10,10 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.archive.Archiver;
-import sampo.archive.Owner;
-import sampo.destination.Destination;
-import sampo.metrics.Metrics;
+import sampo.backup.archive.Archiver;
+import sampo.monitoring.metrics.Metrics;
 import sampo.storage.BackendException;
 
 /// Runs the [Archiver] of a member, and reports its failures in the log and in metrics.
@@ -24,23 +23,23 @@ final class ContinuousArchive {
   /// How long a segment waits for the leader's confirmation. It is written without one too.
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final Duration MERGE_RETRY = Duration.ofMinutes(1);
+
+  private final Archiver.Target target;
   private final Archiver archiver;
   private final BackupDirectory directory;
-  private final InstantSource clock;
-  private final long startedMillis;
   private final LongAdder failures = new LongAdder();
   private volatile String failure = "";
+  private Instant mergeFailed = Instant.EPOCH;
 
   ContinuousArchive(
-      Destination destination,
-      Owner owner,
+      Archiver.Target target,
       BackupDirectory directory,
       ScheduledBackups.Member member,
       InstantSource clock,
       LongSupplier nanoTime) {
+    this.target = target;
     this.directory = directory;
-    this.clock = clock;
-    this.startedMillis = clock.millis();
     var checks =
         new Archiver.Member() {
           @Override
@@ -60,7 +59,7 @@ final class ContinuousArchive {
             directory.requireSpace(bytes, 2);
           }
         };
-    this.archiver = new Archiver(destination, owner, member.store(), checks, clock, nanoTime);
+    this.archiver = new Archiver(target, member.store(), checks, clock, nanoTime);
   }
 
   Archiver archiver() {
@@ -72,32 +71,20 @@ final class ContinuousArchive {
     return failure;
   }
 
-  /// Whether there is a gap that no backup has closed yet.
-  boolean hasOpenGap() {
-    return archiver.gap() != null && archiver.awaitedBackup() != null;
-  }
-
-  /// The age of the newest state that is archived. If there is none, the time since startup.
-  Duration lag() {
-    long archived = archiver.archivedMillis();
-    return Duration.ofMillis(
-        Math.max(0, clock.millis() - (archived > 0 ? archived : startedMillis)));
-  }
-
-  void register(Metrics metrics) {
+  void register(Metrics metrics, BackupHealth health) {
     metrics.gauge(
         "sampo_archive_lag_seconds",
-        "Age of the newest state in the continuous archive.",
-        () -> lag().toMillis() / 1000.0);
+        "Age of the newest state that the continuous archive restores.",
+        () -> health.age().toMillis() / 1000.0);
     metrics.gauge(
         "sampo_archive_revision",
-        "Newest revision in the continuous archive.",
-        archiver::archivedRevision);
+        "Newest revision that the continuous archive restores.",
+        health::restorableRevision);
     metrics.gauge(
         "sampo_archive_gap_open",
         "1 while the archive has a gap that no backup has closed.",
-        () -> hasOpenGap() ? 1 : 0);
-    metrics.counter("sampo_archive_gaps_total", "Gaps found in the archive.", archiver::gaps);
+        () -> health.hasOpenGap() ? 1 : 0);
+    metrics.counter("sampo_archive_gaps_total", "Gaps found in the archive.", health::gaps);
     metrics.counter("sampo_archive_bytes_total", "Bytes written to the archive.", archiver::bytes);
     metrics.counter(
         "sampo_archive_failures_total", "Attempts to archive that failed.", failures::sum);
@@ -113,6 +100,19 @@ final class ContinuousArchive {
       }
     } catch (IOException | BackendException failed) {
       failed(failed);
+    }
+  }
+
+  /// Uploads a merged segment if one is ready. Must be called regularly, by another thread than
+  /// that of [#tick]. A failure leaves more files than needed, and loses nothing.
+  void merge(Instant now) {
+    try {
+      if (Duration.between(mergeFailed, now).abs().compareTo(MERGE_RETRY) >= 0) {
+        target.merger().upload();
+      }
+    } catch (IOException failed) {
+      mergeFailed = now;
+      LOGGER.debug("segments are not merged in {}", directory, failed);
     }
   }
 

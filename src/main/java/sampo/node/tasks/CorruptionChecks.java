@@ -25,7 +25,7 @@ import sampo.state.mvcc.Store;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.BackendException;
 import sampo.storage.IoFailure;
-import sampo.threads.Worker;
+import sampo.util.threads.Worker;
 
 /// The threads that compare the store of this member with those of its peers.
 ///

@@ -4,13 +4,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.metrics.StoreMetrics;
+import sampo.monitoring.metrics.StoreMetrics;
 import sampo.node.components.MemberComponents;
 import sampo.service.Maintenance;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.BackendException;
-import sampo.threads.Threads;
+import sampo.util.threads.Threads;
 
 /// Frees the disk space of deleted revisions in the background, when an operator calls etcd's
 /// Defragment, and when a compaction frees at least as much as it copies.

@@ -3,30 +3,36 @@ package sampo.node.tasks;
 import com.google.gson.Gson;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import sampo.api.dashboard.Reports;
-import sampo.archive.Owner;
+import sampo.backup.archive.Archiver;
+import sampo.backup.archive.Merger;
+import sampo.backup.archive.Owner;
+import sampo.backup.destination.Destination;
+import sampo.backup.history.wire.SaveBackupResponse;
 import sampo.config.BackupSettings;
-import sampo.destination.Destination;
 import sampo.etcd.etcdserverpb.AlarmMember;
 import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.etcd.etcdserverpb.Member;
-import sampo.insight.BackupState;
+import sampo.monitoring.insight.BackupState;
 import sampo.node.components.MemberComponents;
+import sampo.raft.proposal.wire.Proposal;
 import sampo.service.request.MemberContext;
+import sampo.service.request.RaftRequests;
 import sampo.state.mvcc.Throttle;
-import sampo.threads.Worker;
+import sampo.util.threads.Worker;
 
-/// The threads that fill a member's `--backup-dir`. The archive has its own, because a backup can
-/// take hours.
+/// The threads that fill a member's `--backup-dir`. Each job has its own, because a backup can take
+/// hours, and a merged segment minutes.
 public final class MemberBackups implements AutoCloseable {
 
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -40,9 +46,12 @@ public final class MemberBackups implements AutoCloseable {
   private final BackupSettings settings;
   private final Destination destination;
   private final ScheduledBackups backups;
+  private final BackupHealth health;
   private final @Nullable ContinuousArchive archive;
   private final Worker backupThread = Worker.start("scheduled-backups");
   private final Worker archiveThread = Worker.start("archive");
+  private final Worker mergeThread = Worker.start("archive-merge");
+  private final Worker healthThread = Worker.start("backup-health");
 
   private MemberBackups(MemberComponents parts, Owner owner, ScheduledBackups.Member member) {
     var config = parts.config();
@@ -52,24 +61,33 @@ public final class MemberBackups implements AutoCloseable {
     var directory =
         new BackupDirectory(
             settings, destination, owner, config.memberDir(), config.journal().diskReserve());
+    var merger =
+        new Merger(destination, owner, config.memberDir(), 2 * config.journal().diskReserve());
+    var target =
+        new Archiver.Target(destination, owner, settings.encryption().fingerprint(), merger);
     this.archive =
         settings.continuous()
-            ? new ContinuousArchive(destination, owner, directory, member, clock, System::nanoTime)
+            ? new ContinuousArchive(target, directory, member, clock, System::nanoTime)
             : null;
-    this.backups =
-        new ScheduledBackups(
-            settings, directory, member, archive == null ? null : archive.archiver(), clock);
+    var archiver = archive == null ? null : archive.archiver();
+    this.health = new BackupHealth(settings, directory, member.store(), archiver, clock);
+    this.backups = new ScheduledBackups(settings, directory, member, health, clock);
   }
 
   /// Starts the backups of a member that has a `--backup-dir`.
   ///
-  /// @param current waits until the member has all that is committed; fails without a leader
   /// @param members the members of the cluster
   public static MemberBackups start(
       MemberComponents parts,
       MemberContext context,
-      Supplier<CompletableFuture<Boolean>> current,
+      RaftRequests requests,
       Supplier<List<Member>> members) {
+    var self = SelfPublication.of(parts.settings());
+    var current =
+        new BackupEpoch(
+            parts.state().store(),
+            requests::confirm,
+            () -> requests.propose(Proposal.newBuilder().setPublishMember(self), _ -> true));
     var member =
         new ScheduledBackups.Member(
             () -> turn(context.memberId(), members.get()),
@@ -90,9 +108,13 @@ public final class MemberBackups implements AutoCloseable {
         .reports()
         .with("backups", Reports.Readers.ROOT, () -> new Gson().toJsonTree(state()));
     backups.register(metrics);
+    health.register(metrics);
+    var _ =
+        healthThread.every("the check of the backups", Duration.ZERO, ARCHIVE_TICK, health::tick);
     var _ = backupThread.every("a scheduled backup", TICK, backups::tick);
     if (archive != null) {
-      archive.register(metrics);
+      archive.register(metrics, health);
+      var _ = mergeThread.every("merging segments", TICK, () -> archive.merge(Instant.now()));
       var _ = archiveThread.every("the archive", Duration.ZERO, ARCHIVE_TICK, archive::tick);
     }
   }
@@ -109,25 +131,40 @@ public final class MemberBackups implements AutoCloseable {
             && (alarm.getMemberID() == 0 || alarm.getMemberID() == self);
   }
 
-  private BackupState state() {
-    String failure = archive == null ? "" : archive.failure();
+  /// Asks for a backup, or for the state of that request.
+  ///
+  /// @param ticket 0 for a new request
+  public SaveBackupResponse request(long ticket) {
+    return backups.requests().ask(ticket);
+  }
+
+  public BackupState state() {
+    var failures =
+        Stream.of(archive == null ? "" : archive.failure(), backups.failure(), health.failure());
     return new BackupState(
         destination.toString(),
         backups.lastMillis(),
         backups.bytes(),
         settings.interval().toMillis(),
         archive != null,
-        archive == null ? 0 : archive.archiver().archivedMillis(),
-        archive == null ? 0 : archive.archiver().archivedRevision(),
-        backups.oldestMillis(),
-        archive != null && archive.hasOpenGap(),
-        failure.isEmpty() ? backups.failure() : failure);
+        archive == null ? 0 : health.restorableMillis(),
+        archive == null ? 0 : health.restorableRevision(),
+        health.result().oldestMillis(),
+        health.hasOpenGap(),
+        failures.filter(failure -> !failure.isEmpty()).findFirst().orElse(""),
+        health.restorableMillis(),
+        health.result().problem(),
+        health.hasSecondWriter(),
+        health.cleanup().failure(),
+        health.strandedKeys());
   }
 
   /// Stops, after a last segment.
   @Override
   public void close() {
     backupThread.close();
+    healthThread.close();
+    mergeThread.close();
     try (destination;
         archiveThread) {
       if (archive != null) {

@@ -18,16 +18,19 @@ import sampo.etcd.etcdserverpb.AuthStatusRequest;
 import sampo.etcd.etcdserverpb.AuthUserAddRequest;
 import sampo.etcd.etcdserverpb.AuthUserChangePasswordRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
+import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.service.Auth;
 import sampo.service.request.Caller;
 import sampo.service.request.Permissions;
 import sampo.storage.IoFailure;
-import sampo.threads.Failures;
+import sampo.util.text.TextDecoder;
+import sampo.util.threads.Failures;
 
 /// Enables authentication for a member that has a root password, which serves no client until then.
 ///
 /// 1. A linearizable read shows whether authentication is on. If it is, nothing changes: the
-///    password is only the initial one.
+///    password is only the initial one. With `sampo.auth.reset-root-password`, root gets it if a
+///    login with it fails.
 /// 2. Otherwise the user `root` gets the password and the role `root`.
 /// 3. Authentication is enabled.
 ///
@@ -38,13 +41,21 @@ public final class RootUser {
   private static final String ROOT = "root";
   private static final Caller MEMBER = Caller.inside(Runnable::run);
 
+  /// Is rejected if another member has enabled authentication meanwhile.
+  private static final Caller ANONYMOUS = new Caller(Runnable::run, Caller.Credentials.NONE);
+
   private final Auth auth;
   private final Permissions permissions;
   private final String password;
+
+  /// Whether the password of root is still to be compared and replaced.
+  private volatile boolean resets;
+
   private final AtomicBoolean running = new AtomicBoolean();
   private volatile String lastFailure = "";
 
-  private RootUser(Auth auth, Permissions permissions, String password) {
+  private RootUser(Auth auth, Permissions permissions, String password, boolean resets) {
+    this.resets = resets;
     this.auth = auth;
     this.permissions = permissions;
     this.password = password;
@@ -58,16 +69,21 @@ public final class RootUser {
     String file = config.getString("sampo.auth.root-password-file");
     String password =
         file.isEmpty() ? config.getString("sampo.auth.root-password") : read(Path.of(file));
+    boolean resets = config.getBoolean("sampo.auth.reset-root-password");
+    if (password.isEmpty() && resets) {
+      throw new InvalidSettings(
+          "SAMPO_RESET_ROOT_PASSWORD needs the new password in SAMPO_ROOT_PASSWORD_FILE");
+    }
     if (password.isEmpty()) {
       return null;
     }
     permissions.serveNobodyUntilEnforced();
-    return new RootUser(auth, permissions, password);
+    return new RootUser(auth, permissions, password, resets);
   }
 
   private static String read(Path file) {
     try {
-      String password = Files.readString(file).replaceFirst("\n+\\z", "");
+      String password = TextDecoder.decode(Files.readAllBytes(file)).replaceFirst("[\r\n]+\\z", "");
       if (password.isEmpty()) {
         throw new InvalidSettings(file + " is empty: write the password of root into it");
       }
@@ -79,23 +95,43 @@ public final class RootUser {
 
   /// Runs the steps unless they are running or done. Does not block.
   public void tick() {
-    if (permissions.servesClients() || !running.compareAndSet(false, true)) {
+    if ((permissions.servesClients() && !resets) || !running.compareAndSet(false, true)) {
       return;
     }
     var _ =
         auth.status(AuthStatusRequest.getDefaultInstance(), MEMBER)
-            .thenCompose(
-                status -> status.getEnabled() ? CompletableFuture.completedFuture(true) : enable())
+            .thenCompose(status -> status.getEnabled() ? resetIfAsked() : enable())
+            .thenRun(() -> resets = false)
             .whenComplete((_, failure) -> ended(failure));
+  }
+
+  /// A password that is right already stays, because a change ends the sessions of root.
+  private CompletableFuture<Boolean> resetIfAsked() {
+    if (!resets) {
+      return CompletableFuture.completedFuture(true);
+    }
+    var login = AuthenticateRequest.newBuilder().setName(ROOT).setPassword(password).build();
+    return succeeds(auth.authenticate(login, MEMBER), EtcdError.AUTH_FAILED)
+        .thenCompose(isRight -> isRight ? CompletableFuture.completedFuture(true) : reset());
+  }
+
+  private CompletableFuture<Boolean> reset() {
+    return setPassword(MEMBER)
+        .thenApply(
+            _ -> {
+              LOGGER.warn("the password of root was reset: remove SAMPO_RESET_ROOT_PASSWORD");
+              return true;
+            });
   }
 
   private CompletableFuture<Boolean> enable() {
     var user = AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(password).build();
     var role = AuthRoleAddRequest.newBuilder().setName(ROOT).build();
     var grant = AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build();
-    return isNew(auth.addUser(user, MEMBER), EtcdError.USER_ALREADY_EXISTS)
-        .thenCompose(isNew -> isNew ? CompletableFuture.completedFuture(true) : setPassword())
-        .thenCompose(_ -> isNew(auth.addRole(role, MEMBER), EtcdError.ROLE_ALREADY_EXISTS))
+    return succeeds(auth.addUser(user, MEMBER), EtcdError.USER_ALREADY_EXISTS)
+        .thenCompose(
+            isNew -> isNew ? CompletableFuture.completedFuture(true) : setPassword(ANONYMOUS))
+        .thenCompose(_ -> succeeds(auth.addRole(role, MEMBER), EtcdError.ROLE_ALREADY_EXISTS))
         .thenCompose(_ -> auth.grantRole(grant, MEMBER))
         .thenCompose(_ -> auth.enable(AuthEnableRequest.getDefaultInstance(), MEMBER))
         .thenApply(
@@ -105,20 +141,18 @@ public final class RootUser {
             });
   }
 
-  /// As an anonymous client, which is rejected if another member has enabled authentication since.
-  private CompletableFuture<Boolean> setPassword() {
+  private CompletableFuture<Boolean> setPassword(Caller caller) {
     var request = AuthUserChangePasswordRequest.newBuilder().setName(ROOT).setPassword(password);
-    return auth.changePassword(request.build(), new Caller(Runnable::run, Caller.Credentials.NONE))
-        .thenApply(_ -> true);
+    return auth.changePassword(request.build(), caller).thenApply(_ -> true);
   }
 
-  private static CompletableFuture<Boolean> isNew(CompletableFuture<?> added, EtcdError exists) {
-    return added
-        .thenApply(_ -> true)
+  private static CompletableFuture<Boolean> succeeds(
+      CompletableFuture<?> call, EtcdError expected) {
+    return call.thenApply(_ -> true)
         .exceptionallyCompose(
             failure ->
                 Failures.cause(failure) instanceof EtcdException rejected
-                        && rejected.error() == exists
+                        && rejected.error() == expected
                     ? CompletableFuture.completedFuture(false)
                     : CompletableFuture.failedFuture(failure));
   }
@@ -127,6 +161,8 @@ public final class RootUser {
     String reason = failure == null ? "" : String.valueOf(Failures.cause(failure).getMessage());
     if (!reason.isEmpty() && !reason.equals(lastFailure) && !permissions.servesClients()) {
       LOGGER.info("serves no client until authentication is enabled; retries after: {}", reason);
+    } else if (!reason.isEmpty() && !reason.equals(lastFailure) && resets) {
+      LOGGER.warn("the password of root is not reset yet; retries after: {}", reason);
     }
     lastFailure = reason;
     running.set(false);

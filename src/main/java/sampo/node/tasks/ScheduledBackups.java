@@ -8,30 +8,31 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.archive.Archiver;
-import sampo.archive.Label;
-import sampo.archive.MemberFiles;
-import sampo.archive.SavedBackup;
+import sampo.backup.archive.Label;
+import sampo.backup.archive.MemberFiles;
+import sampo.backup.archive.SavedBackup;
+import sampo.backup.archive.Stamp;
+import sampo.backup.file.EtcdBackup;
+import sampo.backup.history.wire.SaveBackupResponse;
 import sampo.config.BackupSettings;
-import sampo.etcd.KeyRange;
-import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.metrics.Metrics;
-import sampo.state.backup.EtcdBackup;
+import sampo.monitoring.insight.BackupState.Problem;
+import sampo.monitoring.metrics.Metrics;
+import sampo.raft.Lineage;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreTail.Position;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.BackendException;
 import sampo.storage.IoFailure;
 
-/// Saves backups of this member at the times of [BackupTimes], and whenever its archive needs one.
-/// A failure is logged, and the backup is retried.
+/// Saves backups of this member at the times of [BackupTimes], on request, and whenever
+/// [BackupHealth] finds that its files need one. A failure is logged, and the backup is retried.
 ///
 /// A member whose data are stale or corrupt saves nothing, because its backups would replace good
 /// ones.
@@ -39,46 +40,33 @@ final class ScheduledBackups {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
-  private static final RangeRequest ALL_KEYS =
-      RangeRequest.newBuilder()
-          .setKey(KeyRange.ZERO_BYTE)
-          .setRangeEnd(KeyRange.ZERO_BYTE)
-          .setCountOnly(true)
-          .build();
+  /// The most seconds for which a backup waits if its second is taken.
+  private static final int LONGEST_DELAY = 4;
 
   private final BackupSettings settings;
   private final BackupDirectory directory;
   private final Member member;
-  private final @Nullable Archiver archiver;
+  private final BackupHealth health;
+  private final BackupRequests requests = new BackupRequests();
   private final InstantSource clock;
   private final BackupTimes times;
   private final Instant started;
 
-  /// Whether the first attempt to find the backups of earlier runs was made.
   private boolean hasLooked;
 
-  /// Completes with the size of the store when the member first has all commits.
-  private CompletableFuture<StoreSize> atStartup =
-      CompletableFuture.failedFuture(new IllegalStateException("not asked yet"));
+  /// Whether a backup for a problem is due, or has failed.
+  private boolean isHealing;
 
-  /// Whether the newest backup of an earlier run was compared with [#atStartup], and whether that
-  /// was tried.
-  private boolean hasCompared;
+  /// No backup begins before this time, so that twins take different seconds.
+  private Instant notBefore = Instant.EPOCH;
 
-  private boolean hasTried;
-
-  private Archiver.@Nullable Start awaited;
-  private volatile @Nullable SavedBackup last;
-  private volatile long oldestMillis;
   private volatile String failure = "";
   private final LongAdder failures = new LongAdder();
-
-  private record StoreSize(long revision, long bytes) {}
 
   /// The member that is saved.
   ///
   /// @param turn the position among the members
-  /// @param current waits until the member has all that is committed; fails without a leader
+  /// @param current as [BackupEpoch]; fails without a leader
   /// @param isCorrupt whether an alarm says that the data are wrong
   /// @param throttle slows the backups down
   record Member(
@@ -96,17 +84,16 @@ final class ScheduledBackups {
     }
   }
 
-  /// @param archiver null without a continuous archive
   ScheduledBackups(
       BackupSettings settings,
       BackupDirectory directory,
       Member member,
-      @Nullable Archiver archiver,
+      BackupHealth health,
       InstantSource clock) {
     this.settings = settings;
     this.directory = directory;
     this.member = member;
-    this.archiver = archiver;
+    this.health = health;
     this.clock = clock;
     this.started = clock.instant();
     this.times = new BackupTimes(settings.interval(), started);
@@ -127,26 +114,35 @@ final class ScheduledBackups {
         "sampo_backup_failures_total", "Backups for --backup-dir that failed.", failures::sum);
   }
 
+  BackupRequests requests() {
+    return requests;
+  }
+
+  /// The last good backup that the location has, unless it was not listed since one was saved.
+  private @Nullable SavedBackup last() {
+    var found = health.result();
+    return found.attempts() != directory.attempts()
+            && failure.isEmpty()
+            && directory.lastSaved() != null
+        ? directory.lastSaved()
+        : found.restorable().backup();
+  }
+
   /// The age of the last good backup. If there is none, the time since startup.
   Duration age() {
-    var saved = last;
+    var saved = last();
     return Duration.between(saved == null ? started : saved.at(), clock.instant());
   }
 
   /// The time of the last good backup, in milliseconds since the epoch; 0 for none.
   long lastMillis() {
-    var saved = last;
+    var saved = last();
     return saved == null ? 0 : saved.at().toEpochMilli();
   }
 
   long bytes() {
-    var saved = last;
+    var saved = last();
     return saved == null ? 0 : saved.bytes();
-  }
-
-  /// As [MemberFiles#oldestMillis].
-  long oldestMillis() {
-    return oldestMillis;
   }
 
   /// The cause of the failure of the last attempt; empty if it succeeded.
@@ -159,16 +155,12 @@ final class ScheduledBackups {
   void tick() throws InterruptedException {
     Instant now = clock.instant();
     try {
-      look();
-      Archiver.Start wanted = archiver == null ? null : archiver.awaitedBackup();
-      if (wanted != null && !wanted.equals(awaited)) {
-        times.needed(now);
-      }
-      awaited = wanted;
-      // A second backup within one second would have the name of the first.
-      boolean hasName = now.getEpochSecond() != lastMillis() / 1000;
-      if (hasName && !now.isBefore(times.next(member.turn.get(), now))) {
-        save(now);
+      look(now);
+      boolean isDue = requests.isAwaited() || !now.isBefore(times.next(member.turn.get(), now));
+      if (isDue
+          && !(now.isBefore(notBefore) && now.plusSeconds(LONGEST_DELAY).isAfter(notBefore))) {
+        requests.begin();
+        save();
       }
     } catch (CancellationException stopped) {
       throw new InterruptedException();
@@ -183,54 +175,36 @@ final class ScheduledBackups {
     }
   }
 
-  /// Looks for the backups of earlier runs. If they cannot be listed, the next backup says why.
-  private void look() {
-    if (atStartup.isCompletedExceptionally()) {
-      atStartup = member.current.get().thenApply(_ -> size());
+  /// Plans a backup if the files have a problem, as a listing after the last attempt has shown.
+  private void look(Instant now) {
+    BackupHealth.Result found = health.result();
+    if (found.attempts() != directory.attempts()) {
+      return;
     }
-    try {
-      if (!hasLooked) {
-        hasLooked = true;
-        MemberFiles files = directory.list();
-        oldestMillis = files.oldestMillis();
-        if (!files.backups().isEmpty()) {
-          last = files.backups().getFirst();
-          times.saved(files.backups().getFirst().at());
-        }
-      }
-      if (!hasTried && atStartup.state() == Future.State.SUCCESS) {
-        hasTried = true;
-        compare(atStartup.resultNow());
-      }
-    } catch (IOException unreadable) {
-      LOGGER.debug("{} is not readable", directory, unreadable);
+    SavedBackup base = found.restorable().backup();
+    if (!hasLooked && base != null) {
+      times.saved(base.at());
     }
-  }
-
-  private StoreSize size() {
-    var view = member.store.view();
-    return new StoreSize(view.revision(), view.liveBytes());
-  }
-
-  /// Protects the newest backup of an earlier run if the cluster was emptied since.
-  private void compare(StoreSize size) throws IOException {
-    for (SavedBackup newest : directory.list().backups().stream().limit(1).toList()) {
-      if (directory.keepIfEmptied(newest, size.revision, size.bytes, member.throttle)) {
-        LOGGER.warn(
-            "the cluster is at revision {}, behind its backup {}/{}: it was emptied or restored."
-                + " That backup stays until it is deleted by hand",
-            size.revision,
-            directory,
-            newest.name());
-      }
+    hasLooked = true;
+    if (found.problem() == Problem.NONE && !found.wantsBackup()) {
+      isHealing = false;
+      times.healed();
+      return;
     }
-    hasCompared = true;
+    // An archive needs a backup after its first segment; otherwise the first one has its own time.
+    boolean isFirst = found.problem() == Problem.NO_BACKUP && !times.hasSaved();
+    if (!isHealing && (settings.continuous() ? found.chain() >= 0 : !isFirst)) {
+      isHealing = true;
+      times.needed(now);
+    }
   }
 
   private void failed(Instant now, Throwable cause) {
     failures.increment();
     failure = directory.reason(cause);
     times.failed(now);
+    directory.countAttempt();
+    requests.end(SaveBackupResponse.newBuilder().setFailure(failure));
     LOGGER.error(
         "no backup was saved in {}: {}. The next attempt is at {}",
         directory,
@@ -238,7 +212,7 @@ final class ScheduledBackups {
         times.next(member.turn.get(), now));
   }
 
-  private void save(Instant now) throws IOException, InterruptedException {
+  private void save() throws IOException, InterruptedException {
     member.requireIntact();
     try {
       var _ = member.current.get().get();
@@ -247,43 +221,50 @@ final class ScheduledBackups {
           "no leader confirms that this member has all data (%s), see \"sampo status\""
               .formatted(IoFailure.text(noLeader)));
     }
-    if (!hasCompared) {
-      hasTried = true;
-      compare(atStartup.exceptionally(_ -> size()).getNow(size()));
+    MemberFiles files = directory.prepare(member.store, member.throttle);
+    Instant now = clock.instant();
+    SavedBackup saved = write(now.truncatedTo(ChronoUnit.SECONDS), files);
+    if (saved == null) {
+      long delay =
+          Math.floorMod(member.store.lineage().hashCode() + now.hashCode(), LONGEST_DELAY - 1);
+      notBefore = now.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1 + delay);
+      return;
     }
-    if (archiver != null && !failure.isEmpty()) {
-      // Expired segments may be what fills the disk.
-      directory.deleteObsolete(null, now, member.throttle);
-    }
-    SavedBackup saved = write(now.truncatedTo(ChronoUnit.SECONDS));
-    directory.deleteObsolete(saved.at(), now, member.throttle);
-    oldestMillis = archiver == null ? 0 : directory.list().oldestMillis();
-    last = saved;
     failure = "";
+    isHealing = false;
     times.saved(now);
+    directory.countAttempt();
+    String file = directory + "/" + saved.name();
+    String stored = settings.encryption().fingerprint() == 0 ? file : file + ".age";
+    requests.end(SaveBackupResponse.newBuilder().setFile(stored).setRevision(saved.revision()));
     LOGGER.info(
-        "saved the backup {}/{} of {} MB; the next one is at {}",
-        directory,
-        saved.name(),
+        "saved the backup {} of {} MB; the next one is at {}",
+        file,
         (saved.bytes() + 999_999) / 1_000_000,
         times.next(member.turn.get(), now));
   }
 
-  private SavedBackup write(Instant at) throws IOException {
-    int history = archiver == null ? 0 : archiver.history();
-    boolean hadKeys = hasKeys();
+  /// @return null if the second is taken, or an election has ended the epoch
+  private @Nullable SavedBackup write(Instant at, MemberFiles files) throws IOException {
+    long keys = member.store.view().keys();
     try (var backup = new EtcdBackup(member.store, directory.clusterId())) {
-      var position = new Position(backup.appliedIndex(), backup.revision());
-      var label = new Label(at, history, position, clock.millis(), hadKeys && hasKeys());
-      SavedBackup saved = directory.save(backup, label, member.throttle);
-      if (archiver != null) {
-        archiver.backedUp(label);
+      Lineage lineage = member.store.lineage();
+      if (lineage.open() == null) {
+        return null;
       }
-      return saved;
+      long previous =
+          files.in(lineage).backups().reversed().stream()
+              .flatMap(last -> Stream.ofNullable(last.label()))
+              .mapToLong(Label::hash)
+              .findFirst()
+              .orElse(0);
+      keys = Math.min(keys, member.store.view().keys());
+      var stamp = Stamp.of(lineage, keys, settings.encryption().fingerprint(), previous);
+      var position = new Position(backup.appliedIndex(), backup.revision());
+      var label = new Label(at, 0, position, clock.millis(), backup.length(), stamp);
+      return directory.claim(label, lineage, files)
+          ? directory.save(backup, label, member.throttle, requests::progress)
+          : null;
     }
-  }
-
-  private boolean hasKeys() {
-    return member.store.view().range(ALL_KEYS).getCount() > 0;
   }
 }

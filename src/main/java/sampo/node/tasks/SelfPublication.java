@@ -32,16 +32,18 @@ public final class SelfPublication {
 
   public SelfPublication(
       Settings settings, MemberTable members, RaftRequests requests, LongSupplier nanoTime) {
-    var urls = settings.advertiseClientUrls().stream().map(HttpUrl::text).toList();
-    this.self =
-        PublishMember.newBuilder()
-            .setMemberId(settings.memberId().value())
-            .setName(settings.name())
-            .addAllClientUrls(urls)
-            .build();
+    this.self = of(settings);
     this.members = members;
     this.requests = requests;
     this.nanoTime = nanoTime;
+  }
+
+  static PublishMember of(Settings settings) {
+    return PublishMember.newBuilder()
+        .setMemberId(settings.memberId().value())
+        .setName(settings.name())
+        .addAllClientUrls(settings.advertiseClientUrls().stream().map(HttpUrl::text).toList())
+        .build();
   }
 
   /// Whether the member list has the name and the client URLs of this member.

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// Runs the calls for one persistence id one after the other.
 ///

@@ -14,7 +14,7 @@ import sampo.client.ClientException;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.net.RetryPolicy;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// Retries idempotent requests, so that an entity does not fail because of an election or a burst.
 ///

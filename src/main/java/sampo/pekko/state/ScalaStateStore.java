@@ -15,7 +15,7 @@ import org.apache.pekko.persistence.state.scaladsl.GetObjectResult;
 import org.apache.pekko.stream.scaladsl.Source;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 import scala.Option;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;

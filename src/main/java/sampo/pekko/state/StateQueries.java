@@ -15,6 +15,7 @@ import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.persistence.query.UpdatedDurableState;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.client.SampoClient;
@@ -32,6 +33,7 @@ import sampo.etcd.mvccpb.KeyValue;
 /// 2. It emits them in the order of their offsets. `currentChanges` ends here.
 /// 3. It emits the changes that the watch reports after that revision.
 /// 4. If a compaction overtakes the watch, it continues with step 1.
+/// 5. If the history has changed, as after a restore, it does so without an offset.
 ///
 /// No step needs the history before the list, because a tombstone is a key like any other.
 /// Therefore an offset stays valid after any compaction.
@@ -137,10 +139,10 @@ final class StateQueries {
         : Optional.empty();
   }
 
-  private record Change(ByteString key, StoredState state, long offset) {}
+  record Change(ByteString key, StoredState state, long offset) {}
 
   /// The position of one run of a query of changes.
-  private static final class Cursor {
+  static final class Cursor {
     private final String tag;
 
     /// The changes that wait for the end of their list, with their `mod_revision` as offset.
@@ -148,6 +150,16 @@ final class StateQueries {
 
     /// All changes up to this revision of the cluster have been emitted.
     private long position;
+
+    /// The newest write of any tag up to the position; null if none is known. A restore that raises
+    /// the revision looks like a compaction, except that the next list lacks this write.
+    private @Nullable KeyValue newest;
+
+    /// The newest write so far, also of a list that is not complete.
+    private @Nullable KeyValue newestCollected;
+
+    /// Whether the current list has not shown [#newest], or a later write of its key, so far.
+    private boolean lacksNewest;
 
     Cursor(String tag, long position) {
       this.tag = tag;
@@ -160,12 +172,13 @@ final class StateQueries {
         listed.pairs().forEach(this::collect);
         return listed.isLast() ? emit(listed.revision()) : List.of();
       } else if (update instanceof WatchUpdate.Events events) {
-        events.events().stream()
-            .filter(event -> event.getType() == Event.EventType.PUT)
-            .forEach(event -> collect(event.getKv()));
+        events.events().forEach(this::collect);
         return emit(events.revision());
-      } else if (update instanceof WatchUpdate.Compacted) {
+      } else if (update instanceof WatchUpdate.Compacted compacted) {
         pending.clear();
+        position = Math.min(position, compacted.revision() - 1);
+        newestCollected = null;
+        lacksNewest = newest != null;
       } else if (update instanceof WatchUpdate.Interrupted interrupted) {
         LOG.warn("the query of the tag '{}' waits: {}", tag, interrupted.cause().getMessage());
       }
@@ -173,17 +186,32 @@ final class StateQueries {
     }
 
     /// Without this check, the query would skip all changes until the cluster reaches the offset.
-    private void checkPosition(long newest) {
-      if (position > newest) {
+    private void checkPosition(long revision) {
+      if (position > revision) {
         throw new IllegalArgumentException(
             ("the offset %d is ahead of the cluster's revision %d, so it is from another cluster or"
                     + " from before a restore: start the query of the tag '%s' with NoOffset")
-                .formatted(position, newest, tag));
+                .formatted(position, revision, tag));
+      }
+    }
+
+    private void collect(Event event) {
+      if (event.getType() == Event.EventType.PUT) {
+        collect(event.getKv());
+      } else if (newestCollected != null
+          && newestCollected.getKey().equals(event.getKv().getKey())) {
+        newestCollected = null;
       }
     }
 
     private void collect(KeyValue stored) {
-      if (stored.getModRevision() > position) {
+      if (newest != null && newest.getKey().equals(stored.getKey())) {
+        lacksNewest &= stored.getModRevision() < newest.getModRevision();
+      }
+      if (newestCollected == null || newestCollected.getModRevision() <= stored.getModRevision()) {
+        newestCollected = stored;
+      }
+      if (lacksNewest || stored.getModRevision() > position) {
         var state = StoredState.decode(stored);
         if (state.tag().equals(tag)) {
           pending.add(new Change(stored.getKey(), state, stored.getModRevision()));
@@ -196,6 +224,11 @@ final class StateQueries {
     ///
     /// @param complete the last revision whose changes have all been collected
     private List<Change> emit(long complete) {
+      if (!lacksNewest) {
+        pending.removeIf(change -> change.offset <= position);
+      }
+      lacksNewest = false;
+      newest = newestCollected;
       pending.sort(Comparator.comparingLong(Change::offset));
       var changes = new ArrayList<Change>(pending.size());
       for (int i = 0; i < pending.size(); i++) {

@@ -1,5 +1,5 @@
 /// A durable state store of Pekko Persistence, which keeps each state in one key. Pekko loads this
-/// package only if an application names the plugin; see `docs/durable-state.md`.
+/// package only if an application names the plugin; see `docs/guides/durable-state.md`.
 ///
 /// - [SampoStateStoreProvider]: the plugin that Pekko creates.
 /// - [SampoStateStore]: its Java API. `ScalaStateStore` is the Scala API, which

@@ -16,7 +16,8 @@ import java.time.Duration;
 ///   bytes
 /// @param readWindow the number of events to read at a time
 /// @param stallAfter the time after which the disk counts as stalled while a write waits for it
-/// @param writeTimeout the time after which a write counts as failed, which stops the member
+/// @param writeTimeout the time after which a write counts as failed, which stops the member; zero
+///   for no limit
 /// @param diskFloor the free space of the disk, in bytes, below which the journal does not write
 /// @param diskReserve the free space of the disk, in bytes, below which proposals that may grow the
 ///   store are refused

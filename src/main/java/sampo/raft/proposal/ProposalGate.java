@@ -5,6 +5,7 @@ import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import sampo.backup.history.ClockReading;
 import sampo.etcd.EtcdError;
 import sampo.raft.proposal.wire.Proposal;
 
@@ -98,10 +99,14 @@ public final class ProposalGate {
 
   /// Adds the leader's time to a proposal that has passed the gate, without parsing it: protobuf
   /// merges concatenated messages, and the last value of a field wins.
-  ///
-  /// @param millis since the epoch
-  public static ByteString stamp(ByteString proposal, long millis) {
-    byte[] time = Proposal.newBuilder().setAppendTime(millis).build().toByteArray();
+  public static ByteString stamp(ByteString proposal, ClockReading now) {
+    byte[] time =
+        Proposal.newBuilder()
+            .setAppendTime(now.millis())
+            .setAppendClock(now.clock())
+            .setAppendStepped(now.stepped())
+            .build()
+            .toByteArray();
     if (proposal.size() > MAX_COPIED_BYTES) {
       return proposal.concat(UnsafeByteOperations.unsafeWrap(time));
     }
@@ -111,11 +116,19 @@ public final class ProposalGate {
     return UnsafeByteOperations.unsafeWrap(both);
   }
 
-  /// Parses the data of an entry.
+  /// Parses the data of an entry. The result does not keep them in memory, nor their message.
   ///
   /// @throws InvalidProtocolBufferException if they have not passed the gate
   public static Proposal read(ByteString data) throws InvalidProtocolBufferException {
     return parse(Proposal.parser(), data, false);
+  }
+
+  /// A proposal in one array. Protobuf would copy the values of one that has arrived in parts
+  /// twice.
+  private static ByteString joined(ByteString data) {
+    return data.size() > MAX_COPIED_BYTES && data.asReadOnlyByteBufferList().size() > 1
+        ? UnsafeByteOperations.unsafeWrap(data.toByteArray())
+        : data;
   }
 
   /// Whether a proposal that has passed the gate changes the members of the cluster. The leader
@@ -146,7 +159,7 @@ public final class ProposalGate {
   /// @param share whether the proposal refers to the keys and values in `encoded` instead of copies
   private static Proposal parse(Parser<Proposal> parser, ByteString encoded, boolean share)
       throws InvalidProtocolBufferException {
-    var in = encoded.newCodedInput();
+    var in = (share ? joined(encoded) : encoded).newCodedInput();
     in.setRecursionLimit(MAX_DEPTH);
     in.enableAliasing(share);
     var proposal = parser.parseFrom(in);

@@ -13,6 +13,8 @@ package sampo.raft.proposal;
 /// 3. The window is scaled so that the latency approaches [#LATENCY_FACTOR] times the base. So it
 ///    stays small if CPU time limits the throughput, and grows if round trips do.
 /// 4. Every [#PROBE_ROUNDS] rounds, one round has the minimum window, to measure the base again.
+/// 5. If [#ROUNDS_AT_MINIMUM] rounds in a row are too slow although the window is at its minimum,
+///    the network has changed, or the leader. The fastest of them is the new base.
 ///
 /// A position is the sum of all costs sent so far. Proposals are applied in the order in which they
 /// were sent, or are lost, so an applied proposal also releases all before it. Not thread-safe.
@@ -20,6 +22,7 @@ final class ProposalWindow {
 
   private static final double LATENCY_FACTOR = 2;
   private static final int PROBE_ROUNDS = 64;
+  private static final int ROUNDS_AT_MINIMUM = 5;
 
   /// If rounds take longer, requests could time out before small steps have opened the window.
   private static final long SLOW_ROUND_NANOS = 100_000_000;
@@ -40,6 +43,11 @@ final class ProposalWindow {
 
   private int roundsToProbe;
   private long baseNanos = Long.MAX_VALUE / 2;
+
+  /// The consecutive rounds with the minimum window, and the least latency among them.
+  private int roundsAtMinimum;
+
+  private long fastestAtMinimum;
 
   /// @param minimum the cost that may always be in flight
   ProposalWindow(long minimum) {
@@ -105,10 +113,24 @@ final class ProposalWindow {
     }
     roundsToProbe--;
     baseNanos = Math.min(baseNanos, latencyNanos);
+    followSlowerNetwork(latencyNanos);
     double scale = Math.clamp(LATENCY_FACTOR * baseNanos / latencyNanos, 0.5, 2);
     // A change shows in the latency only a round later, so full steps oscillate.
     double step = latencyNanos > SLOW_ROUND_NANOS ? scale : Math.sqrt(scale);
     limit = Math.clamp((long) (limit * step), minimum, MAX_FACTOR * minimum);
+  }
+
+  private void followSlowerNetwork(long latencyNanos) {
+    if (Math.max(limit, floor) > minimum) {
+      roundsAtMinimum = 0;
+      return;
+    }
+    fastestAtMinimum =
+        roundsAtMinimum == 0 ? latencyNanos : Math.min(fastestAtMinimum, latencyNanos);
+    if (++roundsAtMinimum == ROUNDS_AT_MINIMUM) {
+      roundsAtMinimum = 0;
+      baseNanos = fastestAtMinimum;
+    }
   }
 
   /// Stops counting the proposals up to a position.

@@ -1,5 +1,6 @@
 package sampo.remoting.peerport;
 
+import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Objects;
@@ -23,7 +24,7 @@ import org.apache.pekko.remote.ContainerFormats.SelectionEnvelope;
 final class FrameCheck {
 
   /// The magic number of remoting, and the number of the stream.
-  private static final int PREAMBLE_BYTES = 5;
+  static final int PREAMBLE_BYTES = 5;
 
   /// The first byte of a connection with TLS (RFC 8446, section 5.1).
   private static final int TLS_HANDSHAKE = 22;
@@ -38,6 +39,9 @@ final class FrameCheck {
 
   /// The number of Pekko's `MessageContainerSerializer`, which writes the messages for selections.
   private static final int SELECTIONS = 6;
+
+  /// The number of Pekko's `ArteryMessageSerializer`, which writes the messages of remoting itself.
+  static final int REMOTING = 17;
 
   /// The maximum length of a frame whose message is for a selection. One with an `Identify` has
   /// some 200 bytes.
@@ -79,6 +83,18 @@ final class FrameCheck {
   FrameCheck(int maxFrameBytes, IntPredicate serializers) {
     this.maxFrameBytes = maxFrameBytes;
     this.serializers = serializers;
+  }
+
+  /// Whether all frames from an index on are messages of remoting itself.
+  ///
+  /// @param frames whole ones
+  static boolean areOfRemoting(ByteBuf frames, int from) {
+    for (int at = from; at < frames.writerIndex(); at += LENGTH_BYTES + frames.getIntLE(at)) {
+      if (frames.getIntLE(at + SERIALIZER) != REMOTING) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Reads the next bytes of the connection.

@@ -38,8 +38,11 @@ final class GuardedRef extends InternalActorRef implements LocalRef {
   public void $bang(Object message, @Nullable ActorRef sender) {
     if (message instanceof ActorSelectionMessage selection) {
       String selected = selection.elements().mkString("/", "/", "");
-      if (inboundFilter.admit(selected, false, selection.msg(), sender) != null) {
-        actor.tell(selection, sender);
+      Object admitted = inboundFilter.admit(selected, false, selection.msg(), sender);
+      if (admitted != null) {
+        actor.tell(
+            new ActorSelectionMessage(admitted, selection.elements(), selection.wildcardFanOut()),
+            sender);
       }
       return;
     }

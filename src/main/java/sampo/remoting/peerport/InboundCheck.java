@@ -24,7 +24,8 @@ final class InboundCheck extends ChannelInboundHandlerAdapter {
   /// The serializers of what an application sends: [AskSerializer], Pekko's `MiscMessageSerializer`
   /// for `Identify`, and `ArteryMessageSerializer` for the messages of remoting. The client sends
   /// `Identify` to a selection.
-  private static final Set<Integer> OF_APPLICATIONS = Set.of(AskSerializer.IDENTIFIER, 16, 17);
+  private static final Set<Integer> OF_APPLICATIONS =
+      Set.of(AskSerializer.IDENTIFIER, 16, FrameCheck.REMOTING);
 
   private final SocketChannel channel;
   private final InetSocketAddress remote;

@@ -4,6 +4,7 @@ import actors.peers.Handshake;
 import actors.peers.Handshake.Reason;
 import actors.peers.PeerAddresses;
 import actors.peers.PeerMessage;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -15,7 +16,9 @@ import org.apache.pekko.cluster.ClusterMessage;
 import org.apache.pekko.cluster.ClusterUserAction;
 import org.apache.pekko.remote.artery.ActorSystemTerminatingAck;
 import org.jspecify.annotations.Nullable;
+import sampo.api.ask.AskProtocol.Announcement;
 import sampo.raft.MemberId;
+import sampo.remoting.Capability;
 
 /// The only way by which messages of other processes reach an actor of a member.
 ///
@@ -89,6 +92,16 @@ public final class InboundFilter extends Setup {
         || path.equals(FLUSH);
   }
 
+  PeerAddresses cluster() {
+    return cluster;
+  }
+
+  boolean takesBulk(InetSocketAddress peer) {
+    return cluster
+        .at(peer.getHostString(), peer.getPort())
+        .anyMatch(member -> cluster.supports(member, Capability.BULK_CONNECTION));
+  }
+
   /// Whether a message comes from another member of this cluster, and is for this one.
   boolean isOfPeer(PeerMessage message) {
     return cluster.isOfPeer(message, self);
@@ -107,7 +120,11 @@ public final class InboundFilter extends Setup {
         return isOfPeer(envelope) ? envelope.body() : refuse(envelope, sender);
       }
     } else if (isAllowed(path, named, message, sender)) {
-      return message;
+      // Pekko itself responds to an Identify, with its id.
+      return message instanceof Identify identify
+              && Announcement.REQUESTED.equals(identify.messageId())
+          ? new Identify(Announcement.OWN)
+          : message;
     }
     refusals.message(path, message, sender);
     return null;

@@ -1,5 +1,6 @@
 package sampo.remoting.peerport;
 
+import actors.peers.PeerMessage;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ActorSystemImpl;
@@ -58,7 +59,7 @@ public final class MemberRefProvider extends ClusterActorRefProvider {
   /// would wait for the latter below `/remote`, and hold up the messages of all members meanwhile.
   @Override
   public InternalActorRef resolveActorRefWithLocalAddress(String path, Address localAddress) {
-    InternalActorRef actor = super.resolveActorRefWithLocalAddress(path, localAddress);
+    InternalActorRef actor = super.resolveActorRefWithLocalAddress(withoutBulk(path), localAddress);
     if (!actor.isLocal()) {
       return actor;
     }
@@ -69,6 +70,14 @@ public final class MemberRefProvider extends ClusterActorRefProvider {
     return actor instanceof EmptyLocalActorRef
         ? actor
         : new GuardedRef(inboundFilter, actor, own, path.indexOf('#') >= 0);
+  }
+
+  /// The path of the actor that a path of the bulk connection leads to.
+  private static String withoutBulk(String path) {
+    int start = path.indexOf('/', path.indexOf("://") + "://".length());
+    return start >= 0 && path.startsWith(PeerMessage.Bulk.PATH + "/", start)
+        ? path.substring(0, start) + path.substring(start + PeerMessage.Bulk.PATH.length())
+        : path;
   }
 
   /// Sampo does not watch remote actors, so there is nothing to warn of.

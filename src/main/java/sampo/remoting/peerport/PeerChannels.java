@@ -1,5 +1,6 @@
 package sampo.remoting.peerport;
 
+import actors.runtime.EventLoopDispatcher;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -8,16 +9,17 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
+import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.Future;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.io.Tcp;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +29,19 @@ import sampo.remoting.peerport.PeerConnection.Ready;
 ///
 /// ```
 /// from another process:  TLS, InboundCheck, PeerSocket
-/// to another process:    TLS, PeerSocket
+/// to another process:    TLS, BulkGate, PeerSocket
 /// ```
 ///
 /// @param tls null if the connections have none
+/// @param silenceTimeout see [PeerPortSettings#silenceTimeout]
+/// @param takesBulk whether the process at an address has announced that
 record PeerChannels(
-    EventLoop loop, @Nullable PeerTls tls, InboundLimits limits, Refusals refusals) {
+    EventLoopDispatcher thread,
+    Duration silenceTimeout,
+    @Nullable PeerTls tls,
+    Predicate<InetSocketAddress> takesBulk,
+    InboundLimits limits,
+    Refusals refusals) {
 
   /// One thread needs one arena. It grows in steps of 1 MiB, a quarter of Netty's default.
   private static final ByteBufAllocator BUFFERS =
@@ -47,10 +56,10 @@ record PeerChannels(
   ///
   /// @param accepted gets each connection, on the event loop
   CompletableFuture<Channel> bind(Tcp.Bind bind, Consumer<Ready> accepted) {
-    ChannelFactory<NioServerSocketChannel> ports = NioServerSocketChannel::new;
+    ChannelFactory<ServerSocketChannel> ports = thread.sockets()::server;
     var bound =
         new ServerBootstrap()
-            .group(loop)
+            .group(thread.loop())
             .channelFactory(ports)
             .option(ChannelOption.SO_BACKLOG, bind.backlog())
             .childOption(ChannelOption.ALLOCATOR, BUFFERS)
@@ -90,19 +99,27 @@ record PeerChannels(
                 });
   }
 
-  /// Connects to another process. To be called on the event loop.
+  /// Connects to another process, at the first of its addresses that accepts. To be called on the
+  /// event loop.
   ///
-  /// @param address that of the host in `connect`
-  CompletableFuture<Ready> connect(Tcp.Connect connect, InetAddress address) {
-    var channel = new NioSocketChannel();
+  /// @param addresses those of the host in `connect`; at least one
+  CompletableFuture<Ready> connect(Tcp.Connect connect, List<InetAddress> addresses) {
+    var first = connect(connect, addresses.getFirst());
+    return addresses.size() == 1
+        ? first
+        : first.exceptionallyCompose(_ -> connect(connect, addresses.subList(1, addresses.size())));
+  }
+
+  private CompletableFuture<Ready> connect(Tcp.Connect connect, InetAddress address) {
+    var channel = thread.sockets().client(silenceTimeout);
     var socket = new PeerSocket(channel, () -> 0);
     var remote = new InetSocketAddress(address, connect.remoteAddress().getPort());
     channel.config().setAllocator(BUFFERS);
     connect
         .timeout()
         .foreach(most -> channel.config().setConnectTimeoutMillis((int) most.toMillis()));
-    channel.pipeline().addLast(socket);
-    return stage(loop.register(channel))
+    channel.pipeline().addLast(new BulkGate(() -> takesBulk.test(connect.remoteAddress())), socket);
+    return stage(thread.loop().register(channel))
         .thenCompose(
             _ ->
                 stage(

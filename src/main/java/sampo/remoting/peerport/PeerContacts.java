@@ -1,5 +1,6 @@
 package sampo.remoting.peerport;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +19,8 @@ import sampo.service.request.LeaderHistory;
 /// Thread-safe.
 public final class PeerContacts implements Extension, LeaderHistory.Connections {
 
-  /// The gap after which a connection counts as interrupted: three missed greetings.
+  /// The gap after which a connection counts as interrupted: three missed greetings. They are small
+  /// and are sent at a fixed interval, so neither round trips nor bandwidth widen the gaps.
   private static final long MAX_GAP_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final class Id extends AbstractExtensionId<PeerContacts> {
@@ -53,10 +55,16 @@ public final class PeerContacts implements Extension, LeaderHistory.Connections 
     return contact != null && contact.holdSince(nanos, nanoTime.getAsLong());
   }
 
+  /// Whether no message has arrived from a peer for some time, or none ever.
+  public boolean isSilentFor(MemberId member, Duration time) {
+    Contact contact = contacts.get(member);
+    return contact == null || nanoTime.getAsLong() - contact.lastNanos > time.toNanos();
+  }
+
   private static final class Contact {
     private boolean known;
     private long sinceNanos;
-    private long lastNanos;
+    private volatile long lastNanos;
 
     synchronized void heard(long now) {
       if (!known || now - lastNanos > MAX_GAP_NANOS) {

@@ -1,6 +1,7 @@
 package sampo.remoting.peerport;
 
 import actors.Raft;
+import actors.peers.Handshake;
 import actors.peers.PeerMessage;
 import java.nio.ByteBuffer;
 import org.apache.pekko.actor.ActorRef;
@@ -8,10 +9,11 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.remote.artery.RemoteInstrument;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.MemberId;
+import sampo.remoting.Capability;
 
 /// Observes the messages that Pekko remoting sends and receives, for [PeerTraffic], [PeerContacts],
-/// [RoundTrips] and [UnansweredHeartbeats]. Remoting creates the instances it needs, by the class
-/// name in `application.conf`.
+/// [RoundTrips] and [UnansweredHeartbeats], and exchanges each [Capability]. Remoting creates the
+/// instances it needs, by the class name in `application.conf`.
 public final class PeerInstrument extends RemoteInstrument {
 
   /// Marks the metadata of this instrument in a message.
@@ -21,7 +23,19 @@ public final class PeerInstrument extends RemoteInstrument {
   private final PeerTraffic traffic;
   private final PeerContacts contacts;
 
+  /// The bits of this member's capabilities.
+  private final long capabilities;
+
+  /// The bits in the greeting that is being received. Remoting reads the metadata of a message, if
+  /// it has any, right before it reports the message, with the same instance.
+  private long announced;
+
   public PeerInstrument(ExtendedActorSystem system) {
+    var own = Capability.all();
+    if (system.settings().config().getStringList(PeerPortSettings.BULK_PATHS).isEmpty()) {
+      own.remove(Capability.BULK_CONNECTION);
+    }
+    this.capabilities = Capability.toBits(own);
     this.inboundFilter = InboundFilter.of(system);
     this.traffic = PeerTraffic.of(system);
     this.contacts = PeerContacts.of(system);
@@ -35,7 +49,9 @@ public final class PeerInstrument extends RemoteInstrument {
   @Override
   public void remoteWriteMetadata(
       ActorRef recipient, Object message, ActorRef sender, ByteBuffer buffer) {
-    if (message instanceof PeerMessage sent) {
+    if (message instanceof PeerMessage(_, _, Handshake.Hello _)) {
+      buffer.putLong(capabilities);
+    } else if (message instanceof PeerMessage sent) {
       traffic.roundTrips().write(recipient.path().address(), sent.body(), buffer);
     }
   }
@@ -44,7 +60,11 @@ public final class PeerInstrument extends RemoteInstrument {
   public void remoteReadMetadata(
       ActorRef recipient, Object message, ActorRef sender, ByteBuffer buffer) {
     if (message instanceof PeerMessage received && isOfPeer(received)) {
-      traffic.roundTrips().read(received.body(), buffer);
+      if (received.body() instanceof Handshake.Hello) {
+        announced = buffer.getLong();
+      } else {
+        traffic.roundTrips().read(received.body(), buffer);
+      }
     }
   }
 
@@ -65,6 +85,10 @@ public final class PeerInstrument extends RemoteInstrument {
     }
     MemberId from = received.body().from();
     contacts.heard(from);
+    if (received.body() instanceof Handshake.Hello && inboundFilter != null) {
+      inboundFilter.cluster().announced(from, Capability.ofBits(announced));
+      announced = 0;
+    }
     if (received.body() instanceof Raft.Rpc rpc) {
       traffic.received(from, size);
       if (rpc instanceof Raft.HeartbeatReply) {

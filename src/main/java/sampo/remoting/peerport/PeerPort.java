@@ -9,7 +9,9 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -21,11 +23,13 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.SupervisorStrategy;
 import org.apache.pekko.io.Dns;
 import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.dns.AAAARecord;
+import org.apache.pekko.io.dns.ARecord;
 import org.apache.pekko.io.dns.DnsProtocol;
 import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 import sampo.remoting.peerport.PeerConnection.Ready;
-import sampo.threads.Threads;
+import sampo.util.threads.Threads;
 
 /// Gives Pekko remoting its connections, in the place of Pekko's manager of TCP. It understands
 /// those messages of `org.apache.pekko.io.Tcp` that remoting sends.
@@ -35,14 +39,16 @@ import sampo.threads.Threads;
 ///
 /// 1. `Bind` opens the peer port. Each connection to it waits until TLS has identified the other
 ///    side, and until remoting asks for the next one (`ResumeAccepting`).
-/// 2. `Connect` resolves the host and opens a connection to it.
+/// 2. `Connect` resolves the host, each time, and opens a connection to one of its addresses.
 /// 3. Each connection gets a [PeerConnection], which introduces itself to remoting.
 final class PeerPort extends AbstractActor {
 
   /// The path of Pekko's manager of TCP connections.
   private static final String PATH = "/system/IO-TCP";
 
-  private static final Duration DNS_TIMEOUT = Duration.ofSeconds(2);
+  /// The resolver has timeouts of its own, such as 5 s before it asks the next server. This one is
+  /// longer, so that a late response still counts.
+  private static final Duration DNS_TIMEOUT = Duration.ofSeconds(30);
 
   private record Listening(Channel port, ActorRef server) {}
 
@@ -68,8 +74,15 @@ final class PeerPort extends AbstractActor {
     ownsThread = shared == null;
     sockets = shared != null ? shared : new EventLoopDispatcher(Threads.named("peer-sockets"));
     var tls = settings.setup().get(PeerTls.class).orElse(null);
+    var filter = InboundFilter.of(getContext().getSystem());
     channels =
-        new PeerChannels(sockets.loop(), tls, new InboundLimits(settings.config()), refusals);
+        new PeerChannels(
+            sockets,
+            PeerPortSettings.silenceTimeout(settings.config()),
+            tls,
+            address -> filter != null && filter.takesBulk(address),
+            new InboundLimits(settings.config()),
+            refusals);
   }
 
   /// The actor that is started at a path: this one for the manager of TCP, otherwise `pekko`.
@@ -140,26 +153,36 @@ final class PeerPort extends AbstractActor {
   private void onConnect(Tcp.Connect connect, ActorRef stream) {
     var opened =
         resolve(connect.remoteAddress().getHostString())
-            .thenComposeAsync(address -> channels.connect(connect, address), sockets);
+            .thenComposeAsync(addresses -> channels.connect(connect, addresses), sockets);
     await(connect, opened, connection -> new Opened(connection, stream));
   }
 
-  private CompletionStage<InetAddress> resolve(String host) {
+  private CompletionStage<List<InetAddress>> resolve(String host) {
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     if (literal != null) {
-      return CompletableFuture.completedFuture(literal);
+      return CompletableFuture.completedFuture(List.of(literal));
     }
     ActorRef dns = Dns.get(getContext().getSystem()).manager();
     return Patterns.ask(dns, DnsProtocol.resolve(host), DNS_TIMEOUT)
-        .thenApply(answer -> addressIn((DnsProtocol.Resolved) answer));
+        .thenApply(answer -> addressesIn((DnsProtocol.Resolved) answer));
   }
 
-  private static InetAddress addressIn(DnsProtocol.Resolved answer) {
+  /// All addresses, with the one first that the JVM prefers.
+  private static List<InetAddress> addressesIn(DnsProtocol.Resolved answer) {
+    var addresses = new ArrayList<InetAddress>();
     try {
-      return answer.address();
+      addresses.add(answer.address());
     } catch (UnknownHostException unknown) {
       throw new CompletionException(unknown);
     }
+    for (var record : answer.getRecords()) {
+      if (record instanceof ARecord four) {
+        addresses.add(four.ip());
+      } else if (record instanceof AAAARecord six) {
+        addresses.add(six.ip());
+      }
+    }
+    return addresses.stream().distinct().toList();
   }
 
   /// Sends the result of a command to this actor, or its failure to the sender of the command.

@@ -4,7 +4,6 @@ import actors.peers.PeerAddresses;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
@@ -13,18 +12,17 @@ import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.setup.Setup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.raft.MemberId;
-import sampo.text.HostNames;
+import sampo.tls.HandshakeFailure;
 import sampo.tls.LiveTls;
+import sampo.util.text.HostNames;
 
 /// TLS for the connections of a [PeerPort], which has it if this is in the setup of its actor
 /// system. The bytes are those of Pekko's transport `tls-tcp`. The names of certificates and their
@@ -84,17 +82,7 @@ public final class PeerTls extends Setup {
 
   /// Whether an application listens at the address of a member. It must not get its messages.
   public boolean isImpostor(String host, int port, SSLSession session) {
-    return LiveTls.isApplication(session) && membersAt(host, port).findAny().isPresent();
-  }
-
-  private Stream<MemberId> membersAt(String host, int port) {
-    return cluster.members().entrySet().stream()
-        .filter(
-            member -> {
-              var address = AddressFromURIString.parse(member.getValue());
-              return address.host().contains(host) && address.port().contains(port);
-            })
-        .map(Map.Entry::getKey);
+    return LiveTls.isApplication(session) && cluster.at(host, port).findAny().isPresent();
   }
 
   /// The handler that follows [#client], and notes if either side rejects the other. With TLS 1.3
@@ -104,7 +92,8 @@ public final class PeerTls extends Setup {
       @Override
       public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         if (failure.getCause() instanceof SSLException) {
-          membersAt(peer.getHostString(), peer.getPort())
+          cluster
+              .at(peer.getHostString(), peer.getPort())
               .forEach(member -> failures.put(member, System.nanoTime()));
         }
         context.fireExceptionCaught(failure);
@@ -115,7 +104,7 @@ public final class PeerTls extends Setup {
   /// Notes that no process accepts connections at an address.
   void isDown(InetSocketAddress peer) {
     if (!failures.isEmpty()) {
-      membersAt(peer.getHostString(), peer.getPort()).forEach(failures::remove);
+      cluster.at(peer.getHostString(), peer.getPort()).forEach(failures::remove);
     }
   }
 
@@ -155,10 +144,10 @@ public final class PeerTls extends Setup {
     if (refused.getCause() instanceof CertificateException) {
       return "client certificate authentication failed: " + message;
     }
-    if (refused instanceof NotSslRecordException || message.contains("plaintext connection")) {
+    if (HandshakeFailure.of(refused) == HandshakeFailure.PLAINTEXT) {
       return "it does not use TLS. " + SAME_SETTINGS;
     }
-    return message.contains("Received fatal alert")
+    return HandshakeFailure.isAlert(refused)
         ? "remote error: tls: bad certificate: the other side refuses the secret or certificate of"
             + " this member (%s). %s".formatted(message, SAME_SETTINGS)
         : message;

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
-import sampo.metrics.Metrics;
+import sampo.monitoring.metrics.Metrics;
 import sampo.raft.MemberId;
 
 /// The metrics about the messages of Raft between this member and its peers: sizes, round trips and

@@ -12,8 +12,8 @@ import org.apache.pekko.actor.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.metrics.Metrics;
-import sampo.metrics.RateLimit;
+import sampo.monitoring.metrics.Metrics;
+import sampo.monitoring.metrics.RateLimit;
 
 /// Counts what the [InboundFilter] has refused, and logs one line for each kind every ten seconds
 /// at most. So no process can fill the log of a member. Thread-safe.

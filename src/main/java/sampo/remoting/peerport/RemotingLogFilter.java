@@ -8,7 +8,7 @@ import org.apache.pekko.event.EventStream;
 import org.apache.pekko.event.LogMarker;
 import org.apache.pekko.event.slf4j.Slf4jLoggingFilter;
 import org.jspecify.annotations.Nullable;
-import sampo.metrics.RateLimit;
+import sampo.monitoring.metrics.RateLimit;
 
 /// Limits the warnings and errors that other processes can cause in Pekko to one line of each class
 /// every ten seconds.

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.Address;
 import org.jspecify.annotations.Nullable;
-import sampo.metrics.Metrics;
+import sampo.monitoring.metrics.Metrics;
 import sampo.raft.MemberId;
 
 /// Measures the time from each heartbeat to its answer. This is a good measure of the network,

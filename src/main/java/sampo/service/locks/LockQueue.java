@@ -17,7 +17,7 @@ import sampo.service.Kv;
 import sampo.service.Leases;
 import sampo.service.Watches;
 import sampo.service.request.Caller;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// The queue of a lock or an election. [LockRecipe] has its keys, so clients that follow the same
 /// recipe themselves share it with clients of this service.

@@ -14,7 +14,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.service.request.Caller;
-import sampo.threads.Failures;
+import sampo.util.threads.Failures;
 
 /// Steps 2 to 4 of [LockQueue] for one call of Lock or Campaign.
 ///

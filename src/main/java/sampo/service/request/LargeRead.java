@@ -10,10 +10,10 @@ import sampo.etcd.EtcdException;
 import sampo.fairness.Flow;
 import sampo.fairness.Priority;
 import sampo.memory.MemoryBudget;
-import sampo.protocol.LimitExceeded;
 import sampo.raft.proposal.Delayed;
 import sampo.state.mvcc.read.Effort;
 import sampo.state.mvcc.read.StoreRead;
+import sampo.util.LimitExceeded;
 
 /// A read that is too large for the thread of a connection. It runs in slices on the threads for
 /// bulk reads, and no thread waits for it.

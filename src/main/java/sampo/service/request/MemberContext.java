@@ -3,8 +3,9 @@ package sampo.service.request;
 import actors.RaftStatus;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import sampo.insight.Insight;
 import sampo.memory.ClientMemory;
+import sampo.monitoring.insight.Insight;
+import sampo.raft.impairment.WithdrawalStatus;
 import sampo.state.mvcc.View;
 
 /// The member as its services see it.
@@ -18,6 +19,8 @@ import sampo.state.mvcc.View;
 /// @param permissions determines what clients are allowed to do
 /// @param memory the memory of clients
 /// @param insight observes the requests of clients
+/// @param withdrawal whether the member sends its clients to other members
+/// @param servesAsLearner whether it serves all requests while it is a learner
 public record MemberContext(
     long clusterId,
     long memberId,
@@ -27,51 +30,9 @@ public record MemberContext(
     RequestLimits limits,
     Permissions permissions,
     ClientMemory memory,
-    Insight insight) {
-
-  /// Creates the context of a member that observes no requests.
-  public MemberContext(
-      long clusterId,
-      long memberId,
-      Supplier<RaftStatus> status,
-      Supplier<View> views,
-      BulkReads bulkReads,
-      RequestLimits limits,
-      Permissions permissions,
-      ClientMemory memory) {
-    this(clusterId, memberId, status, views, bulkReads, limits, permissions, memory, Insight.off());
-  }
-
-  /// Creates the context of a member without auth.
-  public MemberContext(
-      long clusterId,
-      long memberId,
-      Supplier<RaftStatus> status,
-      Supplier<View> views,
-      BulkReads bulkReads,
-      RequestLimits limits) {
-    this(clusterId, memberId, status, views, bulkReads, limits, Permissions.open());
-  }
-
-  /// Creates the context of a member with enough memory for its clients.
-  public MemberContext(
-      long clusterId,
-      long memberId,
-      Supplier<RaftStatus> status,
-      Supplier<View> views,
-      BulkReads bulkReads,
-      RequestLimits limits,
-      Permissions permissions) {
-    this(
-        clusterId,
-        memberId,
-        status,
-        views,
-        bulkReads,
-        limits,
-        permissions,
-        ClientMemory.unlimited());
-  }
+    Insight insight,
+    WithdrawalStatus withdrawal,
+    boolean servesAsLearner) {
 
   /// Whether this member knows a leader.
   public boolean hasLeader() {
@@ -94,6 +55,11 @@ public record MemberContext(
   public boolean isLearner() {
     var now = status.get();
     return !now.voters().isEmpty() && !now.voters().contains(now.self());
+  }
+
+  /// Whether this member rejects most requests, because it is a learner or no member.
+  public boolean rejectsAsLearner() {
+    return isLearner() && (!servesAsLearner || isOutside());
   }
 
   /// The executor for a caller's requests of one task, which wait in the caller's share of the

@@ -3,6 +3,7 @@ package sampo.service.request;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
@@ -43,6 +44,7 @@ public final class Pump<R> {
   /// The memory that must have room for a batch; null if the number of such streams is limited.
   private final @Nullable MemoryBudget memory;
 
+  private final ToLongFunction<R> size;
   private final Runnable retry = this::retry;
   private @Nullable Source<R> source;
   private boolean working;
@@ -65,7 +67,9 @@ public final class Pump<R> {
       Executor clientThread,
       Executor admission,
       Executor worker,
-      @Nullable MemoryBudget memory) {
+      @Nullable MemoryBudget memory,
+      ToLongFunction<R> size) {
+    this.size = size;
     this.client = client;
     this.clientThread = clientThread;
     this.admission = admission;
@@ -74,13 +78,27 @@ public final class Pump<R> {
     this.worksAhead = memory == null;
   }
 
-  /// A stream of a new request.
+  /// A stream of a new request that gets a batch only while the memory of clients has room.
   ///
-  /// @param worksAhead whether to get the next batch while the connection sends the last one.
-  ///   Nobody counts that memory, so the number of such streams must have a small limit. The others
-  ///   get a batch only while the memory of clients has room.
-  public static <R> Pump<R> of(
-      ResponseStream<R> client, Caller caller, MemberContext member, boolean worksAhead) {
+  /// @param size the bytes of a response
+  public static <R> Pump<R> counted(
+      ResponseStream<R> client, Caller caller, MemberContext member, ToLongFunction<R> size) {
+    return of(client, caller, member, member.memory().calls(), size);
+  }
+
+  /// A stream of a new request that gets the next batch while the connection sends the last one.
+  /// Nobody counts that memory, so the number of such streams must have a small limit.
+  public static <R> Pump<R> workingAhead(
+      ResponseStream<R> client, Caller caller, MemberContext member) {
+    return of(client, caller, member, null, _ -> 0);
+  }
+
+  private static <R> Pump<R> of(
+      ResponseStream<R> client,
+      Caller caller,
+      MemberContext member,
+      @Nullable MemoryBudget memory,
+      ToLongFunction<R> size) {
     var flow = caller.flow(member.permissions());
     var threads = member.bulkReads();
     return new Pump<>(
@@ -88,13 +106,14 @@ public final class Pump<R> {
         caller.thread(),
         threads.requests(flow),
         task -> threads.execute(task, flow, Priority.BULK),
-        worksAhead ? null : member.memory().calls());
+        memory,
+        size);
   }
 
   /// The chunks of a response that has been admitted, and has the memory for two of them.
   public static <R> Pump<R> ofResponse(
       ResponseStream<R> client, Executor clientThread, Executor reader) {
-    return new Pump<>(client, clientThread, reader, reader, null);
+    return new Pump<>(client, clientThread, reader, reader, null, _ -> 0);
   }
 
   /// Starts the stream; fails it with TOO_MANY_REQUESTS if too many requests wait for a thread.
@@ -163,8 +182,7 @@ public final class Pump<R> {
       return;
     }
     try {
-      var made = from.next();
-      clientThread.execute(() -> deliver(made));
+      handOver(from.next());
     } catch (RuntimeException | Error broken) {
       clientThread.execute(
           () -> {
@@ -173,6 +191,22 @@ public final class Pump<R> {
             close();
           });
     }
+  }
+
+  /// The connection counts a batch once it has it. Until then it is counted here, or the batches of
+  /// many streams would pile up in front of a busy event loop.
+  private void handOver(List<R> made) {
+    if (memory == null) {
+      clientThread.execute(() -> deliver(made));
+      return;
+    }
+    long bytes = made.stream().mapToLong(size).sum();
+    var _ = memory.take(bytes);
+    clientThread.execute(
+        () -> {
+          memory.giveBack(bytes);
+          deliver(made);
+        });
   }
 
   private void deliver(@Nullable List<R> made) {

@@ -45,11 +45,7 @@ public final class Quota implements RaftRequests.SpaceCheck {
   /// @param lowWater the bytes of live data below which an alarm is removed
   /// @param alarmHold the time for which there must be room before an alarm is removed. Scripts for
   ///   etcd compact, defragment and disarm, and fail if there is no alarm to disarm.
-  public record Bounds(long bytes, long lowWater, Duration alarmHold) {
-
-    /// No limit.
-    public static final Bounds NONE = new Bounds(-1, Long.MAX_VALUE, Duration.ZERO);
-  }
+  public record Bounds(long bytes, long lowWater, Duration alarmHold) {}
 
   /// The memory of the index of keys and revisions.
   ///
@@ -57,14 +53,6 @@ public final class Quota implements RaftRequests.SpaceCheck {
   /// @param limit the most bytes
   /// @param canApply whether the heap has room for the deletions of a request ([DeletionCost])
   public record IndexMemory(LongSupplier used, long limit, Predicate<ProposalOrBuilder> canApply) {
-
-    /// An index that always has room for deletions.
-    public IndexMemory(LongSupplier used, long limit) {
-      this(used, limit, _ -> true);
-    }
-
-    /// No limit.
-    public static final IndexMemory UNLIMITED = new IndexMemory(() -> 0, Long.MAX_VALUE);
 
     /// The part of the limit below which an alarm is removed.
     private static final double LOW_WATER = 0.9;

@@ -3,7 +3,7 @@ package sampo.service.request;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import sampo.threads.Worker;
+import sampo.util.threads.Worker;
 
 /// Fails requests that have timed out. One thread checks all requests several times a second, so
 /// that no request needs a timer of its own. Other tasks that must run equally often run with it,

@@ -15,7 +15,7 @@
 /// - Threads and flow control of large responses: [sampo.service.request.BulkReads],
 ///   [sampo.service.request.Pump].
 /// - Timeouts: [sampo.service.request.RequestTimeouts], [sampo.service.request.LeaderHistory].
-/// - Headers and errors: [sampo.service.request.Headers], [sampo.protocol.LimitExceeded].
+/// - Headers and errors: [sampo.service.request.Headers], [sampo.util.LimitExceeded].
 @NullMarked
 package sampo.service.request;
 

@@ -1,6 +1,7 @@
 package sampo.state.apply;
 
 import com.google.protobuf.Message;
+import sampo.backup.history.ClockReading;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantResponse;
@@ -67,7 +68,10 @@ public final class StateMachine {
     } finally {
       // A proposal whose response is lost has taken effect too.
       if (proposal.getAppendTime() > 0) {
-        batch.recordTime(before, proposal.getAppendTime(), proposal.getUser());
+        var appended =
+            new ClockReading(
+                proposal.getAppendTime(), proposal.getAppendClock(), proposal.getAppendStepped());
+        batch.recordTime(before, appended, proposal.getUser());
       }
     }
   }

@@ -11,6 +11,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -27,7 +28,7 @@ import sampo.fairness.Backlog;
 import sampo.fairness.FairQueue;
 import sampo.fairness.Flow;
 import sampo.fairness.Priority;
-import sampo.threads.Threads;
+import sampo.util.threads.Threads;
 
 /// Hashes and checks passwords with bcrypt. Since bcrypt is slow by design, this happens on
 /// separate threads, which the clients share equally.
@@ -151,7 +152,8 @@ public final class Passwords implements AutoCloseable {
   }
 
   private ByteString unknownUserHash() {
-    return ByteString.copyFromUtf8("$2a$%02d".formatted(limits.cost()) + UNKNOWN_USER_HASH);
+    return ByteString.copyFromUtf8(
+        String.format(Locale.ROOT, "$2a$%02d", limits.cost()) + UNKNOWN_USER_HASH);
   }
 
   private byte[] mac(byte[] password) {

@@ -22,7 +22,7 @@ import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import sampo.text.TextDecoder;
+import sampo.util.text.TextDecoder;
 
 /// Reads keys from PEM files, in the formats that openssl and etcd's documentation use.
 final class PemKeys {

@@ -1,6 +1,6 @@
 package sampo.state.lease;
 
-import sampo.protocol.Coded;
+import sampo.util.Coded;
 
 /// A request to the leader that concerns one lease.
 ///

@@ -105,7 +105,7 @@ public final class BackupSource implements AutoCloseable {
     rows.visit(payload);
     if (payload.isEmpty()) {
       if (then == Part.TABLES) {
-        rows.seek(RowKey.FIRST_TIME);
+        rows.seek(RowKey.LINEAGE);
       }
       part = then;
       return next();
@@ -151,7 +151,9 @@ public final class BackupSource implements AutoCloseable {
       boolean wanted =
           part == Part.REVISIONS
               ? RowKey.isRevision(row)
-              : RowKey.isTime(row) || row[0] == RowKey.FIRST_TABLE[0];
+              : Arrays.equals(row, RowKey.LINEAGE)
+                  || RowKey.isTime(row)
+                  || row[0] == RowKey.FIRST_TABLE[0];
       if (!wanted) {
         return false;
       }

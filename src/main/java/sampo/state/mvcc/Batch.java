@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import sampo.backup.history.ClockReading;
+import sampo.backup.history.OpenMark;
 import sampo.etcd.EtcdError;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.CompactionRequest;
@@ -21,7 +23,8 @@ import sampo.etcd.etcdserverpb.ResponseOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.KeyValue;
-import sampo.history.OpenMark;
+import sampo.raft.Lineage;
+import sampo.raft.proposal.wire.Proposal;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
@@ -50,6 +53,7 @@ public final class Batch {
   private final List<StoreTail.TableChange> forTail = new ArrayList<>();
   private boolean synced;
   private OpenMark time;
+  private Lineage lineage;
   private final List<Runnable> undo = new ArrayList<>();
   private boolean responding = true;
   private LateReads.@Nullable Allowance allowance;
@@ -63,6 +67,7 @@ public final class Batch {
     this.leases = leases;
     this.writer = new Writer(base, leases);
     this.time = store.times().newest();
+    this.lineage = store.lineage();
   }
 
   /// Sets whether a client of this member waits for the responses to the next proposals. If not,
@@ -259,13 +264,13 @@ public final class Batch {
   /// Records the time and the user of the last proposal in [RevisionTimes].
   ///
   /// @param before the revision before that proposal
-  /// @param millis the time at which the leader appended it, since the epoch
-  public void recordTime(long before, long millis, String user) {
+  /// @param appended the time at which the leader appended it
+  public void recordTime(long before, ClockReading appended, String user) {
     for (int i = forTail.size() - 1; i >= 0 && forTail.get(i).millis() == 0; i--) {
-      forTail.set(i, forTail.get(i).at(0, millis));
+      forTail.set(i, forTail.get(i).at(0, appended.millis()));
     }
     OpenMark previous = time;
-    OpenMark next = previous.next(before, revision(), millis, user, deletionsAfter(before));
+    OpenMark next = previous.next(before, revision(), appended, user, deletionsAfter(before));
     if (next.number() != previous.number()) {
       if (!previous.equals(store.times().newest())) {
         tableChanges.add(sink -> RevisionTimes.write(previous, sink));
@@ -273,6 +278,11 @@ public final class Batch {
       tableChanges.add(sink -> RevisionTimes.trim(next.number(), sink));
     }
     time = next;
+  }
+
+  /// Adds an entry to the [Lineage], before its proposal is applied.
+  public void recordEntry(long index, long term, Proposal proposal) {
+    lineage = lineage.after(index, term, proposal, revision());
   }
 
   private int deletionsAfter(long revision) {
@@ -303,6 +313,10 @@ public final class Batch {
     long compactRevision = writer.compactRevision();
     StoreHead head = new StoreHead(revision(), compactRevision, appliedIndex, appliedTerm);
     CommittedState next = new CommittedState(store, writer.index(), head);
+    if (!lineage.equals(store.lineage())) {
+      tableChanges.add(sink -> sink.put(RowKey.LINEAGE, lineage.toBytes().toByteArray()));
+      store.publish(lineage);
+    }
     store.commit(base, next, this::write, time, synced);
     store.tail().committed(head, forTail);
     store.events().append(writer.changes());

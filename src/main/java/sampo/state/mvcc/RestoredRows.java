@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import sampo.raft.Lineage;
 import sampo.storage.Backend;
 
 /// Writes the rows of a backup into an empty backend, in writes of bounded size that are not
@@ -39,6 +40,13 @@ public final class RestoredRows {
   /// Adds a row of a table.
   public void row(String table, ByteString key, ByteString value) {
     row(RowKey.inTable(table, key), value.toByteArray());
+  }
+
+  /// Sets the lineage with which the new store begins.
+  public void lineage(Lineage lineage) {
+    if (!lineage.equals(Lineage.NONE)) {
+      row(RowKey.LINEAGE, lineage.toBytes().toByteArray());
+    }
   }
 
   /// Adds a row of any kind.

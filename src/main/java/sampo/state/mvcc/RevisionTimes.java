@@ -1,18 +1,19 @@
 package sampo.state.mvcc;
 
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import sampo.history.HistoryException;
-import sampo.history.Moment;
-import sampo.history.OpenMark;
-import sampo.history.TimeMark;
-import sampo.history.Timeline;
+import sampo.backup.history.ClockReading;
+import sampo.backup.history.HistoryException;
+import sampo.backup.history.Moment;
+import sampo.backup.history.OpenMark;
+import sampo.backup.history.TimeMark;
+import sampo.backup.history.Timeline;
+import sampo.backup.history.WallClock;
 import sampo.storage.Backend;
 
 /// The times at which revisions were written: the newest [TimeMark]s, each in a row. They are
@@ -20,8 +21,8 @@ import sampo.storage.Backend;
 /// members of older releases do not have them. The public methods are thread-safe.
 ///
 /// The key of a row is [RowKey#FIRST_TIME] and the inverted number of the mark, so the newest row
-/// comes first. The value is the number of the first mark since the clock last stepped back (8
-/// bytes), and the mark.
+/// comes first. The value is the number of the first mark since the clock last stepped (8 bytes),
+/// and the mark.
 public final class RevisionTimes {
 
   /// The number of marks that are kept: 6 days of writes in every second, in about 20 MB.
@@ -33,6 +34,9 @@ public final class RevisionTimes {
   private final Backend backend;
   private final LongSupplier revision;
   private volatile OpenMark newest = OpenMark.NONE;
+
+  /// The steps that this member's clock had made when the newest mark was published.
+  private volatile long steppedAtNewest = WallClock.SYSTEM.read().stepped();
 
   /// @param revision the published revision of the store
   RevisionTimes(Backend backend, LongSupplier revision) {
@@ -72,6 +76,9 @@ public final class RevisionTimes {
 
   /// To be called after the mark is written, and before its revisions are published.
   void publish(OpenMark written) {
+    if (!written.equals(newest)) {
+      steppedAtNewest = WallClock.SYSTEM.read().stepped();
+    }
     newest = written;
   }
 
@@ -106,12 +113,15 @@ public final class RevisionTimes {
         TimeMark.of(Arrays.copyOfRange(value, Long.BYTES, value.length)));
   }
 
-  /// The revision at a moment; see [Timeline#revisionAt].
-  public long revisionAt(Moment moment, Instant now) {
+  /// The revision at a moment; see [Timeline#find].
+  ///
+  /// @param now a reading of [WallClock#SYSTEM]
+  public Timeline.Found find(Moment moment, ClockReading now) {
     // The revision is read first, so the marks are at least as new.
     long current = revision.getAsLong();
     var marks = new Marks();
-    return new Timeline(marks, marks.steps(), current).revisionAt(moment, now);
+    return new Timeline(marks, marks.steps(), current)
+        .find(moment, now, now.stepped() - steppedAtNewest);
   }
 
   /// The mark that contains a revision; null if its time is not recorded.

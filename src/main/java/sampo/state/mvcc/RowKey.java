@@ -14,6 +14,7 @@ import sampo.state.mvcc.index.KeyRevision;
 /// - `s`: the [StoreHead] of the last batch. `sd`: the one of the last synced batch. `si`: the one
 ///   that the store had when it was received from another member. These rows belong to one member
 ///   and are in no backup.
+/// - `sl`: the [sampo.raft.Lineage].
 /// - `sm` number: a row of [RevisionTimes].
 /// - `t` table 0 key: a row of a table beside the keys.
 ///
@@ -30,6 +31,10 @@ public final class RowKey {
   /// The row of the [StoreHead] that was received from another member. It exists only in stores
   /// that [BackupStream] has installed.
   static final byte[] INSTALLED = {'s', 'i'};
+
+  /// The row of the lineage. It sorts before the times: from there on, an older release that sends
+  /// its store stops at the first row that it does not know.
+  static final byte[] LINEAGE = {'s', 'l'};
 
   /// The prefix of the rows of revisions.
   static final byte[] FIRST_REVISION = {'k'};

@@ -1,12 +1,14 @@
 package sampo.state.mvcc;
 
 import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import sampo.history.OpenMark;
+import sampo.backup.history.OpenMark;
+import sampo.raft.Lineage;
 import sampo.state.mvcc.index.IndexEdit;
 import sampo.state.mvcc.read.RowPins;
 import sampo.storage.Backend;
@@ -36,6 +38,7 @@ public final class Store implements AutoCloseable {
   private StoreHead durable;
 
   private volatile View view;
+  private volatile Lineage lineage;
 
   private final AtomicLong removedRevisions = new AtomicLong();
   private final AtomicLong removedBytes = new AtomicLong();
@@ -54,6 +57,7 @@ public final class Store implements AutoCloseable {
     this.view = new View(this, new CommittedState(this, recovery.index(), recovery.head()));
     this.events = new EventLog(limits.eventLogBytes(), view.revision());
     this.tail = new StoreTail(backend, recovery.head());
+    this.lineage = readLineage();
     this.times = new RevisionTimes(backend, () -> view.revision());
   }
 
@@ -170,6 +174,27 @@ public final class Store implements AutoCloseable {
   /// The times at which revisions were written.
   public RevisionTimes times() {
     return times;
+  }
+
+  /// The identity of the data. It is at least as new as any state that was read before.
+  /// Thread-safe.
+  public Lineage lineage() {
+    return lineage;
+  }
+
+  /// To be called before the batch is written. Its entries are committed, so they are the store's
+  /// lineage even if the write fails.
+  void publish(Lineage next) {
+    lineage = next;
+  }
+
+  private Lineage readLineage() {
+    byte[] row = backend.get(RowKey.LINEAGE);
+    try {
+      return row == null ? Lineage.NONE : Lineage.of(ByteString.copyFrom(row));
+    } catch (IOException unreadable) {
+      throw damaged("the row of the lineage is unreadable");
+    }
   }
 
   /// The changes for the archive.

@@ -19,6 +19,7 @@ import sampo.etcd.etcdserverpb.ResponseOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.raft.Lineage;
 import sampo.state.mvcc.index.KeyHistory;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.state.mvcc.read.RangeSelection;
@@ -76,6 +77,16 @@ public final class View {
   /// The times at which revisions were written, also those after this view.
   public RevisionTimes times() {
     return store.times();
+  }
+
+  /// The number of keys that exist.
+  public long keys() {
+    return state.index().count(null, null, revision());
+  }
+
+  /// As [Store#lineage].
+  public Lineage lineage() {
+    return store.lineage();
   }
 
   /// The part of [#indexBytes] that objects take now, without the reserve for deletions.

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
+import sampo.tools.client.Channels;
 
 /// The connections of a load, distributed over its endpoints in turn, with a [Tally] for each.
 /// Listeners run on the event loop of their connection.
@@ -45,14 +46,12 @@ final class Connections {
   }
 
   private ManagedChannel channel(NettyChannelBuilder dialed, Class<? extends Channel> type) {
-    return dialed
-        .disableRetry()
-        .directExecutor()
-        .eventLoopGroup(loops)
-        .channelType(type)
-        .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
-        .maxInboundMessageSize(Integer.MAX_VALUE)
-        .build();
+    return Channels.open(
+        dialed
+            .directExecutor()
+            .eventLoopGroup(loops)
+            .channelType(type)
+            .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES));
   }
 
   io.grpc.Channel channel(int connection) {

@@ -52,7 +52,7 @@ public record Report(
   public String text() {
     String failed =
         failures.entrySet().stream()
-            .map(e -> "%n  %,d x %s".formatted(e.getValue(), e.getKey()))
+            .map(e -> String.format(Locale.ROOT, "%n  %,d x %s", e.getValue(), e.getKey()))
             .collect(Collectors.joining());
     return String.format(
         Locale.ROOT,

@@ -1,22 +1,17 @@
 package sampo.tools.copy;
 
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchGrpc;
-import sampo.etcd.etcdserverpb.WatchProgressRequest;
-import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
+import sampo.tools.client.WatchFeed;
 
 /// The changes of all keys of a cluster, each once and in order. The watch moves to another member
 /// if its stream fails or stalls.
@@ -30,81 +25,45 @@ final class ChangeFeed implements AutoCloseable {
 
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
-  private static final WatchRequest PROGRESS =
-      WatchRequest.newBuilder()
-          .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-          .build();
-
-  /// An item of a stream: a response, or at last the status with which it closes.
-  private sealed interface Item {
-    record Response(WatchResponse response) implements Item {}
-
-    record Closed(Status status) implements Item {}
-  }
-
-  private record Watch(
-      int member, ClientCall<WatchRequest, WatchResponse> call, BlockingQueue<Item> items) {}
-
   private final ClusterClient cluster;
-  private final boolean withPrevious;
-  private long revision;
-  private Watch watch;
+  private final WatchFeed watch;
+  private int member;
+
+  /// The retries since the last complete revision; null if there are none.
   private @Nullable Retry retry;
 
-  /// The events of the revision after [#revision] that were delivered, and that the current watch
-  /// has received. They differ if a stream has failed between two fragments.
-  private long delivered;
-
-  private long received;
+  /// Whether the last response had events or has completed a revision.
+  private boolean hasAdvanced;
 
   /// @param revision the changes after it are wanted
   /// @param withPrevious whether events have the previous key-value
   ChangeFeed(ClusterClient cluster, long revision, boolean withPrevious) {
     this.cluster = cluster;
-    this.revision = revision;
-    this.withPrevious = withPrevious;
-    this.watch = open();
+    this.watch =
+        new WatchFeed(
+            WatchCreateRequest.newBuilder()
+                .setKey(KeyRange.ZERO_BYTE)
+                .setRangeEnd(KeyRange.ZERO_BYTE)
+                .setStartRevision(revision + 1)
+                .setPrevKv(withPrevious)
+                .setFragment(true)
+                .build());
+    open();
   }
 
-  private Watch open() {
-    int member = cluster.member();
-    var call = cluster.newStream(member, WatchGrpc.getWatchMethod());
-    BlockingQueue<Item> items = new LinkedBlockingQueue<>();
-    call.start(
-        new ClientCall.Listener<>() {
-          @Override
-          public void onMessage(WatchResponse message) {
-            items.add(new Item.Response(message));
-          }
-
-          @Override
-          public void onClose(Status status, Metadata trailers) {
-            items.add(new Item.Closed(status));
-          }
-        },
-        new Metadata());
-    call.request(MAX_BUFFERED);
-    call.sendMessage(
-        WatchRequest.newBuilder()
-            .setCreateRequest(
-                WatchCreateRequest.newBuilder()
-                    .setKey(KeyRange.ZERO_BYTE)
-                    .setRangeEnd(KeyRange.ZERO_BYTE)
-                    .setStartRevision(revision + 1)
-                    .setPrevKv(withPrevious)
-                    .setFragment(true))
-            .build());
-    return new Watch(member, call, items);
+  private void open() {
+    member = cluster.member();
+    watch.resumeOn(cluster.newStream(member, WatchGrpc.getWatchMethod()), MAX_BUFFERED);
   }
 
   /// All changes up to this revision have been delivered.
   long revision() {
-    return revision;
+    return watch.revision();
   }
 
   /// Whether no response is buffered.
   boolean isEmpty() {
-    return watch.items().isEmpty();
+    return watch.isEmpty();
   }
 
   /// Delivers the changes up to a revision that the cluster has reached, and possibly those of
@@ -112,21 +71,19 @@ final class ChangeFeed implements AutoCloseable {
   void advanceTo(long wanted, Consumer<Event> consumer) {
     Duration timeout = cluster.timeout();
     Duration stalled = Duration.ZERO;
-    while (revision < wanted || delivered > 0) {
-      long before = revision + received;
-      boolean isSilent = !poll(PROGRESS_INTERVAL, consumer);
-      if (revision + received != before) {
+    while (revision() < wanted || watch.isInsideRevision()) {
+      if (poll(PROGRESS_INTERVAL, consumer)) {
+        stalled = hasAdvanced ? Duration.ZERO : stalled;
+        continue;
+      }
+      stalled = stalled.plus(PROGRESS_INTERVAL);
+      if (stalled.compareTo(timeout) < 0) {
+        watch.askForProgress();
+      } else {
+        reopen(Status.DEADLINE_EXCEEDED.withDescription("no changes after revision " + revision()));
+        // The first response of a long backlog may need more time.
+        timeout = timeout.multipliedBy(2);
         stalled = Duration.ZERO;
-      } else if (isSilent) {
-        stalled = stalled.plus(PROGRESS_INTERVAL);
-        if (stalled.compareTo(timeout) < 0) {
-          watch.call().sendMessage(PROGRESS);
-        } else {
-          reopen(Status.DEADLINE_EXCEEDED.withDescription("no changes after revision " + revision));
-          // The first response of a long backlog may need more time.
-          timeout = timeout.multipliedBy(2);
-          stalled = Duration.ZERO;
-        }
       }
     }
   }
@@ -135,22 +92,25 @@ final class ChangeFeed implements AutoCloseable {
   ///
   /// @return false if nothing has arrived in time
   boolean poll(Duration timeout, Consumer<Event> consumer) {
-    Item item;
+    long before = revision();
+    hasAdvanced = false;
+    WatchResponse response;
     try {
-      item = watch.items().poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      response = watch.poll(timeout);
+    } catch (StatusException closed) {
+      reopen(closed.getStatus());
+      return true;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new CopyFailed("interrupted");
     }
-    switch (item) {
-      case null -> {}
-      case Item.Closed(var status) -> reopen(status);
-      case Item.Response(var response) -> {
-        watch.call().request(1);
-        deliver(response, consumer);
-      }
+    if (response == null) {
+      return false;
     }
-    return item != null;
+    deliver(response, consumer);
+    hasAdvanced = revision() > before || response.getFragment();
+    retry = revision() > before ? null : retry;
+    return true;
   }
 
   private void reopen(Status failure) {
@@ -161,13 +121,12 @@ final class ChangeFeed implements AutoCloseable {
       throw cluster.failure(failure);
     }
     close();
-    cluster.leave(watch.member());
+    cluster.leave(member);
     // This call finds a member that has a leader.
-    if (cluster.revision() == revision) {
+    if (cluster.revision() == revision()) {
       retry = null;
     }
-    received = 0;
-    watch = open();
+    open();
   }
 
   private void deliver(WatchResponse response, Consumer<Event> consumer) {
@@ -176,30 +135,10 @@ final class ChangeFeed implements AutoCloseable {
           ? compacted(cluster)
           : cluster.failure(Status.CANCELLED.withDescription(response.getCancelReason()));
     }
-    if (response.getCreated()) {
-      return;
+    if (WatchFeed.isProgress(response)) {
+      watch.skipTo(response.getHeader().getRevision());
     }
-    long last = response.getHeader().getRevision();
-    for (Event event : response.getEventsList()) {
-      last = event.getKv().getModRevision();
-      complete(last - 1);
-      if (++received > delivered) {
-        delivered++;
-        consumer.accept(event);
-      }
-    }
-    if (!response.getFragment()) {
-      complete(last);
-    }
-  }
-
-  private void complete(long reached) {
-    if (reached > revision) {
-      revision = reached;
-      delivered = 0;
-      received = 0;
-      retry = null;
-    }
+    response.getEventsList().forEach(consumer);
   }
 
   static CopyFailed compacted(ClusterClient cluster) {
@@ -208,6 +147,6 @@ final class ChangeFeed implements AutoCloseable {
 
   @Override
   public void close() {
-    watch.call().cancel("the watch is not needed any more", null);
+    watch.close();
   }
 }

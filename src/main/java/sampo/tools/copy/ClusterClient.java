@@ -2,17 +2,11 @@ package sampo.tools.copy;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,40 +22,30 @@ import sampo.etcd.etcdserverpb.LeaseStatus;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveResponse;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.net.GrpcErrors;
 import sampo.net.RetryPolicy;
+import sampo.tools.client.Connection;
 
 /// A client of the source or the target. A failed call is [retried][Retry] at the next member, so
 /// every request must be idempotent. All calls require a leader: a member that is cut off rejects
 /// them, and closes its streams. Thread-safe.
 final class ClusterClient implements AutoCloseable {
 
-  /// Above the largest request that a member can be set to accept (64 MiB).
-  private static final int MAX_RESPONSE = 68 << 20;
+  /// The limit is above the largest request that a member can be set to accept (64 MiB).
+  private static final CallOptions OPTIONS =
+      Connection.requiringLeader(CallOptions.DEFAULT.withMaxInboundMessageSize(68 << 20));
+
+  /// Long, because each attempt ends with the timeout of its request.
+  private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);
 
   private final String name;
-  private final List<ManagedChannel> channels;
-  private final Duration timeout;
+  private final Connection cluster;
   private final AtomicInteger failovers = new AtomicInteger();
 
   /// @param name "the source" or "the target", for messages
-  ClusterClient(String name, Endpoints endpoints) {
+  ClusterClient(String name, Endpoints at) {
     this.name = name;
-    this.timeout = endpoints.timeout();
-    var requiresLeader = new Metadata();
-    requiresLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-    this.channels =
-        endpoints.members().stream()
-            .map(endpoints.dial())
-            .<ManagedChannel>map(
-                builder ->
-                    builder
-                        .intercept(MetadataUtils.newAttachHeadersInterceptor(requiresLeader))
-                        .maxInboundMessageSize(MAX_RESPONSE)
-                        .keepAliveTime(30, TimeUnit.SECONDS)
-                        .keepAliveTimeout(30, TimeUnit.SECONDS)
-                        .disableRetry()
-                        .build())
-            .toList();
+    this.cluster = new Connection(at.members(), at.dial(), DIAL_TIMEOUT, at.timeout());
   }
 
   /// @throws CopyFailed if the cluster rejects the request, or stays unavailable
@@ -70,9 +54,7 @@ final class ClusterClient implements AutoCloseable {
     while (true) {
       int member = member();
       try {
-        var options =
-            CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        return ClientCalls.blockingUnaryCall(channel(member), method, options, request);
+        return cluster.at(endpoint(member), method, request, OPTIONS);
       } catch (StatusRuntimeException e) {
         if (!retry.backOff(e.getStatus())) {
           throw failure(e.getStatus());
@@ -105,16 +87,16 @@ final class ClusterClient implements AutoCloseable {
   }
 
   <Q, R> ClientCall<Q, R> newStream(int member, MethodDescriptor<Q, R> method) {
-    return channel(member).newCall(method, CallOptions.DEFAULT);
+    return cluster.newStream(endpoint(member), method, OPTIONS);
   }
 
-  private ManagedChannel channel(int member) {
-    return channels.get(Math.floorMod(member, channels.size()));
+  private String endpoint(int member) {
+    return cluster.endpoints().get(Math.floorMod(member, cluster.endpoints().size()));
   }
 
   /// The timeout of one request.
   Duration timeout() {
-    return timeout;
+    return cluster.commandTimeout();
   }
 
   /// The current revision, by a linearizable read.
@@ -182,11 +164,11 @@ final class ClusterClient implements AutoCloseable {
 
   private static boolean isAboutUser(Status status) {
     return Stream.of(EtcdError.USER_EMPTY, EtcdError.AUTH_FAILED, EtcdError.PERMISSION_DENIED)
-        .anyMatch(error -> error.text().equals(status.getDescription()));
+        .anyMatch(error -> GrpcErrors.is(error, status));
   }
 
   @Override
   public void close() {
-    channels.forEach(ManagedChannel::shutdownNow);
+    cluster.close();
   }
 }

@@ -3,6 +3,7 @@ package sampo.tools.copy;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
+import sampo.net.GrpcErrors;
 
 /// A copy cannot continue. The message says why and what to do.
 public final class CopyFailed extends RuntimeException {
@@ -42,7 +43,7 @@ public final class CopyFailed extends RuntimeException {
 
   /// Whether a cluster has rejected a request with this error.
   boolean is(EtcdError error) {
-    return status != null && error.text().equals(status.getDescription());
+    return status != null && GrpcErrors.is(error, status);
   }
 
   /// Whether a response was larger than this program or the cluster allows, or than the memory that
@@ -55,8 +56,6 @@ public final class CopyFailed extends RuntimeException {
   /// Whether a request was above `--max-request-bytes`. Far above it, gRPC rejects the request.
   boolean isRequestTooLarge() {
     return is(EtcdError.REQUEST_TOO_LARGE)
-        || (status != null
-            && status.getCode() == Status.Code.RESOURCE_EXHAUSTED
-            && String.valueOf(status.getDescription()).contains("larger than max"));
+        || (status != null && GrpcErrors.exceedsRemoteLimit(status));
   }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.KeyRange;
-import sampo.etcd.PageBounds;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
 
@@ -26,7 +25,6 @@ final class KeyComparison {
 
   private final PageReader source;
   private final PageReader target;
-  private final PageBounds bounds = new PageBounds(KeyRange.ZERO_BYTE);
   private final Differences differences;
   private @Nullable ByteString next = KeyRange.ZERO_BYTE;
   private long count;
@@ -66,11 +64,11 @@ final class KeyComparison {
   /// Compares the next page of the source at a revision with the current state of the target.
   void comparePage(long revision) {
     ByteString from = Objects.requireNonNull(next);
-    var page = source.read(from, KeyRange.ZERO_BYTE, bounds, revision);
-    total = Math.max(total, count + page.count());
+    var page = source.read(from, KeyRange.ZERO_BYTE, revision);
+    total = Math.max(total, count + page.response().getCount());
     var end = Objects.requireNonNullElse(page.next(), KeyRange.ZERO_BYTE);
     compare(
-        page.keyValues().stream().filter(KeyComparison::isData).toList(),
+        page.response().getKvsList().stream().filter(KeyComparison::isData).toList(),
         Iterators.filter(target.scan(from, end), KeyComparison::isData));
     next = page.next();
   }

@@ -1,7 +1,7 @@
 package sampo.tools.copy;
 
 import com.google.protobuf.ByteString;
-import sampo.text.Characters;
+import sampo.util.text.Characters;
 
 /// The names of keys, leases, users and roles in messages.
 final class Names {

@@ -10,6 +10,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.ResponseOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.net.GrpcErrors;
 
 /// The result of the check that every acknowledged write can be read at its revision, as it was
 /// written.
@@ -47,7 +48,7 @@ public sealed interface Durability {
         lost.addAll(missing(endpoints, some, deadline));
       }
     } catch (StatusRuntimeException failure) {
-      if (EtcdError.FUTURE_REVISION.text().equals(failure.getStatus().getDescription())) {
+      if (GrpcErrors.is(EtcdError.FUTURE_REVISION, failure.getStatus())) {
         lost.add("a revision that a write was acknowledged with does not exist");
         return new Lost(writes.size(), List.copyOf(lost));
       }

@@ -1,17 +1,15 @@
 package sampo.tools.probe;
 
 import com.google.protobuf.Message;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
@@ -20,36 +18,28 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.net.RetryPolicy;
+import sampo.tools.client.Channels;
 
-/// The members of a cluster, with one connection to each. Their number never changes.
+/// The members of a cluster, whose number never changes. The workload chooses a member for each
+/// request and records its outcome, so only [#callAny] fails over.
 public final class Endpoints implements AutoCloseable {
 
   private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(2);
 
-  private final Function<String, NettyChannelBuilder> dial;
-  private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private final Channels channels;
   private volatile List<String> names;
 
   /// @param dial starts to build the connection to an endpoint
   public Endpoints(List<String> names, Function<String, NettyChannelBuilder> dial) {
-    this.dial = dial;
+    this.channels = new Channels(dial, DIAL_TIMEOUT);
     this.names = names.stream().distinct().toList();
-    this.names.forEach(name -> channels.put(name, open(dial.apply(name))));
+    this.names.forEach(channels::to);
   }
 
   /// Puts a new member into the place of one that was removed. Clients that still use the
   /// connection to the old one may go on to do so.
   void replace(String old, String by) {
-    channels.put(by, open(dial.apply(by)));
     names = names.stream().map(name -> name.equals(old) ? by : name).toList();
-  }
-
-  private static ManagedChannel open(NettyChannelBuilder dialed) {
-    return dialed
-        .disableRetry()
-        .maxInboundMessageSize(Integer.MAX_VALUE)
-        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) DIAL_TIMEOUT.toMillis())
-        .build();
   }
 
   /// Returns the endpoints without duplicates.
@@ -59,37 +49,34 @@ public final class Endpoints implements AutoCloseable {
 
   /// Returns the connection to a member.
   ManagedChannel channel(String name) {
-    ManagedChannel channel = channels.get(name);
-    if (channel == null) {
-      throw new IllegalArgumentException("no endpoint: " + name);
-    }
-    return channel;
+    return channels.to(name);
   }
 
   /// Makes the next call to an unreachable member connect at once, without the backoff of gRPC.
   void redial(String name) {
-    channel(name).resetConnectBackoff();
+    channels.redial(name);
   }
 
   /// Sends a request to one member.
   ///
   /// @throws StatusRuntimeException if the call fails
   public Message call(String name, Message request, Duration deadline) {
-    ManagedChannel channel = channel(name);
-    KVGrpc.KVBlockingStub kv =
-        KVGrpc.newBlockingStub(channel).withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS);
+    return switch (request) {
+      case RangeRequest range -> call(name, KVGrpc.getRangeMethod(), range, deadline);
+      case PutRequest put -> call(name, KVGrpc.getPutMethod(), put, deadline);
+      case DeleteRangeRequest delete -> call(name, KVGrpc.getDeleteRangeMethod(), delete, deadline);
+      case TxnRequest txn -> call(name, KVGrpc.getTxnMethod(), txn, deadline);
+      case CompactionRequest compact -> call(name, KVGrpc.getCompactMethod(), compact, deadline);
+      default -> throw new IllegalArgumentException("no key-value request: " + request);
+    };
+  }
+
+  private <Q, A> A call(String name, MethodDescriptor<Q, A> method, Q request, Duration deadline) {
     try {
-      return switch (request) {
-        case RangeRequest range -> kv.range(range);
-        case PutRequest put -> kv.put(put);
-        case DeleteRangeRequest delete -> kv.deleteRange(delete);
-        case TxnRequest txn -> kv.txn(txn);
-        case CompactionRequest compaction -> kv.compact(compaction);
-        default -> throw new IllegalArgumentException("no key-value request: " + request);
-      };
+      return channels.call(name, method, request, CallOptions.DEFAULT, deadline);
     } catch (StatusRuntimeException failure) {
       if (RetryPolicy.FAILOVER.isRetryable(failure.getStatus())) {
-        channel.resetConnectBackoff();
+        redial(name);
       }
       throw failure;
     }
@@ -131,6 +118,6 @@ public final class Endpoints implements AutoCloseable {
 
   @Override
   public void close() {
-    channels.values().forEach(ManagedChannel::shutdownNow);
+    channels.close();
   }
 }

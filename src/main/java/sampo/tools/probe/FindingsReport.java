@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
+import sampo.net.GrpcErrors;
 import sampo.tools.verify.Verdict;
 import sampo.tools.verify.Violation;
 
@@ -150,10 +151,8 @@ public final class FindingsReport {
   }
 
   private static String error(Call call) {
-    String text = call.status().getDescription();
-    return text != null && text.startsWith("etcdserver:")
-        ? call.status().getCode() + " " + text
-        : call.status().getCode().toString();
+    var status = call.status();
+    return status.getCode() + (GrpcErrors.isOfEtcd(status) ? " " + status.getDescription() : "");
   }
 
   private String durability() {

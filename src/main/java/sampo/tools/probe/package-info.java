@@ -11,7 +11,6 @@
 /// - [LeaseClient], [KeepAliveStream]: clients with leases
 /// - [Extension]: lets tests add clients that compact and that change permissions
 /// - [Endpoints], [Keys]: connections and requests
-/// - [Login], [AuthenticatedCall]: calls in the name of a user
 /// - [Recorder], [Call]: the recorded calls
 /// - [RevisionLookup], [HistoryReplay], [Durability], [AcknowledgedWrite]: what is read from the
 ///   members after the workload

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.tools.client.Endpoint;
 
 /// The members to which a proxy opens connections, in turn. Thread-safe.
 ///

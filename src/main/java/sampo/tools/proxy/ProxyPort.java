@@ -7,8 +7,8 @@ import java.net.Socket;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.metrics.RateLimit;
-import sampo.threads.Threads;
+import sampo.monitoring.metrics.RateLimit;
+import sampo.util.threads.Threads;
 
 /// A port that serves each connection on a virtual thread of its own. When the maximum number of
 /// connections is open, further ones wait until others are closed.

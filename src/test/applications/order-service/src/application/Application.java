@@ -28,9 +28,9 @@ import sampo.client.MalformedPair;
 import sampo.client.SampoClient;
 import sampo.pekko.ClientSystem;
 
-/// An order service in a Pekko cluster of its own, as docs/pekko.md describes one. It runs over
-/// remoting and over gRPC, while the common pool of the JVM is blocked, and fails if the client
-/// causes a warning or a dead letter.
+/// An order service in a Pekko cluster of its own, as docs/guides/pekko.md describes one. It runs
+/// over remoting and over gRPC, while the common pool of the JVM is blocked, and fails if the
+/// client causes a warning or a dead letter.
 ///
 /// The arguments are a name, the address of a member, and its URL for clients.
 public final class Application {
@@ -72,7 +72,7 @@ public final class Application {
         .setFilter(
             line -> {
               if (isComplaint(line)) {
-                complaints.add(line.getMessage());
+                complaints.add(line.getMessage() + " (" + line.getThrown() + ")");
               }
               return false;
             });

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -26,6 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import sampo.client.Application;
 import sampo.etcd.EtcdError;
 import sampo.raft.WriteId;
+import sampo.remoting.Capability;
+import sampo.remoting.Receiver;
 
 /// The binary format between client and member, in an application that has only `reference.conf`.
 final class AskSerializerTest {
@@ -57,6 +60,15 @@ final class AskSerializerTest {
             ASKER,
             "token",
             new WriteId(-2, 303, 299, List.of(300L, 302L))),
+        new AskProtocol.Ask(
+            AskProtocol.Kind.RANGE,
+            PAYLOAD,
+            ASKER,
+            "token",
+            null,
+            new Receiver(Duration.ofSeconds(3), 1024)),
+        new AskProtocol.Announcement(Set.of(Capability.RECEIVER_IN_REQUEST)),
+        new AskProtocol.NotStarted(AskProtocol.NotStarted.Intent.GIVES_WAY, -2, "m1"),
         new AskProtocol.Done(PAYLOAD),
         new AskProtocol.Chunk(-2, 300, PAYLOAD),
         new AskProtocol.Refused(EtcdError.COMPACTED),
@@ -97,6 +109,10 @@ final class AskSerializerTest {
         + "2570656b6b6f3a2f2f6170704031302e302e302e393a373030312f74656d702f646f6f722461030a0161",
     "Q4, feffffffffffffffaf02ab0202ac02ae0205746f6b656e02"
         + "2570656b6b6f3a2f2f6170704031302e302e302e393a373030312f74656d702f646f6f722461030a0161",
+    "Q5, b817800802513205746f6b656e01"
+        + "2570656b6b6f3a2f2f6170704031302e302e302e393a373030312f74656d702f646f6f722461030a0161",
+    "A1, 0400000000000000",
+    "N1, 05feffffffffffffff026d31",
     "D1, 030a0161",
     "C1, feffffffffffffffac02030a0161",
     "R1, 36657463647365727665723a206d7663633a207265717569726564207265766973696f6e2068"
@@ -136,15 +152,6 @@ final class AskSerializerTest {
   }
 
   @Test
-  void theNameOfAReceiverDoesNotChange() {
-    var named = "pekko://app@10.0.0.9:7001/temp/asker-1f~3001ms~1024B$a";
-    assertThat(named).contains(new Receiver(Duration.ofSeconds(3), 1024).suffix());
-    assertThat(Receiver.of(ActorRefResolver.get(SYSTEM).resolveActorRef(named)))
-        .isEqualTo(new Receiver(Duration.ofMillis(3001), 1024));
-    assertThat(Receiver.of(ASKER)).isNull();
-  }
-
-  @Test
   void anUnknownErrorBecomesAFailure() throws Exception {
     byte[] later = serializer.toBinary(new AskProtocol.Failed("etcdserver: brand new"));
     assertThat(serializer.fromBinary(later, "R1"))
@@ -152,7 +159,18 @@ final class AskSerializerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"Q1,''", "Q1,08", "Q1,0124", "Q1,00", "D1,0a01", "D1,030a016100", "R1,02c3", "Z9,00"})
+  @CsvSource({
+    "Q1,''",
+    "Q1,08",
+    "Q1,0124",
+    "Q1,00",
+    "D1,0a01",
+    "D1,030a016100",
+    "R1,02c3",
+    "Z9,00",
+    "Q5,0101025135",
+    "N1,06000000000000000000"
+  })
   void malformedBytesAreRefused(String manifest, String hex) {
     byte[] broken = HexFormat.of().parseHex(hex);
     assertThatThrownBy(() -> serializer.fromBinary(broken, manifest))

@@ -17,7 +17,7 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
-import sampo.protocol.LimitExceeded;
+import sampo.util.LimitExceeded;
 
 /// The request for the next events of a watch, and the parts into which responses are cut.
 final class WatchPollTest {

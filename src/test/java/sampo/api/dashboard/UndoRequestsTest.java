@@ -116,8 +116,7 @@ final class UndoRequestsTest {
     delete("read/");
     var wish = wish("read/", past);
     assertThat(allSlices(wish, false)).isEqualTo(Map.of("RESTORE", 1));
-    wish.addProperty("write", true);
-    assertThat(error("undo", wish)).isEqualTo("permission denied");
+    assertThat(allSlices(wish, true)).isEqualTo(Map.of("DENIED", 1));
     for (String prefix : List.of("secret/", "")) {
       wish.addProperty("key", Bytes64.of(Bytes.of(prefix)));
       assertThat(error("moment", wish)).isEqualTo("permission denied");
@@ -127,6 +126,24 @@ final class UndoRequestsTest {
     assertThat(send("nobody", "undo", wish)).asString().contains("invalid auth token");
     assertThat(read("read/")).isEmpty();
     assertThat(read("secret/")).isEmpty();
+  }
+
+  @Test
+  void oneDeletionIsTakenBackWithoutWhatWasDeletedSince() {
+    put("ann/one/lost-", 4, "old");
+    put("ann/one/queued-", 1, "old");
+    long deletion = delete("ann/one/lost-");
+    delete("ann/one/queued-");
+    put("ann/one/lost-", 2, "new");
+    delete("ann/one/lost-0");
+    var wish = wish("ann/one/", deletion);
+    wish.addProperty("only", true);
+    wish.asMap().putAll(send("ann", "moment", wish).asMap());
+    put("ann/one/lost-2", 1, "after the preview");
+    assertThat(allSlices(wish, true))
+        .isEqualTo(Map.of("RESTORE", 2, "KEEP_CHANGED", 1, "KEEP_DELETED", 1));
+    assertThat(read("ann/one/").keySet())
+        .containsExactly("ann/one/lost-1", "ann/one/lost-2", "ann/one/lost-20", "ann/one/lost-3");
   }
 
   @Test
@@ -197,7 +214,8 @@ final class UndoRequestsTest {
       assertThat(slice.get("error")).isNull();
       for (var action : slice.getAsJsonObject("actions").entrySet()) {
         int count = action.getValue().getAsJsonObject().get("count").getAsInt();
-        assertThat(count).isLessThanOrEqualTo(UndoRequests.SLICE_KEYS);
+        assertThat(count)
+            .isLessThanOrEqualTo(write ? UndoRequests.WRITTEN_SLICE_KEYS : UndoRequests.SLICE_KEYS);
         sum.merge(action.getKey(), count, Integer::sum);
       }
       body.add("next", slice.get("next"));

@@ -41,7 +41,8 @@ import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.memory.ClientMemory;
 import sampo.service.request.Permissions;
 
-/// The gateway on a real socket, with streaming services that the test controls.
+/// The gateway on a real socket, with streaming services that the test controls: no member fails or
+/// floods in the middle of a stream on demand.
 final class GatewayFixture implements AutoCloseable {
 
   static final int CHUNKS = 1000;

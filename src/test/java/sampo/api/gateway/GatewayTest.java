@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.Base64;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +38,7 @@ final class GatewayTest {
     assertThat(put.body())
         .isEqualTo(
             "{\"header\":{\"cluster_id\":\"51966\",\"member_id\":\"48879\",\"revision\":\"2\","
-                + "\"raft_term\":\"4\"}}");
+                + "\"raft_term\":\"1\"}}");
     assertThat(http.post("/v3/kv/range", "{\"key\":\"YQ==\"}").body())
         .endsWith(
             ",\"kvs\":[{\"key\":\"YQ==\",\"create_revision\":\"2\",\"mod_revision\":\"2\","
@@ -182,7 +181,6 @@ final class GatewayTest {
     Awaitility.await().until(() -> port.member().heldMessages() > 0);
     waiting.cancel(true);
     Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
         .until(
             () ->
                 port.scrape()

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import sampo.api.Rpc;
+import sampo.api.Rpcs;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
@@ -24,7 +26,10 @@ final class JsonDecoderTest {
   private static final int MESSAGES = 200;
 
   static Stream<Message> requests() {
-    return Paths.methods().map(Method::empty).distinct().map(Message.class::cast);
+    return Rpcs.all().stream()
+        .filter(rpc -> !rpc.paths().isEmpty())
+        .<Message>map(Rpc::emptyRequest)
+        .distinct();
   }
 
   /// protobuf's own printer knows each rule of the format.

@@ -38,7 +38,7 @@ final class LargeRequestsTest {
 
   private final MemoryBudget budget = new MemoryBudget(() -> LIMIT);
   private final ClientMemory memory =
-      new ClientMemory(() -> 16 << 20, 1 << 20, new RequestMemory(budget, 100, TIMEOUT));
+      new ClientMemory(() -> 16 << 20, 1 << 20, new RequestMemory(budget, 64 << 20, TIMEOUT));
   private final ClientPort port = new ClientPort(memory);
   private final TestHttpClient http = new TestHttpClient(port.port());
   private final MemoryBudget.Claim all = budget.claim(LIMIT, Flow.LOCAL, () -> {});
@@ -54,7 +54,7 @@ final class LargeRequestsTest {
   }
 
   private static void until(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(10)).atMost(TIMEOUT).until(condition);
+    await().pollInterval(Duration.ofMillis(10)).until(condition);
   }
 
   private static String putOf(String value) {

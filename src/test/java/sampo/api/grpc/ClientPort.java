@@ -25,20 +25,18 @@ import sampo.api.http.MemberHealth;
 import sampo.api.http.Routes;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.JvmMember;
 import sampo.memory.ClientMemory;
-import sampo.metrics.GrpcMetrics;
-import sampo.metrics.Metrics;
-import sampo.metrics.SlowCalls;
+import sampo.monitoring.metrics.GrpcMetrics;
+import sampo.monitoring.metrics.Metrics;
+import sampo.monitoring.metrics.SlowCalls;
 import sampo.node.observe.MemberMetrics;
-import sampo.service.LoneMember;
-import sampo.service.request.Quota;
-import sampo.service.request.RequestLimits;
 import sampo.tls.LiveTls;
 
-/// A member with its client port on the loopback interface. Clients connect over real sockets.
+/// The client port of a [JvmMember] on the loopback interface. Clients connect over real sockets.
 public final class ClientPort implements AutoCloseable {
 
-  private final LoneMember member;
+  private final JvmMember member;
   private final Metrics metrics = new Metrics();
   private final GrpcMetrics grpcMetrics;
   private final Reports reports = new Reports();
@@ -54,13 +52,12 @@ public final class ClientPort implements AutoCloseable {
 
   /// A member with its own limits for the memory of clients.
   public ClientPort(ClientMemory memory) {
-    this(
-        new LoneMember(RequestLimits.defaults(), Quota.Bounds.NONE, memory),
-        Duration.ofSeconds(10),
-        AccessRules.OPEN,
-        null,
-        SlowCalls.NONE,
-        true);
+    this(JvmMember.start(memory));
+  }
+
+  /// Closes the member with the port.
+  public ClientPort(JvmMember member) {
+    this(member, Duration.ofSeconds(10), AccessRules.OPEN, null, SlowCalls.NONE, true);
   }
 
   /// @param timeout limit for the first bytes of a connection and for each HTTP/1.1 request
@@ -105,11 +102,11 @@ public final class ClientPort implements AutoCloseable {
       @Nullable LiveTls tls,
       SlowCalls slow,
       boolean withHttp) {
-    this(new LoneMember(), timeout, access, tls, slow, withHttp);
+    this(JvmMember.start(), timeout, access, tls, slow, withHttp);
   }
 
   private ClientPort(
-      LoneMember member,
+      JvmMember member,
       Duration timeout,
       AccessRules access,
       @Nullable LiveTls tls,
@@ -121,7 +118,7 @@ public final class ClientPort implements AutoCloseable {
     MemberMetrics.register(metrics, context, member.raftRequests(), member.pending());
     MemberMetrics.register(metrics, member.maintenance());
     MemberMetrics.register(metrics, member.hub());
-    var health = new MemberHealth(context, member.kv(), member.maintenance());
+    var health = new MemberHealth(context, member.kv(), member.maintenance(), () -> false);
     var max = context.limits().maxMessageBytes();
     var limits = HttpLimits.of(max);
     inProcess = open(max);
@@ -135,7 +132,10 @@ public final class ClientPort implements AutoCloseable {
             context.permissions());
     var page =
         new Dashboard(
-            context, member.services(), new DashboardSettings(true, false, List.of()), reports);
+            context,
+            member.services(),
+            new DashboardSettings(true, false, false, List.of()),
+            reports);
     var routes = page.below(gateway.below(Routes.of(health, metrics, context.bulkReads())));
     http =
         new HttpConnections(
@@ -191,7 +191,8 @@ public final class ClientPort implements AutoCloseable {
           member.services(),
           grpcMetrics,
           inFlight,
-          withHttp);
+          withHttp,
+          null);
     } catch (IOException taken) {
       throw new UncheckedIOException(taken);
     }
@@ -202,7 +203,7 @@ public final class ClientPort implements AutoCloseable {
     return server.ports().getLast();
   }
 
-  public LoneMember member() {
+  public JvmMember member() {
     return member;
   }
 

@@ -3,7 +3,6 @@ package sampo.api.grpc;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
@@ -11,40 +10,39 @@ import java.io.ByteArrayInputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import sampo.api.grpc.call.CallChecks;
+import sampo.api.Rpc;
+import sampo.api.Rpcs;
+import sampo.api.grpc.call.CallContext;
+import sampo.api.grpc.call.GrpcServices;
 import sampo.api.grpc.call.InFlightCalls;
 import sampo.api.grpc.call.LeaderLoss;
-import sampo.api.grpc.call.ServiceBuilder;
-import sampo.metrics.GrpcMetrics;
-import sampo.metrics.Metrics;
-import sampo.metrics.SlowCalls;
-import sampo.service.LoneMember;
+import sampo.fixture.JvmMember;
+import sampo.monitoring.metrics.GrpcMetrics;
+import sampo.monitoring.metrics.Metrics;
+import sampo.monitoring.metrics.SlowCalls;
 
 /// Calls the services of a member with encoded requests, on the thread of the caller and without a
 /// connection.
 public final class DirectCalls implements AutoCloseable {
 
-  /// These wait for other clients.
-  private static final List<String> BLOCKING = List.of("Lock", "Campaign");
-
-  private final LoneMember member = new LoneMember();
+  private final JvmMember member = JvmMember.start();
   private final List<ServerMethodDefinition<?, ?>> methods;
 
   public DirectCalls() {
     var metrics = new GrpcMetrics(new Metrics(), false, SlowCalls.NONE);
     var context =
-        new ServiceBuilder.Context(
-            new CallChecks(member.context(), metrics),
+        new CallContext(
+            member.context(),
+            member.services(),
             metrics,
             member.context().limits().maxMessageBytes(),
             new LeaderLoss(() -> true),
-            new InFlightCalls(),
-            member.context().memory());
+            new InFlightCalls());
+    // Endless methods wait for other clients.
+    var rows = Rpcs.all().stream().filter(rpc -> rpc instanceof Rpc.Unary && !rpc.isEndless());
     methods =
-        GrpcServer.definitions(member.services(), context).stream()
+        GrpcServices.of(rows.toList(), context, null).stream()
             .flatMap(service -> service.getMethods().stream())
-            .filter(method -> method.getMethodDescriptor().getType() == MethodType.UNARY)
-            .filter(method -> !BLOCKING.contains(method.getMethodDescriptor().getBareMethodName()))
             .sorted(
                 (a, b) ->
                     a.getMethodDescriptor()

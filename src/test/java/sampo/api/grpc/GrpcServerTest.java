@@ -28,12 +28,14 @@ import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.StatusRequest;
-import sampo.service.LoneMember;
+import sampo.fixture.JvmCluster;
+import sampo.fixture.JvmMember;
+import sampo.raft.MemberId;
 
 final class GrpcServerTest {
 
   private final ClientPort port = new ClientPort();
-  private final LoneMember member = port.member();
+  private final JvmMember member = port.member();
   private final KVBlockingStub kv = KVGrpc.newBlockingStub(port.channel());
 
   @AfterEach
@@ -46,7 +48,7 @@ final class GrpcServerTest {
     assertThat(kv.put(put("a", "1")).getHeader().getRevision()).isEqualTo(2);
     var range = kv.range(get("a"));
     assertThat(range.getKvs(0).getValue()).isEqualTo(utf8("1"));
-    assertThat(range.getHeader().getMemberId()).isEqualTo(LoneMember.SELF.value());
+    assertThat(range.getHeader().getMemberId()).isEqualTo(JvmCluster.FIRST.value());
     assertThat(kv.range(get("a").toBuilder().setSerializable(true).build()).getCount())
         .isEqualTo(1);
   }
@@ -172,7 +174,7 @@ final class GrpcServerTest {
 
   @Test
   void aRemovedMemberSendsItsClientsToOthers() {
-    member.remove();
+    member.cluster().remove(member);
     assertFails(() -> kv.put(put("a", "1")), Status.Code.UNAVAILABLE, "etcdserver: server stopped");
   }
 
@@ -222,10 +224,11 @@ final class GrpcServerTest {
 
   @Test
   void membersAreListed() {
+    member.cluster().add(new MemberId(2));
     var list =
         ClusterGrpc.newBlockingStub(port.channel())
             .memberList(MemberListRequest.newBuilder().setLinearizable(true).build());
-    assertThat(list.getMembersCount()).isEqualTo(3);
+    assertThat(list.getMembersCount()).isEqualTo(2);
   }
 
   @Test

@@ -110,7 +110,7 @@ final class JetcdTest {
     var status =
         client.getMaintenanceClient().statusMember("http://127.0.0.1:" + port.port()).get();
     assertThat(status.getVersion()).startsWith("3.7.");
-    assertThat(client.getClusterClient().listMember().get().getMembers()).hasSize(3);
+    assertThat(client.getClusterClient().listMember().get().getMembers()).hasSize(1);
   }
 
   /// jetcd keeps its token until the server refuses it.

@@ -4,19 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.Futures;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -37,10 +42,10 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.etcdserverpb.WatchRequest;
+import sampo.fixture.JvmMember;
 import sampo.memory.ClientMemory;
 import sampo.memory.MemoryBudget;
 import sampo.memory.RequestMemory;
-import sampo.service.LoneMember;
 
 /// A member with 12 MiB for its clients serves responses of any size, to any number of them.
 final class LargeResponsesTest {
@@ -54,13 +59,13 @@ final class LargeResponsesTest {
       new ClientMemory(() -> 12 << 20, Long.MAX_VALUE, RequestMemory.defaults());
   private final MemoryBudget calls = memory.calls();
   private final ClientPort port = new ClientPort(memory);
-  private final LoneMember member = port.member();
+  private final JvmMember member = port.member();
   private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(port.channel());
 
   @AfterEach
   void allMemoryIsReturned() {
     try (port) {
-      await().atMost(TIMEOUT).until(() -> calls.held() == 0 && calls.waiting() == 0);
+      await().until(() -> calls.held() == 0 && calls.waiting() == 0);
     }
   }
 
@@ -85,6 +90,13 @@ final class LargeResponsesTest {
     assertThat(response.getKvsList().equals(stored.getKvsList())).isTrue();
   }
 
+  private ManagedChannel withSmallWindow() {
+    return NettyChannelBuilder.forAddress("127.0.0.1", port.port())
+        .usePlaintext()
+        .flowControlWindow(65_535)
+        .build();
+  }
+
   private static RequestOp op(RangeRequest.Builder range) {
     return RequestOp.newBuilder().setRequestRange(range).build();
   }
@@ -104,13 +116,39 @@ final class LargeResponsesTest {
     assertThat(watch.next().getEventsCount()).isEqualTo(1);
   }
 
+  /// The client begins all streams, and reads the last one first. With messages of the usual size,
+  /// the others would hold all memory.
+  @Test
+  void streamedListsThatTogetherExceedTheMemoryCanBeReadInAnyOrder() {
+    fill(200, 10_000);
+    var channel = withSmallWindow();
+    var stub = KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT);
+    var lists = Stream.generate(() -> stub.rangeStream(ALL)).limit(20).toList();
+    await().until(() -> calls.held() > 2_000_000);
+    for (var list : lists.reversed()) {
+      var sizes = Streams.stream(list).mapToInt(chunk -> chunk.getRangeResponse().getKvsCount());
+      assertThat(sizes.sum()).isEqualTo(200);
+    }
+    channel.shutdownNow();
+  }
+
+  /// Each call begins when the one before it has its response or waits for memory, and the client
+  /// reads only at the end. So the last calls arrive while the others hold all that they can.
   @Test
   void smallResponsesThatTogetherExceedTheMemoryWaitForIt() {
     fill(1, 200_000);
-    var stub = KVGrpc.newFutureStub(port.channel());
-    for (var get : Stream.generate(() -> stub.range(ALL)).limit(150).toList()) {
-      assertThat(Futures.getUnchecked(get).getKvsCount()).isEqualTo(1);
+    var channel = withSmallWindow();
+    var gets = new ArrayList<SlowList>();
+    for (int i = 0; i < 150; i++) {
+      gets.add(new SlowList(channel));
+      await()
+          .pollInterval(Duration.ofMillis(1))
+          .until(() -> calls.waiting() == gets.stream().filter(get -> !get.begun.isDone()).count());
     }
+    assertThat(calls.waiting()).isPositive();
+    gets.forEach(get -> get.call.request(1));
+    assertThat(gets).allMatch(get -> get.response.join().getKvsCount() == 1);
+    channel.shutdownNow();
   }
 
   @Test
@@ -164,12 +202,16 @@ final class LargeResponsesTest {
 
   /// A list whose client reads no more than its window until it requests the message.
   private final class SlowList extends ClientCall.Listener<RangeResponse> {
-    final ClientCall<RangeRequest, RangeResponse> call =
-        port.channel().newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+    final ClientCall<RangeRequest, RangeResponse> call;
     final CompletableFuture<Metadata> begun = new CompletableFuture<>();
     final CompletableFuture<RangeResponse> response = new CompletableFuture<>();
 
     SlowList() {
+      this(port.channel());
+    }
+
+    SlowList(Channel channel) {
+      call = channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
       call.start(this, new Metadata());
       call.sendMessage(ALL);
       call.halfClose();
@@ -202,8 +244,8 @@ final class LargeResponsesTest {
     assertThat(kv.range(ALL.toBuilder().setLimit(5).build()).getKvsCount()).isEqualTo(5);
     long revision = kv.deleteRange(delete.build()).getHeader().getRevision();
     var _ = kv.compact(CompactionRequest.newBuilder().setRevision(revision).build());
-    member.scrub();
-    await().atMost(TIMEOUT).until(() -> member.store().removedRevisions() >= 200);
+    member.swept().join();
+    await().until(() -> member.store().removedRevisions() >= 200);
     assertThat(calls.held()).isLessThan(1 << 20);
     slow.call.request(1);
     assertThat(slow.response.join().getKvsList())
@@ -215,8 +257,8 @@ final class LargeResponsesTest {
   void cancelledListsReturnTheirMemoryWhetherTheyWaitOrAreSent() {
     fill(60, 50_000);
     var lists = Stream.generate(SlowList::new).limit(10).toList();
-    await().atMost(TIMEOUT).until(() -> lists.stream().anyMatch(list -> list.begun.isDone()));
-    await().atMost(TIMEOUT).until(() -> calls.waiting() > 0);
+    await().until(() -> lists.stream().anyMatch(list -> list.begun.isDone()));
+    await().until(() -> calls.waiting() > 0);
     assertThat(calls.backlog().delays()).hasSize(1);
     lists.forEach(list -> list.call.cancel("enough", null));
   }

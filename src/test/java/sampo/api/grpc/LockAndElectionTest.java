@@ -296,14 +296,12 @@ final class LockAndElectionTest {
   private void awaitCount(long keys) {
     Awaitility.await("keys in the queue")
         .pollInterval(Duration.ofMillis(10))
-        .atMost(Duration.ofSeconds(30))
         .until(() -> count("name/") == keys);
   }
 
   private static void awaitLeader(List<String> observed, String last) {
     Awaitility.await(last)
         .pollInterval(Duration.ofMillis(10))
-        .atMost(Duration.ofSeconds(30))
         .until(() -> !observed.isEmpty() && observed.getLast().equals(last));
   }
 

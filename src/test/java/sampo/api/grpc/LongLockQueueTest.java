@@ -42,7 +42,7 @@ final class LongLockQueueTest {
   }
 
   private static void until(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(1)).atMost(Duration.ofSeconds(30)).until(condition);
+    await().pollInterval(Duration.ofMillis(1)).until(condition);
   }
 
   private void enqueue() {

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sampo.backup.file.BackupFile;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.AlarmRequest.AlarmAction;
 import sampo.etcd.etcdserverpb.AlarmType;
@@ -31,7 +32,6 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc.MaintenanceBlockingStub;
 import sampo.etcd.etcdserverpb.MoveLeaderRequest;
 import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.SnapshotResponse;
-import sampo.state.backup.BackupFile;
 
 /// The Maintenance service over a real socket.
 final class MaintenanceServiceTest {

@@ -20,7 +20,7 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.mvccpb.KeyValue;
-import sampo.service.LoneMember;
+import sampo.fixture.JvmMember;
 
 /// RangeStream and large ranges over a real socket.
 final class RangeStreamTest {
@@ -30,7 +30,7 @@ final class RangeStreamTest {
       RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build();
 
   private final ClientPort port = new ClientPort();
-  private final LoneMember member = port.member();
+  private final JvmMember member = port.member();
   private final KVBlockingStub kv = KVGrpc.newBlockingStub(port.channel());
 
   @AfterEach
@@ -97,6 +97,21 @@ final class RangeStreamTest {
     assertThatThrownBy(() -> stream(ALL.toBuilder().setMinModRevision(1).build()))
         .hasMessage("UNIMPLEMENTED: RangeStream does not support revision filters");
     assertThat(stream(ALL.toBuilder().setSortOrder(SortOrder.ASCEND).build())).hasSize(1);
+  }
+
+  @Test
+  void aSortTargetWithoutAnOrderSortsAcrossChunks() {
+    port.fill(40, 100_000);
+    port.fill(5, 100_000);
+    var byChange = ALL.toBuilder().setSortTarget(SortTarget.MOD).setLimit(38).build();
+    var chunks = stream(byChange);
+    assertThat(chunks).hasSize(3);
+    var merged = RangeResponse.newBuilder();
+    chunks.forEach(merged::mergeFrom);
+    assertThat(merged.build().equals(kv.range(byChange))).isTrue();
+    assertThat(merged.getKvs(0).getKey().toStringUtf8()).isEqualTo("k00005");
+    assertThatThrownBy(() -> stream(byChange.toBuilder().setRevision(99).build()))
+        .hasMessageContaining("future revision");
   }
 
   @Test

@@ -20,7 +20,7 @@ import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.v3lockpb.LockGrpc;
 import sampo.etcd.v3lockpb.LockRequest;
-import sampo.metrics.SlowCalls;
+import sampo.monitoring.metrics.SlowCalls;
 
 /// The log of slow calls (etcd: `--warning-unary-request-duration`).
 final class SlowCallsTest {

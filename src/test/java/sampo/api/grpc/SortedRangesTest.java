@@ -69,7 +69,7 @@ final class SortedRangesTest {
       assertThat(rejected).hasMessageStartingWith("UNIMPLEMENTED: RangeStream does not support");
       assertThat(merged.getKvsList()).isEmpty();
       assertThat(
-              range.getSortTarget() != SortTarget.KEY
+              (range.getSortTarget() != SortTarget.KEY && range.getSortOrder() != SortOrder.NONE)
                   || range.getSortOrder() == SortOrder.DESCEND
                   || range.getMinModRevision() > 0)
           .as("%s may be rejected", range)

@@ -2,6 +2,7 @@ package sampo.api.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
@@ -50,6 +51,7 @@ import sampo.api.grpc.port.PortSharing;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fairness.Flow;
 import sampo.memory.ClientMemory;
 import sampo.service.request.Caller;
 import sampo.tls.CertificateSource;
@@ -58,7 +60,7 @@ import sampo.tls.TestCa;
 import sampo.tls.TlsProtocols;
 import sampo.tls.TlsSettings;
 
-/// gRPC and HTTP/1.1 over TLS on one port, over real sockets.
+/// gRPC and HTTP over TLS on one port, over real sockets.
 @Timeout(30)
 final class TlsPortTest {
 
@@ -131,21 +133,81 @@ final class TlsPortTest {
     }
   }
 
-  /// curl and browsers offer HTTP/2 and HTTP/1.1.
-  @Test
-  void http1WorksOverTls() throws Exception {
-    try (var http = HttpClient.newBuilder().sslContext(platformContext()).build()) {
-      var uri = URI.create("https://localhost:%d/health".formatted(port.port()));
-      var answer = http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
-      assertThat(answer.body()).contains("\"health\":\"true\"");
-      assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
-    }
+  private HttpRequest.Builder request(String path) {
+    return HttpRequest.newBuilder(URI.create("https://localhost:" + port.port() + path));
   }
 
-  /// gRPC clients offer only HTTP/2. Health checks and JSON are served over HTTP/1.1 only.
+  private HttpRequest post(String path, String json) {
+    return request(path).POST(BodyPublishers.ofString(json)).build();
+  }
+
+  /// A proxy sends all of these on one connection.
   @Test
-  void clientsThatOfferBothProtocolsGetHttp1() throws Exception {
-    assertThat(negotiatedProtocol("h2", "http/1.1")).isEqualTo("http/1.1");
+  @Timeout(180)
+  void http2ServesGrpcAndAllRoutes() throws Exception {
+    try (var http = HttpClient.newBuilder().sslContext(platformContext()).build()) {
+      var health = http.send(request("/health").build(), BodyHandlers.ofString());
+      assertThat(health.body()).contains("\"health\":\"true\"");
+      assertThat(health.version()).isEqualTo(HttpClient.Version.HTTP_2);
+      var status =
+          request("/etcdserverpb.Maintenance/Status")
+              .header("content-type", "application/grpc+proto")
+              .POST(BodyPublishers.ofByteArray(new byte[5]));
+      assertThat(http.send(status.build(), BodyHandlers.ofString()).body()).contains("3.7.");
+      var head = http.send(request("/version").HEAD().build(), BodyHandlers.ofString());
+      assertThat(head.body()).isEmpty();
+      var missing = http.send(request("/nowhere").build(), BodyHandlers.ofString());
+      assertThat(missing.statusCode()).isEqualTo(404);
+
+      var value = "A".repeat(1_200_000);
+      var json = "{\"key\":\"YQ==\",\"value\":\"%s\"}".formatted(value);
+      var unknownLength = BodyPublishers.fromPublisher(BodyPublishers.ofString(json));
+      for (var put :
+          List.of(
+              post("/v3/kv/put", json),
+              request("/v3/kv/put").expectContinue(true).POST(unknownLength).build())) {
+        assertThat(http.send(put, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
+      }
+      var range = http.send(post("/v3/kv/range", "{\"key\":\"YQ==\"}"), BodyHandlers.ofString());
+      assertThat(range.body().contains(value)).isTrue();
+    }
+    awaitNoMemoryHeld();
+  }
+
+  private void awaitNoMemoryHeld() {
+    var memory = port.member().context().memory();
+    var requests = memory.requests();
+    await().until(() -> memory.held() + requests.budget().held() + requests.firstBytes() == 0);
+  }
+
+  @Test
+  @Timeout(180)
+  void overHttp2AWatchAndALargeBodyThatWaitsHoldUpNoOtherRequest() throws Exception {
+    var budget = port.member().context().memory().requests().budget();
+    var all = budget.claim(budget.limit(), Flow.LOCAL, () -> {});
+    try (var http = HttpClient.newBuilder().sslContext(platformContext()).build()) {
+      var watch = post("/v3/watch", "{\"create_request\":{\"key\":\"YQ==\"}}");
+      try (var lines = http.send(watch, BodyHandlers.ofLines()).body()) {
+        var events = lines.iterator();
+        assertThat(events.next()).contains("\"created\":true");
+        var json = "{\"key\":\"Yg==\",\"value\":\"%s\"}".formatted("A".repeat(1_000_000));
+        var large = http.sendAsync(post("/v3/kv/put", json), BodyHandlers.ofString());
+        await().until(() -> budget.waiting() == 1);
+        var _ = http.send(post("/v3/kv/put", "{\"key\":\"YQ==\"}"), BodyHandlers.discarding());
+        assertThat(events.next()).contains("\"events\"");
+        assertThat(port.member().context().memory().calls().held()).isLessThan(300_000);
+        all.release();
+        assertThat(large.join().statusCode()).isEqualTo(200);
+      }
+      http.shutdownNow();
+    }
+    awaitNoMemoryHeld();
+  }
+
+  /// A proxy that offers both may forward gRPC.
+  @Test
+  void clientsThatOfferBothProtocolsGetHttp2() throws Exception {
+    assertThat(negotiatedProtocol("http/1.1", "h2")).isEqualTo("h2");
     assertThat(negotiatedProtocol("http/1.1")).isEqualTo("http/1.1");
     assertThat(negotiatedProtocol("h2")).isEqualTo("h2");
   }
@@ -305,7 +367,7 @@ final class TlsPortTest {
         NettyServerBuilder.forPort(0)
             .protocolNegotiator(
                 new PortSharing(
-                    _ -> {},
+                    null,
                     TIMEOUT,
                     new Port.Socket(new InetSocketAddress(0), tls),
                     new ConnectionLimit(10),

@@ -22,7 +22,7 @@ import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
-import sampo.service.LoneMember;
+import sampo.fixture.JvmCluster;
 
 /// The Watch service over a real socket.
 final class WatchServiceTest {
@@ -54,8 +54,8 @@ final class WatchServiceTest {
     assertThat(stream.next().getCreated()).isTrue();
     put("a", "1");
     var response = stream.next();
-    assertThat(response.getHeader().getMemberId()).isEqualTo(LoneMember.SELF.value());
-    assertThat(response.getHeader().getClusterId()).isEqualTo(LoneMember.CLUSTER_ID);
+    assertThat(response.getHeader().getMemberId()).isEqualTo(JvmCluster.FIRST.value());
+    assertThat(response.getHeader().getClusterId()).isEqualTo(JvmCluster.ID);
     assertThat(response.getHeader().getRevision()).isEqualTo(2);
     assertThat(response.getEvents(0).getKv().getValue().toStringUtf8()).isEqualTo("1");
   }

@@ -15,6 +15,7 @@ import sampo.fairness.Flow;
 import sampo.memory.ClientMemory;
 import sampo.memory.MemoryBudget;
 import sampo.memory.RequestMemory;
+import sampo.memory.Uploads;
 
 /// A connection is closed only for time that its client takes, in virtual time.
 final class LargeBodiesTest {
@@ -24,7 +25,8 @@ final class LargeBodiesTest {
 
   private final MemoryBudget budget = new MemoryBudget(() -> BODY_BYTES);
   private final ClientMemory memory =
-      new ClientMemory(() -> 16 << 20, 0, new RequestMemory(budget, 100, Duration.ofSeconds(10)));
+      new ClientMemory(
+          () -> 16 << 20, 0, new RequestMemory(budget, 8 << 20, Duration.ofSeconds(10)));
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final CompletableFuture<Request> served = new CompletableFuture<>();
 
@@ -47,6 +49,7 @@ final class LargeBodiesTest {
     }
     channel.finishAndReleaseAll();
     assertThat(budget.held() + budget.waiting() + memory.held()).isZero();
+    assertThat(memory.requests().firstBytes()).isZero();
   }
 
   private void send(String text) {
@@ -77,13 +80,44 @@ final class LargeBodiesTest {
     assertThat(channel.config().isAutoRead()).isTrue();
     pass(9);
     assertThat(budget.held()).isEqualTo(BODY_BYTES);
-    pass(2);
+    pass(3);
     assertThat(channel.isOpen()).isFalse();
   }
 
   @Test
+  void aBodyMayTakeAnyTimeWhileItArrives() {
+    begin(BODY_BYTES, 0);
+    for (int sent = 0; sent < BODY_BYTES; sent += 1000) {
+      pass(1);
+      send("A".repeat(1000));
+    }
+    assertThat(served).isCompletedWithValueMatching(got -> got.body().length == BODY_BYTES);
+  }
+
+  @Test
+  void aSlowBodyYieldsItsMemoryAndClaimsItAgain() {
+    int length = 1_000_000;
+    begin(length, 70_000);
+    var other = budget.claim(BODY_BYTES, Flow.LOCAL, () -> {});
+    int sent = 70_000;
+    for (; channel.config().isAutoRead() && sent < length; sent += 1000) {
+      pass(1);
+      send("A".repeat(1000));
+      assertThat(other.isGranted() || sent == 70_000).isTrue();
+    }
+    assertThat(sent).isLessThanOrEqualTo((int) memory.requests().firstBytes());
+    assertThat(memory.calls().held()).as("only its first window").isLessThan(100_000);
+    pass(600);
+    other.release();
+    channel.runPendingTasks();
+    send("A".repeat(length - sent));
+    assertThat(served).isCompletedWithValueMatching(got -> got.body().length == length);
+    assertThat(memory.calls().held()).isEqualTo(length);
+  }
+
+  @Test
   void aBodyThatIsOnlyAnnouncedClaimsNothing() {
-    begin(BODY_BYTES, LargeBodies.UNCLAIMED_BYTES);
+    begin(BODY_BYTES, Uploads.WINDOW_BYTES);
     assertThat(budget.held()).isZero();
     send("A");
     assertThat(budget.held()).isEqualTo(BODY_BYTES);

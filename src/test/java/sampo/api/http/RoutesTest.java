@@ -16,8 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sampo.api.grpc.ClientPort;
-import sampo.etcd.etcdserverpb.AlarmMember;
+import sampo.etcd.etcdserverpb.AlarmRequest;
+import sampo.etcd.etcdserverpb.AlarmRequest.AlarmAction;
 import sampo.etcd.etcdserverpb.AlarmType;
+import sampo.fixture.JvmMember;
+import sampo.raft.MemberId;
+import sampo.service.request.Caller;
 
 /// The paths for monitoring (etcd: `api/etcdhttp`), over a real socket.
 final class RoutesTest {
@@ -31,6 +35,11 @@ final class RoutesTest {
     port.close();
   }
 
+  private void raise(AlarmType type) {
+    var request = AlarmRequest.newBuilder().setAction(AlarmAction.ACTIVATE).setAlarm(type);
+    port.member().maintenance().alarm(request.build(), Caller.inside(Runnable::run)).join();
+  }
+
   @Test
   void aMemberWithoutProblemsIsHealthy() throws Exception {
     var response = http.get("/health");
@@ -40,7 +49,7 @@ final class RoutesTest {
 
   @Test
   void anAlarmIsUnhealthyUnlessExcluded() throws Exception {
-    port.member().raise(AlarmMember.newBuilder().setAlarm(AlarmType.NOSPACE).build());
+    raise(AlarmType.NOSPACE);
     var response = http.get("/health");
     assertThat(response.statusCode()).isEqualTo(503);
     assertThat(response.body()).isEqualTo("{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}\n");
@@ -114,17 +123,19 @@ final class RoutesTest {
 
   @Test
   void aMemberIsNotReadyWithCorruptDataButWithLittleSpace() throws Exception {
-    port.member().raise(AlarmMember.newBuilder().setAlarm(AlarmType.NOSPACE).build());
+    raise(AlarmType.NOSPACE);
     assertThat(http.get("/readyz").statusCode()).isEqualTo(200);
-    port.member().raise(AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT).build());
+    raise(AlarmType.CORRUPT);
     assertThat(http.get("/readyz/data_corruption").body())
         .isEqualTo("[-]data_corruption failed: alarm activated: CORRUPT\n\n");
   }
 
   @Test
   void theVersionIsJson() throws Exception {
-    assertThat(http.get("/version").body()).contains("\"etcdcluster\":\"not_decided\"");
-    port.member().fallBehind(1);
+    try (var joining = new ClientPort(JvmMember.start().cluster().start(new MemberId(2)));
+        var other = new TestHttpClient(joining.port())) {
+      assertThat(other.get("/version").body()).contains("\"etcdcluster\":\"not_decided\"");
+    }
     var response = http.get("/version");
     assertThat(response.body())
         .isEqualTo("{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
@@ -203,7 +214,7 @@ final class RoutesTest {
   @Test
   void debugVariablesShowTheStateOfRaft() throws Exception {
     assertThat(http.get("/debug/vars").body())
-        .contains("\"raft.status\":{\"id\":\"beef\",\"term\":4,\"commit\":0,\"lead\":\"beef\",")
+        .contains("\"raft.status\":{\"id\":\"beef\",\"term\":1,\"commit\":2,\"lead\":\"beef\",")
         .contains("\"raftState\":\"StateLeader\"")
         .contains("\"file_descriptor_limit\":");
   }

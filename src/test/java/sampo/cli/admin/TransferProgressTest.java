@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import sampo.metrics.Metrics;
+import sampo.monitoring.metrics.Metrics;
 
 /// The lines of `member add` about a transfer, from metrics as a member writes them.
 final class TransferProgressTest {

@@ -95,6 +95,22 @@ final class ConfigurationTest {
         .contains("does not listen at http://127.0.0.1:1,");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "192.168.56.10, 192.168.56.10", // as k3s lists them
+    "172.16.0.1, 172.16.0.1",
+    "127.0.0.1, 127.0.0.1",
+    "localhost, 127.0.0.1",
+    "192.0.2.1, 172.16.0.1" // behind NAT
+  })
+  void ofSeveralPeerUrlsAMemberListensAtTheAdvertisedAddress(String advertised, String chosen) {
+    var configuration =
+        parse(
+            "--listen-peer-urls=http://192.168.56.10:2,http://127.0.0.1:2,http://172.16.0.1:2",
+            "--initial-advertise-peer-urls=http://" + advertised + ":2");
+    assertThat(configuration.settings().listenPeerUrls().getFirst().host()).isEqualTo(chosen);
+  }
+
   @Test
   void storesAreComparedAfterCompactionsByDefault() {
     IntegritySettings unsaid = parse().settings().service().integrity();

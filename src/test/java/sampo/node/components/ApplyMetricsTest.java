@@ -19,9 +19,9 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.ResponseOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
-import sampo.metrics.DiskMetrics;
-import sampo.metrics.Metrics;
-import sampo.metrics.StoreMetrics;
+import sampo.monitoring.metrics.DiskMetrics;
+import sampo.monitoring.metrics.Metrics;
+import sampo.monitoring.metrics.StoreMetrics;
 import sampo.raft.proposal.wire.Proposal;
 
 final class ApplyMetricsTest {

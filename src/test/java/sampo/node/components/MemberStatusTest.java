@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import sampo.config.InvalidSettings;
 import sampo.raft.MemberId;
+import sampo.storage.BackendException;
+import sampo.storage.IoFailure;
 
 final class MemberStatusTest {
 
@@ -34,6 +36,13 @@ final class MemberStatusTest {
     assertThat(status.status().lastApplied()).isEqualTo(8);
     applied = 10;
     assertThat(status.status().lastApplied()).isEqualTo(9);
+  }
+
+  @Test
+  void aCorruptStoreIsNoLossOfTheLog() {
+    status.fail(
+        new MemberStatus.PartFailure("store", new BackendException("x", IoFailure.DAMAGED)));
+    assertThat(status.hasLostLog()).isFalse();
   }
 
   @Test

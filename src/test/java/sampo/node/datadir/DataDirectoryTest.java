@@ -14,15 +14,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import sampo.bolt.Samples;
+import sampo.backup.bolt.Samples;
+import sampo.backup.file.BackupFile;
+import sampo.backup.file.BackupFile.Digest;
 import sampo.config.Identity;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.flags.Flags;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
-import sampo.state.backup.BackupFile;
-import sampo.state.backup.BackupFile.Digest;
 import sampo.storage.NativeLevelDb;
 
 /// A data folder belongs to one member of one cluster, and is used as a whole or not at all.
@@ -310,6 +310,17 @@ class DataDirectoryTest {
     assertThat(member("store.damaged", "stamp")).exists();
   }
 
+  @Test
+  void aSecondRepairKeepsTheFilesOfTheFirst() throws IOException {
+    live();
+    for (String mark : new String[] {"first", "second"}) {
+      Files.move(member("store", "CURRENT"), member("store", mark));
+      live();
+    }
+    assertThat(member("store.damaged.1", "first")).exists();
+    assertThat(member("store.damaged", "second")).exists();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"journal", "store"})
   void anOlderCopyOfAPartIsRefused(String part) throws IOException {
@@ -336,6 +347,33 @@ class DataDirectoryTest {
     delete("store");
     claim().close();
     assertThat(member("store-index")).doesNotExist();
+  }
+
+  /// A new store gets its stamp only after the journal has been read.
+  @ParameterizedTest
+  @ValueSource(strings = {"", "CURRENT"})
+  void aMemberThatWasKilledWhileItReplacedItsStoreStartsAgain(String lost) throws IOException {
+    live();
+    new StampedDirectory(member("store", lost)).delete();
+    claim().close();
+    claim().close();
+    NativeLevelDb.open(member("store")).close();
+    live();
+    Files.delete(member("store", "stamp"));
+    assertRefused().hasMessageContaining("is another member's, or a copy");
+  }
+
+  /// After a power cut, a new file may have its length but not its content.
+  @ParameterizedTest
+  @ValueSource(strings = {"manifest", "journal/stamp", "store/stamp"})
+  void onlyTheFirstContentOfAFileMayBeZeros(String file) throws IOException {
+    claim().close();
+    Files.createDirectories(member(file).getParent());
+    Files.write(member(file), new byte[52]);
+    live();
+    assertThat(member()).isDirectoryNotContaining("glob:**.damaged");
+    Files.write(member("manifest"), new byte[52]);
+    assertRefused().hasMessageContaining("checksum");
   }
 
   @ParameterizedTest

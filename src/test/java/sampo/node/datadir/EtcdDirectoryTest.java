@@ -144,7 +144,7 @@ final class EtcdDirectoryTest {
   /// etcdutl copies the database, verifies it, and then writes the log: the members, then a state.
   @Test
   void anInterruptedRestoreOfEtcdutlIsRejectedAtEachStep() throws IOException {
-    String remedy = "Remove the directory, and restore the backup again";
+    String remedy = "Move the directory aside, and restore the backup again";
     var log = ByteBuffer.wrap(Files.readAllBytes(wal("c"))).order(ByteOrder.LITTLE_ENDIAN);
     int cuts = 0;
     for (int at = 0; at < END - 64; at += Long.BYTES + (log.getInt(at) + 7) / 8 * 8, cuts++) {

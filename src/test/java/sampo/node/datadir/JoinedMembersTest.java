@@ -30,6 +30,26 @@ final class JoinedMembersTest {
         joining);
   }
 
+  /// As the first pod of the chart after the loss of its volume. Alone, it would elect itself.
+  @Test
+  void aMemberWhoseFlagsNameOnlyItselfStillKnowsThoseThatItHasJoined() {
+    var flags =
+        Flags.parse("--data-dir=" + dataDir, "--initial-cluster-state=auto", "--leave-on-scale-in");
+    var self = flags.memberId();
+    var other = new MemberId(8);
+    var urls = Map.of(other, List.of("http://127.0.0.1:1"), self, List.of(Flags.PEER_URL));
+    var members = new Membership(List.of(other, self), List.of(), Set.of(), urls);
+    try (var claimed = DataDirectory.claim(flags, _ -> new Identity(7, self, members))) {
+      JavaLevelDb.open(DataDirectory.journal(DataDirectory.of(dataDir))).close();
+      JavaLevelDb.open(DataDirectory.store(DataDirectory.of(dataDir))).close();
+      claimed.confirm();
+    }
+    try (var claimed = DataDirectory.claim(flags, _ -> null)) {
+      assertThat(claimed.settings().initialCluster().membership().peersOf(self))
+          .containsExactly(other);
+    }
+  }
+
   @Test
   void itKnowsTheIdsOfAllMembersWithoutAskingAgain() {
     var leader = new MemberId(8);

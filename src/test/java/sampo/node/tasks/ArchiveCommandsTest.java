@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,17 +16,28 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sampo.archive.Owner;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import sampo.backup.archive.Archive;
+import sampo.backup.archive.Owner;
+import sampo.backup.archive.SavedBackup;
+import sampo.backup.history.Times;
 import sampo.cli.Commands;
 import sampo.config.BackupSettings.Keep;
 
 /// The results of `snapshot status` and `snapshot restore` for a `--backup-dir` after each kind of
 /// disaster, and the files that members keep in it.
+///
+/// Only this class finds a restore that mixes clusters or hides a gap, or that rejects the archive
+/// of a release.
 @Tag("slow")
 final class ArchiveCommandsTest {
 
   /// A Monday.
   private static final Instant BEGIN = Instant.parse("2024-01-01T00:00:00Z");
+
+  /// An archive of Sampo 0.3.
+  private static final Path GOLDEN = Path.of("src/test/resources/golden/archive");
 
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -105,7 +117,7 @@ final class ArchiveCommandsTest {
     var member = start();
     for (int second = 0; second < 30; second++) {
       write(1, SECOND);
-      assertThat(member.archive.archiver().archivedRevision()).isGreaterThan(log.revision() - 5);
+      assertThat(member.health.restorableRevision()).isGreaterThan(log.revision() - 5);
     }
     assertThat(restore()).contains("the newest state", "restored revision 31,");
     assertThat(restore(to(Duration.ofSeconds(12)))).contains("is revision 13");
@@ -120,27 +132,27 @@ final class ArchiveCommandsTest {
   }
 
   @Test
-  void anIdleMemberExtendsTheRestorableTimeWithoutMoreFiles() throws Exception {
+  void anIdleMemberExtendsTheRestorableTimeWithFewFiles() throws Exception {
     start();
     write(5, SECOND);
     for (int i = 0; i < 10; i++) {
       now = now.plus(MINUTE);
       tick();
     }
-    assertThat(files(".changes")).hasSize(3);
-    assertThat(restore(to(Duration.ofMinutes(9)))).contains("is revision 6");
+    assertThat(files(".changes")).hasSize(5);
+    assertThat(restore(to(Duration.ofMinutes(6)))).contains("is revision 6");
   }
 
   @Test
   void anHourWithoutDestinationIsArchivedAfterwards() throws Exception {
     var member = start();
-    member.isDestinationDown = true;
+    member.destination.isDown = true;
     write(60, MINUTE);
-    assertThat(member.archive.lag()).isEqualTo(Duration.ofHours(1));
-    assertThat(member.archive.failure()).contains("the destination is down");
-    member.isDestinationDown = false;
+    assertThat(member.health.age()).isEqualTo(Duration.ofHours(1));
+    assertThat(member.archive().failure()).contains("the destination is down");
+    member.destination.isDown = false;
     write(1, MINUTE);
-    assertThat(member.archive.failure()).isEmpty();
+    assertThat(member.archive().failure()).isEmpty();
     assertThat(status()).doesNotContain("gap");
     assertThat(restore(to(Duration.ofMinutes(30)))).contains("is revision 31");
   }
@@ -149,30 +161,31 @@ final class ArchiveCommandsTest {
   void compactionsMeanwhileLeaveAGapThatABackupCloses() throws Exception {
     var member = start();
     write(10, SECOND);
-    member.isDestinationDown = true;
+    member.destination.isDown = true;
     for (int i = 0; i < 12; i++) {
       log.compact(log.revision());
       write(5, MINUTE);
       assertThat(member.backend.openCursors()).as("no old rows are kept on disk").isZero();
     }
-    member.isDestinationDown = false;
+    member.destination.isDown = false;
     now = now.plus(MINUTE);
-    member.archive.tick();
-    assertThat(member.archive.hasOpenGap()).isTrue();
+    member.archive().tick();
+    member.health.tick();
+    assertThat(member.health.hasOpenGap()).isTrue();
     assertThatThrownBy(this::status).hasMessageContaining("revisions 12 to 71");
     assertRejected("has a gap after revision 11 that no backup closes");
 
     member.restart();
-    member.archive.tick();
-    assertThat(member.archive.hasOpenGap()).as("after a restart").isTrue();
+    member.archive().tick();
+    member.health.tick();
+    assertThat(member.health.hasOpenGap()).as("after a restart").isTrue();
     write(11, SECOND);
-    assertThat(member.archive.hasOpenGap()).isFalse();
+    assertThat(member.health.hasOpenGap()).isFalse();
     assertThat(status()).contains("gap: revisions 12 to 71", "closed by a backup");
     assertRejected("is in a gap of the archive", to(Duration.ofMinutes(30)));
     assertRejected("revision 30 is compacted", "--to=30");
     assertThat(restore("--to=11")).contains("restored revision 11,");
-    assertThat(restore())
-        .contains("restored revision " + member.archive.archiver().archivedRevision());
+    assertThat(restore()).contains("restored revision " + member.health.restorableRevision());
   }
 
   @Test
@@ -194,7 +207,7 @@ final class ArchiveCommandsTest {
     member.restart();
     List<Path> before = files(".changes");
     write(2, MINUTE);
-    assertThat(member.archive.failure()).contains("free some space");
+    assertThat(member.archive().failure()).contains("free some space");
     assertThat(files(".changes")).isEqualTo(before);
   }
 
@@ -202,7 +215,7 @@ final class ArchiveCommandsTest {
   void aCorruptOrMissingFileIsAnError() throws Exception {
     start();
     write(20, SECOND);
-    for (Path file : List.of(files(".db").getFirst(), files(".changes").get(1))) {
+    for (Path file : List.of(files(".db").getFirst(), files(".changes").get(2))) {
       byte[] intact = Files.readAllBytes(file);
       byte[] corrupt = intact.clone();
       corrupt[corrupt.length / 2] ^= 1;
@@ -211,12 +224,13 @@ final class ArchiveCommandsTest {
       assertThatThrownBy(this::status).hasMessageContaining("unreadable: " + file);
       Files.write(file, intact);
     }
-    Files.delete(files(".changes").get(2));
+    Files.delete(files(".changes").get(3));
     assertRejected("has a gap after revision 6");
     assertRejected("is in a gap", to(Duration.ofSeconds(8)));
     assertThatThrownBy(this::status).hasMessageContaining("no backup has closed it");
-    Files.delete(files(".changes").get(1));
-    Files.delete(files(".changes").getFirst());
+    for (Path file : files(".changes").subList(0, 3)) {
+      Files.delete(file);
+    }
     assertRejected("has a gap after revision 1");
     assertThatThrownBy(this::status).hasMessageContaining("no backup has closed it");
   }
@@ -260,14 +274,52 @@ final class ArchiveCommandsTest {
   void filesOfAnotherClusterAreNeverMixedIn() throws Exception {
     start();
     write(10, SECOND);
+    log = new ArchivedLog(2);
+    members.clear();
     start("m1", 8);
     write(10, SECOND);
-    assertRejected("several clusters (0000000000000007, 0000000000000008)");
+    assertRejected("several clusters. Choose one with --timeline ID or --cluster-id ID");
     assertRejected("no backup of cluster 0000000000000009", "--cluster-id=9");
     assertThat(restore("--cluster-id=7", to(SECOND))).contains("is revision 2");
     Files.copy(
         files(".db").getLast(), files(".db").getFirst(), StandardCopyOption.REPLACE_EXISTING);
     assertRejected("is a backup of another cluster, 0000000000000008", "--cluster-id=7");
+  }
+
+  @Test
+  void timelinesAreListedInTheirOrderAndEachThatWasReplacedHasALastBackup() throws Exception {
+    for (int cluster = 9; cluster >= 7; cluster--) {
+      start("m1", cluster);
+      write(10, SECOND);
+      members.clear();
+      now = now.plus(MINUTE);
+      log = log.copy(log.entries().size(), cluster);
+      log.millis = now.toEpochMilli();
+      log.force();
+      log.elect();
+    }
+    assertThat(status())
+        .containsSubsequence("0009\n", "the last before", "0008\n", "the last before", "0007\n");
+    assertThat(status().split("the last before", -1)).hasSize(3);
+  }
+
+  @Test
+  void theRestoreOfOneBackupSaysItsTime() throws Exception {
+    start();
+    write(10, SECOND);
+    Path backup = files(".db").getFirst();
+    assertThat(Commands.run("snapshot", "restore", backup.toString(), "--data-dir=" + restored()))
+        .contains(
+            "this state is of " + Times.format(SavedBackup.timeOf(name(backup)).orElseThrow()));
+    restores++;
+    Path renamed = Files.copy(backup, folder.resolve("renamed.db"));
+    Files.setLastModifiedTime(renamed, FileTime.from(now));
+    assertThat(Commands.run("snapshot", "restore", renamed.toString(), "--data-dir=" + restored()))
+        .contains("this state is of " + Times.format(now) + " or earlier");
+  }
+
+  private static String name(Path file) {
+    return String.valueOf(file.getFileName());
   }
 
   @Test
@@ -277,7 +329,7 @@ final class ArchiveCommandsTest {
     write(100, Duration.ofMinutes(10));
     members.clear();
     now = now.plus(MINUTE);
-    log = new ArchivedLog();
+    log = new ArchivedLog(2);
     start();
     write(50, Duration.ofHours(1));
     assertRejected("the cluster was emptied or restored");
@@ -293,15 +345,24 @@ final class ArchiveCommandsTest {
     write(10, SECOND);
     members.clear();
     now = now.plus(MINUTE);
-    log = new ArchivedLog();
+    log = new ArchivedLog(2);
+    log.millis = now.toEpochMilli();
     for (int i = 0; i < 20; i++) {
       log.put("other", "");
     }
-    var member = start();
+    start();
     write(20, SECOND);
-    assertThat(member.archive.archiver().history()).isEqualTo(2);
     assertThat(restore(to(Duration.ofSeconds(5)))).contains("is revision 6");
-    assertThat(restore()).contains("restored revision 41,");
+    assertRejected("revision 11, 10 keys");
+    String listed =
+        status()
+            .lines()
+            .filter(line -> line.contains("revision 41, 11 keys"))
+            .findAny()
+            .orElseThrow();
+    assertThat(restore("--timeline=" + listed.strip().split(" ")[1]))
+        .contains("restored revision 41,", "this state is of " + Times.format(now));
+    assertRejected("has no timeline 0000000000000005, only these", "--timeline=5");
   }
 
   @Test
@@ -331,11 +392,19 @@ final class ArchiveCommandsTest {
     assertThat(restore(to(Duration.ofSeconds(70)))).contains("is revision 101");
   }
 
-  /// A released archive stays readable, and this release writes the same segments.
   @Test
-  void theGoldenArchiveIsWrittenAndRestored() throws Exception {
-    Path golden = Path.of("src/test/resources/golden/archive");
-    var member = start();
+  void aStepBackThatDoesNotPassTheLastWriteIsFoundToo() throws Exception {
+    start();
+    log.clock = 7;
+    write(2, Duration.ofSeconds(10));
+    log.stepped = -30_000;
+    write(6, Duration.ofSeconds(10));
+    assertRejected("is ambiguous", to(Duration.ofSeconds(55)));
+    assertThat(restore(to(Duration.ofSeconds(65)))).contains("is revision 7");
+  }
+
+  /// The entries from which the golden archives were written.
+  private void writeGolden() throws Exception {
     log.millis = BEGIN.toEpochMilli() + 1;
     List.of(1L, 2L, 2L).forEach(log::toggleLease);
     log.toggleRole("reader");
@@ -343,25 +412,80 @@ final class ArchiveCommandsTest {
     log.deletePrefix("k");
     log.compact(3);
     write(2, SECOND);
-    member.archive.flush();
     log.toggleRole("writer");
     log.put("after", "a crash");
-    member.apply(2);
-    member.restart();
     write(1, SECOND);
-    if (Boolean.getBoolean("archive.rewrite")) {
-      for (Path file : files("").stream().filter(Files::isRegularFile).toList()) {
-        Files.createDirectories(golden.resolve(saved().relativize(file)).getParent());
-        Files.copy(file, golden.resolve(saved().relativize(file)));
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.createDirectories(to.resolve(from.relativize(file)).getParent());
+        Files.copy(file, to.resolve(from.relativize(file)));
       }
     }
-    for (Path file : Stream.concat(files(".changes").stream(), files(".label").stream()).toList()) {
-      assertThat(file).hasSameBinaryContentAs(golden.resolve(saved().relativize(file)));
+  }
+
+  /// Each released format stays readable. `-Darchive.rewrite` writes the newest one.
+  @ParameterizedTest
+  @ValueSource(strings = {"archive", "archive-2"})
+  void theGoldenArchivesAreRestored(String name) throws Exception {
+    Path golden = GOLDEN.resolveSibling(name);
+    if (Boolean.getBoolean("archive.rewrite") && !Files.exists(golden)) {
+      var member = start();
+      writeGolden();
+      member.archive().flush();
+      copy(saved(), golden);
     }
     assertThat(Commands.run("snapshot", "status", golden.toString(), "-w", "json"))
         .contains("\"to\":\"2024-01-01T00:00:06Z\",\"toRevision\":9");
     String into = "--data-dir=" + restored();
     assertThat(Commands.run("snapshot", "restore", golden.toString(), into, "--bump-revision=0"))
         .contains("restored revision 9, readable from 3, 15 rows");
+  }
+
+  @Test
+  void anUpgradedMemberContinuesAndExpiresItsOlderFiles() throws Exception {
+    copy(GOLDEN, saved());
+    writeGolden();
+    log.unrecorded = log.entries().size();
+    write(1, SECOND);
+    keep = Keep.newest(2);
+    var member = start();
+    write(10, SECOND);
+    assertThat(status()).containsOnlyOnce("timeline ").doesNotContain("gap");
+    assertThat(restore(to(Duration.ofSeconds(2)))).contains("is revision 3\n");
+    assertThat(restore()).contains("restored revision 20,");
+    var lineage = member.store.lineage().toBytes();
+    var own = Archive.ofStore(member.settings.open(), 7, lineage, folder);
+    assertThat(own.isCertain()).isTrue();
+    assertThat(own.changesBeginAt(20)).isEqualTo(2);
+    write(1, Duration.ofHours(6));
+    assertThat(files("")).noneMatch(file -> file.toString().matches(".*(/1-|T000000Z).*"));
+  }
+
+  @Test
+  void olderFilesOfAnotherClusterAreNeitherAdoptedNorMixedIn() throws Exception {
+    copy(GOLDEN, saved());
+    List<Path> before = files("");
+    now = now.plus(MINUTE);
+    write(20, SECOND);
+    log.unrecorded = log.entries().size();
+    keep = Keep.newest(1);
+    start();
+    write(3, Duration.ofHours(6));
+    assertThat(files("")).containsAll(before);
+    assertRejected("written by Sampo 0.3 or older");
+    assertThat(restore(to(Duration.ofSeconds(2)))).contains("is revision 3\n");
+  }
+
+  @Test
+  void olderFilesOfARenamedMemberThatBeganEmptyAreAmbiguous() throws Exception {
+    copy(GOLDEN, saved());
+    String time = "20240101T000100Z";
+    Files.copy(files(".db").getFirst(), saved().resolve("m2-0000000000000007-" + time + ".db"));
+    Path archive = Files.createDirectory(saved().resolve("m2-0000000000000007.archive"));
+    Files.createFile(archive.resolve(time + "-1-2-3-1704067260000-1.label"));
+    assertRejected("the newest state is ambiguous");
   }
 }

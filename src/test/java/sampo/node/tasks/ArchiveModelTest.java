@@ -17,20 +17,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import sampo.archive.Archive;
-import sampo.archive.ArchiveCheck;
-import sampo.archive.Owner;
-import sampo.archive.Point;
-import sampo.archive.Span;
+import sampo.backup.archive.Archive;
+import sampo.backup.archive.ArchiveCheck;
+import sampo.backup.archive.Owner;
+import sampo.backup.archive.Point;
+import sampo.backup.archive.Span;
+import sampo.backup.destination.Encryption;
+import sampo.backup.destination.Location;
+import sampo.backup.history.HistoryException;
+import sampo.backup.history.Moment;
 import sampo.config.BackupSettings;
-import sampo.destination.Encryption;
-import sampo.destination.Location;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
-import sampo.history.HistoryException;
-import sampo.history.Moment;
 import sampo.state.lease.Lease;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
@@ -42,6 +42,8 @@ import sampo.storage.MemoryBackend;
 /// Members archive any history, with compactions, elections, restarts, crashes and outages of the
 /// destination. Each time is then restored as the model has it, or rejected as outside the spans
 /// that the status shows. `-Darchive.seeds=N` runs more seeds.
+///
+/// Only this class finds an entry that is lost or archived twice at a border between segments.
 @Tag("slow")
 final class ArchiveModelTest {
 
@@ -111,27 +113,27 @@ final class ArchiveModelTest {
     switch (random.nextInt(150)) {
       case 0, 1 -> member.restart();
       case 2 -> {
-        member.archive.flush();
+        member.archive().flush();
         member.restart();
       }
       case 3 -> {
         member.backend.crash(0);
         member.restart();
       }
-      case 4 -> member.isDestinationDown = true;
+      case 4 -> member.destination.isDown = true;
       case 5, 6 -> member.hasLeader = false;
-      case 7, 8, 9 -> member.losesResponse = true;
-      case 10, 11, 12 -> member.isDestinationDown = false;
+      case 7, 8, 9 -> member.destination.losesResponse = true;
+      case 10, 11, 12 -> member.destination.isDown = false;
       default -> member.hasLeader |= random.nextInt(10) == 0;
     }
   }
 
   private void heal() throws InterruptedException {
-    for (int second = 0; second < 40; second++) {
+    for (int second = 0; second < 100; second++) {
       now += 1000;
       for (var member : members) {
         member.hasLeader = true;
-        member.isDestinationDown = false;
+        member.destination.isDown = false;
         member.tick();
       }
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
 import sampo.etcd.etcdserverpb.AuthRoleDeleteRequest;
@@ -19,7 +20,15 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.raft.proposal.wire.MemberChange;
 import sampo.raft.proposal.wire.Proposal;
+import sampo.raft.proposal.wire.PublishMember;
+import sampo.state.lease.Lease;
+import sampo.state.lease.LeaseTable;
+import sampo.state.mvcc.Store;
+import sampo.state.mvcc.StoreLimits;
+import sampo.storage.Backend;
+import sampo.storage.MemoryBackend;
 
 /// A committed log, and a model of the state after each entry that shares no code with the store.
 final class ArchivedLog {
@@ -29,6 +38,7 @@ final class ArchivedLog {
   /// @param proposal empty for the first entry of a leader
   record Entry(
       Proposal proposal,
+      long term,
       long millis,
       long revision,
       long compacted,
@@ -46,8 +56,74 @@ final class ArchivedLog {
   /// The time of the next entry.
   long millis;
 
+  /// The clock of the next entry: see [sampo.backup.history.ClockReading].
+  int clock;
+
+  long stepped;
+
+  /// The entries up to this index are applied by a release that records no lineage.
+  long unrecorded;
+
+  /// Writes the rows with which the store of each member begins.
+  Consumer<Backend> restored = _ -> {};
+
+  /// Stands for the random number of a process.
+  private final long life;
+
+  private long term;
+
   ArchivedLog() {
+    this(1);
+  }
+
+  ArchivedLog(long life) {
+    this.life = life;
     elect();
+  }
+
+  /// The log of a copy of the data directories, which were copied after some entries.
+  ArchivedLog copy(int size, long newLife) {
+    var copy = new ArchivedLog(newLife);
+    copy.entries.clear();
+    copy.entries.addAll(entries.subList(0, size));
+    copy.continueAfter(copy.entries.getLast());
+    copy.restored = restored;
+    copy.unrecorded = Math.min(unrecorded, size);
+    return copy;
+  }
+
+  /// The log of a cluster that is restored from a state, without skipping revisions.
+  static ArchivedLog restoredFrom(Entry state, MemoryBackend rows, long life) {
+    var log = new ArchivedLog(life);
+    log.entries.clear();
+    log.continueAfter(state);
+    log.restored =
+        into ->
+            rows.scan(
+                new byte[0],
+                (key, value) -> {
+                  into.write(sink -> sink.put(key, value), true);
+                  return true;
+                });
+    // Changes of tables between two revisions may not have been saved.
+    var store = Store.open(rows, StoreLimits.defaults());
+    log.leases.clear();
+    store
+        .rows(LeaseTable.TABLE)
+        .forEach(row -> log.leases.add(Lease.of(row.key(), row.value()).id()));
+    log.roles.clear();
+    store.rows("authRoles").forEach(row -> log.roles.add(row.key().toStringUtf8()));
+    log.elect();
+    return log;
+  }
+
+  private void continueAfter(Entry last) {
+    last.keys.forEach(each -> keys.put(each.getKey().toStringUtf8(), each));
+    leases.addAll(last.leases);
+    roles.addAll(last.roles);
+    revision = last.revision;
+    compacted = last.compacted;
+    term = last.term;
   }
 
   List<Entry> entries() {
@@ -65,14 +141,33 @@ final class ArchivedLog {
 
   private void append(Proposal.Builder proposal) {
     var values = List.copyOf(keys.values());
-    var stamped = proposal.setId(entries.size() + 1L).setAppendTime(millis).build();
+    proposal.setAppendClock(clock).setAppendStepped(stepped);
+    var stamped =
+        proposal.setId(entries.size() + 1L).setProposerLife(life).setAppendTime(millis).build();
     entries.add(
         new Entry(
-            stamped, millis, revision, compacted, values, Set.copyOf(leases), Set.copyOf(roles)));
+            stamped,
+            term,
+            millis,
+            revision,
+            compacted,
+            values,
+            Set.copyOf(leases),
+            Set.copyOf(roles)));
   }
 
   void elect() {
+    term++;
     append(Proposal.newBuilder());
+  }
+
+  void publish() {
+    append(Proposal.newBuilder().setPublishMember(PublishMember.newBuilder().setMemberId(1)));
+  }
+
+  void force() {
+    var change = MemberChange.newBuilder().setKind(MemberChange.Kind.FORCE);
+    append(Proposal.newBuilder().setMemberChange(change));
   }
 
   void put(String key, String value) {
@@ -147,7 +242,7 @@ final class ArchivedLog {
         var txn = TxnRequest.newBuilder();
         for (int key = random.nextInt(30); key < 40; key += 1 + random.nextInt(60)) {
           long lease = random.nextInt(8);
-          String value = "v".repeat(random.nextInt(50)) + revision;
+          String value = "v".repeat(random.nextInt(50)) + revision + " of " + life;
           var put = write("k" + key, value, leases.contains(lease) ? lease : 0);
           txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
         }

@@ -1,19 +1,19 @@
 package sampo.node.tasks;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import sampo.archive.Owner;
+import org.jspecify.annotations.Nullable;
+import sampo.backup.archive.Archiver;
+import sampo.backup.archive.Merger;
+import sampo.backup.archive.Owner;
+import sampo.backup.destination.Encryption;
+import sampo.backup.destination.Location;
 import sampo.config.BackupSettings;
-import sampo.destination.Destination;
-import sampo.destination.Encryption;
-import sampo.destination.Location;
-import sampo.destination.Upload;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.apply.AlarmMachine;
 import sampo.state.apply.AuthMachine;
@@ -29,30 +29,31 @@ import sampo.state.mvcc.Throttle;
 import sampo.storage.MemoryBackend;
 
 /// The state machine, the store, the backups and the archive of a member, with a real directory, in
-/// virtual time. The log is given, in place of Raft.
+/// virtual time. The log is given, in place of Raft, because the tests choose the time and the term
+/// of each entry, and apply one log to forks and copies of a member.
 final class ArchivedMember {
 
   static final long CLUSTER = 7;
 
   final ArchivedLog log;
   final MemoryBackend backend = new MemoryBackend();
-  private final Owner owner;
+  final Owner owner;
+  final WatchedDestination destination;
   private final Path directory;
-  private final BackupSettings settings;
   private final InstantSource clock;
 
-  boolean hasLeader = true;
-  boolean isDestinationDown;
-
-  /// Whether the next commit of a file succeeds, and reports a failure.
-  boolean losesResponse;
+  /// These take effect with the next [#restart].
+  BackupSettings settings;
 
   long diskReserve;
 
+  boolean hasLeader = true;
+
   Store store;
-  ContinuousArchive archive;
+  @Nullable ContinuousArchive archive;
+  BackupHealth health;
+  ScheduledBackups backups;
   private StateMachine machine;
-  private ScheduledBackups backups;
 
   ArchivedMember(
       Owner owner,
@@ -61,18 +62,23 @@ final class ArchivedMember {
       Duration interval,
       BackupSettings.Keep keep,
       InstantSource clock) {
+    this(
+        owner,
+        log,
+        new BackupSettings(
+            new Location.Directory(directory), Encryption.NONE, interval, keep, true),
+        clock);
+  }
+
+  @SuppressWarnings("NullAway.Init") // restart() sets the fields
+  ArchivedMember(Owner owner, ArchivedLog log, BackupSettings settings, InstantSource clock) {
     this.owner = owner;
     this.log = log;
-    this.directory = directory;
+    this.settings = settings;
+    this.directory = Objects.requireNonNull(Objects.requireNonNull(settings.folder()).getParent());
     this.clock = clock;
-    this.settings =
-        new BackupSettings(
-            new Location.Directory(directory), Encryption.NONE, interval, keep, true);
-    this.store = Store.open(backend, StoreLimits.defaults());
-    this.machine = machine(store, new LeaseTable(LeaseListener.NONE));
-    var files = new BackupDirectory(settings, settings.open(), owner, directory, 0);
-    this.archive = new ContinuousArchive(settings.open(), owner, files, member(), clock, () -> 0);
-    this.backups = new ScheduledBackups(settings, files, member(), null, clock);
+    this.destination = new WatchedDestination(settings.open());
+    log.restored.accept(backend);
     restart();
   }
 
@@ -86,33 +92,66 @@ final class ArchivedMember {
         WriterTable.of(store));
   }
 
+  ContinuousArchive archive() {
+    return Objects.requireNonNull(archive);
+  }
+
+  void encrypt(Encryption encryption) {
+    settings =
+        new BackupSettings(
+            settings.location(),
+            encryption,
+            settings.interval(),
+            settings.keep(),
+            settings.continuous());
+  }
+
+  /// Ends the process, without a last segment.
+  void kill() {
+    if (archive != null) {
+      archive.archiver().stop();
+    }
+  }
+
   /// Starts a new process, without a last segment of the old one.
   void restart() {
-    archive.archiver().stop();
+    kill();
     var leases = new LeaseTable(LeaseListener.NONE);
     store = Store.open(backend, StoreLimits.defaults(), leases);
     machine = machine(store, leases);
-    var destination = new Unreliable(settings.open());
+    destination.real = settings.open();
     var files = new BackupDirectory(settings, destination, owner, directory, diskReserve);
+    var member =
+        new ScheduledBackups.Member(
+            () -> new BackupTimes.Turn(0, 1),
+            new BackupEpoch(store, this::confirm, this::publish),
+            () -> false,
+            store,
+            Throttle.FULL);
+    var merger = new Merger(destination, owner, directory, 0);
+    var target =
+        new Archiver.Target(destination, owner, settings.encryption().fingerprint(), merger);
     archive =
-        new ContinuousArchive(
-            destination, owner, files, member(), clock, () -> clock.millis() * 1_000_000);
-    backups = new ScheduledBackups(settings, files, member(), archive.archiver(), clock);
+        settings.continuous()
+            ? new ContinuousArchive(target, files, member, clock, () -> clock.millis() * 1_000_000)
+            : null;
+    var archiver = archive == null ? null : archive.archiver();
+    health = new BackupHealth(settings, files, store, archiver, clock);
+    backups = new ScheduledBackups(settings, files, member, health, clock);
   }
 
-  private ScheduledBackups.Member member() {
-    return new ScheduledBackups.Member(
-        () -> new BackupTimes.Turn(0, 1),
-        () -> {
-          if (!hasLeader) {
-            return CompletableFuture.failedFuture(new IOException("no leader"));
-          }
-          apply(Integer.MAX_VALUE);
-          return CompletableFuture.completedFuture(true);
-        },
-        () -> false,
-        store,
-        Throttle.FULL);
+  private CompletableFuture<Boolean> confirm() {
+    if (!hasLeader) {
+      return CompletableFuture.failedFuture(new IOException("no leader"));
+    }
+    apply(Integer.MAX_VALUE);
+    return CompletableFuture.completedFuture(true);
+  }
+
+  private CompletableFuture<Boolean> publish() {
+    log.millis = clock.millis();
+    log.publish();
+    return confirm();
   }
 
   /// Applies the next entries in one batch, and removes what they compact.
@@ -121,99 +160,36 @@ final class ArchivedMember {
   }
 
   static void apply(Store store, StateMachine machine, ArchivedLog log, int most) {
-    int from = (int) store.appliedIndex();
-    var entries = log.entries().stream().skip(from).limit(most).toList();
+    int index = (int) store.appliedIndex();
+    var entries =
+        log.entries().subList(index, (int) Math.min(log.entries().size(), index + (long) most));
     if (entries.isEmpty()) {
       return;
     }
     var batch = store.begin();
     for (var entry : entries) {
-      if (entry.proposal().getRequestCase() != Proposal.RequestCase.REQUEST_NOT_SET) {
+      boolean isNoOp = entry.proposal().getRequestCase() == Proposal.RequestCase.REQUEST_NOT_SET;
+      if (++index > log.unrecorded) {
+        batch.recordEntry(
+            index, entry.term(), isNoOp ? Proposal.getDefaultInstance() : entry.proposal());
+      }
+      if (!isNoOp) {
         var _ = machine.apply(batch, entry.proposal());
       }
     }
-    batch.commit(from + (long) entries.size(), 1);
+    batch.commit(index, entries.getLast().term());
     machine.committed();
     while (store.compactSlice(50)) {}
   }
 
-  /// Runs the periodic tasks once.
+  /// Runs the periodic tasks, as often as they would run within a moment.
   void tick() throws InterruptedException {
-    archive.tick();
+    if (archive != null) {
+      archive.tick();
+      archive.merge(clock.instant());
+    }
+    health.tick();
     backups.tick();
-  }
-
-  /// The member's directory, which fails on demand, and which it cannot read, as with encryption.
-  private final class Unreliable implements Destination {
-    private final Destination real;
-
-    Unreliable(Destination real) {
-      this.real = real;
-    }
-
-    private Destination up() throws IOException {
-      if (isDestinationDown) {
-        throw new IOException("the destination is down");
-      }
-      return real;
-    }
-
-    @Override
-    public List<Entry> list(String prefix) throws IOException {
-      return up().list(prefix);
-    }
-
-    @Override
-    public InputStream read(String name) {
-      throw new AssertionError("a member reads " + name);
-    }
-
-    @Override
-    public Optional<Path> inPlace(String name) {
-      return Optional.empty();
-    }
-
-    @Override
-    public Upload create(String name, long expectedBytes) throws IOException {
-      Upload upload = up().create(name, expectedBytes);
-      return new Upload() {
-        @Override
-        protected void append(byte[] bytes, int offset, int length) throws IOException {
-          upload.write(bytes, offset, length);
-        }
-
-        @Override
-        protected void complete() throws IOException {
-          upload.commit();
-          if (losesResponse) {
-            losesResponse = false;
-            throw new IOException("no response");
-          }
-        }
-
-        @Override
-        protected void release() throws IOException {
-          upload.close();
-        }
-      };
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-      up().delete(name);
-    }
-
-    @Override
-    public void discardUnfinished(String prefix) throws IOException {
-      up().discardUnfinished(prefix);
-    }
-
-    @Override
-    public void close() {}
-
-    @Override
-    public String toString() {
-      return real.toString();
-    }
+    health.tick();
   }
 }

@@ -11,27 +11,22 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import process.fixture.Folders;
 import process.fixture.MemberFlags;
-import process.fixture.Ports;
-import sampo.SampoNode;
-import sampo.config.flags.Flags;
+import sampo.backup.file.BackupFile;
+import sampo.backup.file.BackupFile.Digest;
 import sampo.etcd.etcdserverpb.PutRequest;
-import sampo.state.backup.BackupFile;
-import sampo.state.backup.BackupFile.Digest;
+import sampo.fixture.Nodes;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
 import sampo.storage.MemoryBackend;
 
 /// A running member fills its `--backup-dir`, and its metrics say so.
 @Tag("process")
-@Tag("slow")
 final class BackupDirectoryTest {
 
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
@@ -62,26 +57,23 @@ final class BackupDirectoryTest {
 
   @Test
   void aMemberSavesItsDataAndKeepsTheLastBackups() throws Exception {
-    Path folder = Folders.create("BackupDirectory-");
-    Path saved = folder.resolve("backups");
-    var flags =
-        new MemberFlags("m1", folder.resolve("m1"), Ports.free(), Ports.free(), "", List.of())
-            .with("--backup-dir=" + saved, "--backup-interval=1s", "--backup-keep=1");
-    var words = flags.inCluster("m1=" + flags.peerUrl()).words();
-    try (var member = SampoNode.start(Flags.parse(words.toArray(String[]::new)))) {
+    try (var cluster = new Nodes()) {
+      cluster.startCluster(
+          1, "--backup-dir=DIR/backups", "--backup-interval=1s", "--backup-keep=1");
+      Path saved = cluster.directory.resolve("backups");
+      var member = cluster.nodes.getFirst();
       var _ = member.kv().put(PutRequest.newBuilder().setKey(KEY).build()).join();
       Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
           .ignoreExceptions() // the next backup may have replaced the file
           .until(() -> hasKey(files(saved).getLast()));
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(saved)))
           .isEqualTo("rwx------");
-      assertThat(metrics(flags))
+      assertThat(metrics(cluster.flags(0)))
           .contains("sampo_backup_age_seconds ", "sampo_backup_interval_seconds 1\n")
           .contains("sampo_backup_failures_total 0\n")
           .containsPattern("sampo_backup_bytes [1-9]");
+      member.close();
+      assertThat(files(saved)).hasSizeBetween(1, 2);
     }
-    assertThat(files(saved)).hasSizeBetween(1, 2);
-    Folders.delete(folder);
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -12,12 +11,15 @@ import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.node.datadir.StoreFiles;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
+import sampo.storage.JavaLevelDb;
 import sampo.storage.MemoryBackend;
 import sampo.storage.NativeLevelDb;
 
@@ -30,9 +32,10 @@ final class DiskCompactionTest {
 
   @TempDir private Path folder;
 
-  @Test
-  void filesOfMostlyDeletedRevisionsShrink() {
-    try (var backend = NativeLevelDb.open(folder)) {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void filesOfMostlyDeletedRevisionsShrink(boolean isNative) {
+    try (var backend = isNative ? NativeLevelDb.open(folder) : JavaLevelDb.open(folder)) {
       var store = Store.open(backend, StoreLimits.defaults());
       var files = new StoreFiles(folder);
       var compaction = new DiskCompaction(store, files::size, MEGABYTE, (_, _) -> {});
@@ -41,7 +44,6 @@ final class DiskCompactionTest {
       assertThat(files.size()).isGreaterThan(REVISIONS * VALUE_BYTES);
       compactRevisions(store);
       Awaitility.await()
-          .atMost(Duration.ofSeconds(30))
           .until(
               () -> {
                 compaction.tick();

@@ -8,21 +8,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sampo.archive.Owner;
+import sampo.backup.archive.Owner;
+import sampo.backup.destination.Encryption;
+import sampo.backup.destination.Location;
+import sampo.backup.file.BackupFile;
+import sampo.backup.file.BackupFile.Digest;
 import sampo.config.BackupSettings;
-import sampo.destination.Encryption;
-import sampo.destination.Location;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
-import sampo.state.backup.BackupFile;
-import sampo.state.backup.BackupFile.Digest;
+import sampo.raft.proposal.wire.Proposal;
+import sampo.raft.proposal.wire.PublishMember;
 import sampo.state.mvcc.RandomStore;
+import sampo.state.mvcc.Store;
 import sampo.state.mvcc.Throttle;
 
 /// Members save backups in turns, keep the last ones, and replace none by a worse one.
@@ -37,6 +43,7 @@ final class ScheduledBackupsTest {
   private Instant now = MIDNIGHT.plus(Duration.ofHours(1));
   private boolean hasLeader = true;
   private boolean isCorrupt;
+  private final Map<ScheduledBackups, BackupHealth> health = new HashMap<>();
 
   private BackupSettings settings(int keep) {
     var location = new Location.Directory(folder.resolve("saved"));
@@ -55,19 +62,36 @@ final class ScheduledBackupsTest {
     var member =
         new ScheduledBackups.Member(
             () -> new BackupTimes.Turn(position, 3),
-            () ->
-                hasLeader
-                    ? CompletableFuture.completedFuture(true)
-                    : CompletableFuture.failedFuture(new IOException("no leader")),
+            new BackupEpoch(
+                random.store(),
+                () ->
+                    hasLeader
+                        ? CompletableFuture.completedFuture(true)
+                        : CompletableFuture.failedFuture(new IOException("no leader")),
+                this::publish),
             () -> isCorrupt,
             random.store(),
             Throttle.FULL);
-    return new ScheduledBackups(settings, files, member, null, () -> now);
+    var checks = new BackupHealth(settings, files, random.store(), null, () -> now);
+    var backups = new ScheduledBackups(settings, files, member, checks, () -> now);
+    health.put(backups, checks);
+    return backups;
+  }
+
+  private CompletableFuture<Boolean> publish() {
+    Store store = random.store();
+    var proposal = Proposal.newBuilder().setPublishMember(PublishMember.getDefaultInstance());
+    var batch = store.begin();
+    batch.recordEntry(
+        store.appliedIndex() + 1, 1, proposal.setProposerLife(now.toEpochMilli()).build());
+    batch.commit(store.appliedIndex() + 1, 1);
+    return CompletableFuture.completedFuture(true);
   }
 
   private void pass(Duration time, List<ScheduledBackups> members) throws InterruptedException {
     for (Instant end = now.plus(time); now.isBefore(end); now = now.plusSeconds(10)) {
       for (var member : members) {
+        Objects.requireNonNull(health.get(member)).tick();
         member.tick();
       }
     }
@@ -80,7 +104,7 @@ final class ScheduledBackupsTest {
     try (Stream<Path> files = Files.list(folder.resolve("saved"))) {
       return files
           .map(file -> file.getFileName().toString())
-          .filter(name -> name.startsWith(prefix))
+          .filter(name -> name.startsWith(prefix) && !name.startsWith("."))
           .sorted()
           .toList();
     }
@@ -177,18 +201,16 @@ final class ScheduledBackupsTest {
   }
 
   @Test
-  void anEmptiedClusterDoesNotDisplaceTheLastBackupBeforeIt() throws Exception {
+  void anEmptiedClusterDisplacesNoBackupBeforeIt() throws Exception {
     random.write(50);
     pass(Duration.ofHours(12), List.of(member(0, 2)));
-    String last = saved("").getLast();
+    List<String> before = saved("");
     for (int restart = 0; restart < 2; restart++) {
       random = new RandomStore(2);
-      var emptied = member(0, 2);
-      emptied.tick();
       random.write(100);
-      pass(Duration.ofHours(24), List.of(emptied));
+      pass(Duration.ofHours(24), List.of(member(0, 2)));
     }
-    assertThat(saved("")).startsWith(last, last + ".last").hasSize(2 + 2 + 2);
+    assertThat(saved("")).containsAll(before).hasSize(2 + 2 + 2);
   }
 
   @Test

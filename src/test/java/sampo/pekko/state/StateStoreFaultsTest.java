@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static sampo.pekko.state.StoreApplication.get;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +85,6 @@ final class StateStoreFaultsTest {
       entity.tell(command);
       // A restart drops the commands that arrive during the write.
       await()
-          .atMost(Duration.ofSeconds(90))
           .until(
               () -> {
                 entity.tell(Basket.GET);
@@ -97,7 +95,7 @@ final class StateStoreFaultsTest {
   }
 
   private void awaitStored(String id, String state) {
-    await().atMost(Duration.ofSeconds(90)).until(() -> west.read(id).equals(state));
+    await().until(() -> west.read(id).equals(state));
   }
 
   @ParameterizedTest

@@ -69,6 +69,34 @@ final class JournalIndexTest {
     }
   }
 
+  @Property(tries = 100)
+  void aCompactionKeepsAllLaterEntries(@ForAll long seed) {
+    var random = new Random(seed);
+    var history = new History(random);
+    history.write(60);
+    var index = history.index;
+    long upTo = random.nextInt(history.log.size());
+    var start = index.compaction(upTo, random.nextInt(3 * INTERVAL));
+    if (start != null) {
+      history.events.add(index.next(start));
+      index.append(history.events.getLast());
+    }
+
+    assertThat(index.base().index()).isLessThanOrEqualTo(upTo);
+    for (Entry entry : history.log) {
+      assertThat(index.includes(entry.id())).isTrue();
+      assertThat(index.includes(new EntryId(entry.index(), entry.term() + 1)))
+          .isEqualTo(entry.index() < index.base().index());
+      if (entry.index() > index.base().index()) {
+        var segment = index.segmentOf(entry.index());
+        assertThat(history.written(segment, entry.index())).containsExactly(entry);
+        assertThat(start == null || segment.firstNumber() > start.lastObsolete()).isTrue();
+      }
+    }
+    assertThat(index.includes(new EntryId(index.last().index() + 1, index.last().term())))
+        .isFalse();
+  }
+
   @Test
   void refusesAnEventThatCannotFollow() {
     assertDamage(event(3, 0, 0), "event 2 is missing, found 3");

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +19,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.raft.proposal.wire.LeaseCheckpoints;
 import sampo.raft.proposal.wire.LeaseExpiries;
+import sampo.raft.proposal.wire.MemberChange;
 import sampo.raft.proposal.wire.Proposal;
 
 final class ProposalGateTest {
@@ -64,6 +67,21 @@ final class ProposalGateTest {
     refuses(EtcdError.TOO_MANY_OPS, nested(41, PUT));
   }
 
+  /// The allocated bytes show the copies of the value.
+  @Test
+  void aPutThatIsForwardedInPartsIsCopiedOnce() throws InvalidProtocolBufferException {
+    var put = of(PUT.toBuilder().setValue(ByteString.copyFrom(new byte[1 << 20])).build());
+    var data = put.toByteString();
+    var pieces =
+        data.substring(0, 1 << 19)
+            .concat(ByteString.copyFrom(data.substring(1 << 19).toByteArray()));
+    var thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    assertThat(ProposalGate.admitForwarded(pieces).equals(data)).isTrue();
+    long before = thread.getCurrentThreadAllocatedBytes();
+    var _ = ProposalGate.admitForwarded(pieces);
+    assertThat(thread.getCurrentThreadAllocatedBytes() - before).isLessThan(3 << 19);
+  }
+
   // An entry of an earlier release may have such fields.
   @Test
   void unknownFieldsInTheLogCanBeRead() throws InvalidProtocolBufferException {
@@ -94,6 +112,15 @@ final class ProposalGateTest {
         .isInstanceOf(InvalidProtocolBufferException.class);
     assertThatThrownBy(() -> ProposalGate.admitForwarded(unknown(2).toByteString()))
         .isInstanceOf(InvalidProtocolBufferException.class);
+  }
+
+  /// Such a change could replace all voters.
+  @Test
+  void aForcedChangeOfTheMembersIsNotForwarded() {
+    var forced = Proposal.newBuilder();
+    forced.getMemberChangeBuilder().setKind(MemberChange.Kind.FORCE);
+    assertThatThrownBy(() -> ProposalGate.admitForwarded(forced.build().toByteString()))
+        .isInstanceOf(EtcdException.class);
   }
 
   // Only the leader of a term decides in it that a lease has ended.

@@ -184,6 +184,28 @@ final class RequestChecksTest {
     void aSingleNestedTxnIsValidated() {
       var inner = TxnRequest.newBuilder().addSuccess(put("a")).addSuccess(put("a"));
       refuses(EtcdError.DUPLICATE_KEY, TxnRequest.newBuilder().addFailure(nested(inner)));
+      refuses(EtcdError.DUPLICATE_KEY, TxnRequest.newBuilder().addSuccess(nested(inner)));
+    }
+
+    @Test
+    void theWritesOfBothBranchesOfANestedTxnCount() {
+      for (var write : new RequestOp[] {put("b"), delete("a", "c")}) {
+        for (var inner :
+            new TxnRequest.Builder[] {
+              TxnRequest.newBuilder().addSuccess(write).addFailure(put("x")),
+              TxnRequest.newBuilder().addSuccess(put("x")).addFailure(write)
+            }) {
+          var outer = TxnRequest.newBuilder().addSuccess(delete("y", "")).addSuccess(nested(inner));
+          passes(outer);
+          refuses(EtcdError.DUPLICATE_KEY, outer.clone().addSuccess(put("b")));
+          refuses(EtcdError.DUPLICATE_KEY, outer.clone().addSuccess(put("y")));
+        }
+      }
+    }
+
+    @Test
+    void aNestedDeleteNeedsAKey() {
+      refuses(EtcdError.KEY_NOT_PROVIDED, TxnRequest.newBuilder().addSuccess(delete("", "")));
     }
 
     private static void passes(TxnRequest.Builder txn) {

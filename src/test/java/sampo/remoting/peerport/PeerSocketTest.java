@@ -103,7 +103,7 @@ final class PeerSocketTest {
       assertThat(socket.getInputStream().read()).isEqualTo('a');
       socket.setSoLinger(true, 0);
     }
-    assertThatThrownBy(ended::get).hasMessageContaining("Connection reset");
+    assertThatThrownBy(ended::get).hasMessageContaining("The connection closed with error");
   }
 
   @ParameterizedTest

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.Address;
 import org.junit.jupiter.api.Test;
-import sampo.metrics.Metrics;
+import sampo.monitoring.metrics.Metrics;
 import sampo.raft.MemberId;
 
 /// The metric about the round trips of heartbeats.

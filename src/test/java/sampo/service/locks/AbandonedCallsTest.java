@@ -23,7 +23,7 @@ import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.etcd.v3electionpb.CampaignRequest;
 import sampo.etcd.v3lockpb.LockRequest;
-import sampo.service.LoneMember;
+import sampo.fixture.JvmMember;
 import sampo.service.request.Caller;
 
 /// An abandoned call takes nothing from another call of its lease, and leaves nothing that no call
@@ -34,7 +34,7 @@ final class AbandonedCallsTest {
 
   private static final Caller DIRECT = Caller.inside(Runnable::run);
 
-  @AutoClose private final LoneMember member = new LoneMember();
+  @AutoClose private final JvmMember member = JvmMember.start();
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final boolean isSameMember;
   private final LongFunction<CompletableFuture<?>> first;

@@ -7,14 +7,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
-import sampo.service.LoneMember;
+import sampo.fixture.JvmMember;
 import sampo.service.request.Caller;
 
 /// A predecessor leaves between the read of a waiting caller and its watch. The watch then has an
 /// event before it has returned from its start, and must be replaced nevertheless.
 final class PredecessorWaitTest {
 
-  @AutoClose private final LoneMember member = new LoneMember();
+  @AutoClose private final JvmMember member = JvmMember.start();
   private boolean hasLeft;
 
   @Test
@@ -24,19 +24,22 @@ final class PredecessorWaitTest {
     long own = enter("name/c");
     member.readAtOnce();
     var context = new LockQueue.Context(member.kv(), member.watches(), member.leases());
+    var test = Thread.currentThread();
     var wait =
-        PredecessorWait.await(context, copyFromUtf8("name"), own, Caller.inside(this::afterLeave));
+        PredecessorWait.await(
+            context, copyFromUtf8("name"), own, Caller.inside(task -> afterLeave(test, task)));
     assertThat(wait).isNotDone();
     assertThat(member.hub().watchers()).isOne();
 
     leave("name/a");
-    assertThat(wait).isCompleted();
+    wait.join();
     assertThat(member.hub().streams()).isZero();
   }
 
-  /// The thread of the caller, whose first task has the result of the read.
-  private void afterLeave(Runnable task) {
-    if (!hasLeft) {
+  /// The executor of the caller. The read runs on the applier's thread, and the first task on the
+  /// thread of the test has its result.
+  private void afterLeave(Thread thread, Runnable task) {
+    if (!hasLeft && Thread.currentThread().equals(thread)) {
       hasLeft = true;
       leave("name/b");
     }

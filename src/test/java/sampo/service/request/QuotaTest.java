@@ -2,13 +2,13 @@ package sampo.service.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.AlarmMember;
@@ -18,10 +18,11 @@ import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.JvmCluster;
+import sampo.fixture.JvmMember;
 import sampo.raft.MemberId;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.service.Kv;
-import sampo.service.LoneMember;
 
 /// Tests that a full store refuses writes, and accepts them again once there is room.
 final class QuotaTest {
@@ -30,19 +31,40 @@ final class QuotaTest {
   private static final Caller CALLER = Caller.inside(Runnable::run);
   private static final AlarmMember NO_SPACE =
       AlarmMember.newBuilder()
-          .setMemberID(LoneMember.SELF.value())
+          .setMemberID(JvmCluster.FIRST.value())
           .setAlarm(AlarmType.NOSPACE)
           .build();
 
-  private final LoneMember member =
-      new LoneMember(
-          RequestLimits.defaults(), new Quota.Bounds(QUOTA, QUOTA * 9 / 10, Duration.ZERO));
-  private final Kv kv = member.kv();
+  private static final Duration HOLD = Duration.ofHours(1);
+  private static final long MAX_INDEX_BYTES = 1 << 30;
+
+  @AutoClose private final JvmMember member = JvmMember.start();
+  private volatile long diskRoom = Long.MAX_VALUE;
+  private volatile long indexFactor = 1;
+  private volatile boolean hearsOthers;
+  private long now;
+  private final Quota quota =
+      new Quota(
+          member.context(),
+          new Quota.Bounds(QUOTA, QUOTA * 9 / 10, HOLD),
+          () -> member.store().view().liveBytes(),
+          new Quota.IndexMemory(
+              () -> member.store().view().indexBytes() * indexFactor, MAX_INDEX_BYTES, _ -> true),
+          bytes -> bytes <= diskRoom,
+          new Quota.Alarms(member.alarms()::raised, member.alarms()::foundByMembers),
+          _ -> hearsOthers,
+          () -> now);
+  private final RaftRequests requests =
+      new RaftRequests(member.context(), member.pending(), member::tell, quota);
+  private final Kv kv = new Kv(member.context(), requests, member::swept);
   private int written;
 
-  @AfterEach
-  void close() {
-    member.close();
+  /// Checks the quota after some time, and returns the alarms after what that has proposed.
+  private List<AlarmMember> alarmsAfter(Duration time) {
+    now += time.toNanos();
+    quota.tick(requests);
+    requests.confirm().join();
+    return member.maintenance().alarms();
   }
 
   private static PutRequest put(int i) {
@@ -66,7 +88,7 @@ final class QuotaTest {
   private void compact() {
     long revision = member.store().view().revision();
     kv.compact(CompactionRequest.newBuilder().setRevision(revision).build()).join();
-    member.scrub();
+    member.swept().join();
   }
 
   @Test
@@ -84,7 +106,7 @@ final class QuotaTest {
       kv.put(put(0)).exceptionally(_ -> null).join();
     }
     compact();
-    await().until(() -> member.maintenance().alarms().isEmpty());
+    assertThat(alarmsAfter(HOLD)).isEmpty();
     kv.put(put(0)).join();
   }
 
@@ -99,48 +121,26 @@ final class QuotaTest {
         .join();
     assertThat(member.maintenance().alarms()).containsExactly(NO_SPACE);
     compact();
-    await().until(() -> member.maintenance().alarms().isEmpty());
+    assertThat(alarmsAfter(HOLD)).isEmpty();
     kv.put(put(0)).join();
   }
 
   /// Scripts for etcd compact, defragment and disarm, and fail if there is no alarm to disarm.
   @Test
   void theAlarmStaysForAWhileForThoseWhoDisarmIt() {
-    try (var patient =
-        new LoneMember(
-            RequestLimits.defaults(),
-            new Quota.Bounds(QUOTA, QUOTA * 9 / 10, Duration.ofHours(1)))) {
-      var alarm = AlarmRequest.newBuilder().setAlarm(AlarmType.NOSPACE);
-      alarm.setMemberID(LoneMember.SELF.value()).setAction(AlarmAction.ACTIVATE);
-      patient
-          .raftRequests()
-          .propose(Proposal.newBuilder().setFoundAlarm(alarm), Function.identity())
-          .join();
-      patient.tendQuota();
-      patient.tendQuota();
-      assertThat(patient.maintenance().alarms()).containsExactly(NO_SPACE);
-      patient.maintenance().alarm(alarm.setAction(AlarmAction.DEACTIVATE).build(), CALLER).join();
-      assertThat(patient.maintenance().alarms()).isEmpty();
-    }
+    raiseAs(JvmCluster.FIRST.value());
+    assertThat(alarmsAfter(HOLD.minusNanos(1))).containsExactly(NO_SPACE);
+    assertThat(alarmsAfter(Duration.ofNanos(1))).isEmpty();
   }
 
   /// The store is below the low-water mark all the time.
   @Test
   void theAlarmStaysForAWhileAfterALargeWriteWasRefused() {
-    var hold = Duration.ofHours(1);
-    try (var patient =
-        new LoneMember(RequestLimits.defaults(), new Quota.Bounds(QUOTA, QUOTA * 9 / 10, hold))) {
-      patient.tendQuotaAfter(hold);
-      var large = put(0).toBuilder().setValue(ByteString.copyFrom(new byte[QUOTA])).build();
-      assertThatThrownBy(() -> patient.kv().put(large).join()).hasMessageContaining("exceeded");
-
-      patient.tendQuota();
-      var list = patient.maintenance().alarm(AlarmRequest.getDefaultInstance(), CALLER).join();
-      assertThat(list.getAlarmsList()).containsExactly(NO_SPACE);
-
-      patient.tendQuotaAfter(hold.multipliedBy(2));
-      await().until(() -> patient.maintenance().alarms().isEmpty());
-    }
+    assertThat(alarmsAfter(HOLD)).isEmpty();
+    var large = put(0).toBuilder().setValue(ByteString.copyFrom(new byte[QUOTA])).build();
+    assertThatThrownBy(() -> kv.put(large).join()).hasMessageContaining("exceeded");
+    assertThat(alarmsAfter(Duration.ZERO)).containsExactly(NO_SPACE);
+    assertThat(alarmsAfter(HOLD)).isEmpty();
   }
 
   @Test
@@ -151,9 +151,7 @@ final class QuotaTest {
             .setMemberID(5)
             .setAlarm(AlarmType.NOSPACE);
     member.maintenance().alarm(raise.build(), CALLER).join();
-    member.tendQuota();
-    member.maintenance().alarm(AlarmRequest.getDefaultInstance(), CALLER).join();
-    assertThat(member.maintenance().alarms()).hasSize(1);
+    assertThat(alarmsAfter(HOLD)).hasSize(1);
   }
 
   private void raiseAs(long memberId) {
@@ -171,23 +169,21 @@ final class QuotaTest {
   /// Only the member itself knows whether its memory is enough.
   @Test
   void aMemberRemovesItsOwnAlarmAndTheLeaderThoseOfMembersThatAreDown() {
-    member.hearOthers(true);
-    member.follow(new MemberId(1));
+    hearsOthers = true;
+    member.cluster().elect(member.cluster().add(new MemberId(7)));
     raiseAs(7);
-    raiseAs(LoneMember.SELF.value());
-    await().until(() -> member.maintenance().alarms().size() == 1);
-    member.leadWith(new MemberId(7));
-    member.tendQuota();
-    member.maintenance().alarm(AlarmRequest.getDefaultInstance(), CALLER).join();
-    assertThat(member.maintenance().alarms()).hasSize(1);
-    member.hearOthers(false);
-    await().until(() -> member.maintenance().alarms().isEmpty());
+    raiseAs(JvmCluster.FIRST.value());
+    assertThat(alarmsAfter(HOLD)).extracting(AlarmMember::getMemberID).containsExactly(7L);
+    member.cluster().elect(member);
+    assertThat(alarmsAfter(HOLD)).hasSize(1);
+    hearsOthers = false;
+    assertThat(alarmsAfter(HOLD)).isEmpty();
   }
 
   /// Revisions of one byte fill the memory long before they fill the disk.
   @Test
   void manySmallRevisionsRaiseTheAlarmUntilTheyAreCompacted() {
-    member.limitIndexMemory(100_000);
+    indexFactor = MAX_INDEX_BYTES / 100_000;
     var small = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
     int puts = 0;
     while (member.maintenance().alarms().isEmpty()) {
@@ -197,7 +193,7 @@ final class QuotaTest {
     assertThat(puts).isBetween(1000, 100_000 / 16);
     assertThatThrownBy(() -> kv.put(small).join()).hasMessageContaining("space exceeded");
     compact();
-    await().until(() -> member.maintenance().alarms().isEmpty());
+    assertThat(alarmsAfter(HOLD)).isEmpty();
     kv.put(small).join();
   }
 
@@ -207,7 +203,7 @@ final class QuotaTest {
     var disarm =
         AlarmRequest.newBuilder()
             .setAction(AlarmAction.DEACTIVATE)
-            .setMemberID(LoneMember.SELF.value())
+            .setMemberID(JvmCluster.FIRST.value())
             .setAlarm(AlarmType.NOSPACE)
             .build();
     assertThat(member.maintenance().alarm(disarm, CALLER).join().getAlarmsList())
@@ -219,12 +215,12 @@ final class QuotaTest {
   @Test
   void aFullDiskRefusesOnlyRequestsThatAddData() {
     kv.put(put(0)).join();
-    member.leaveRoom(0);
+    diskRoom = 0;
     assertThatThrownBy(() -> kv.put(put(1)).join()).hasMessageContaining("space exceeded");
     kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(put(0).getKey()).build()).join();
     compact();
     assertThat(member.maintenance().alarms()).isEmpty();
-    member.leaveRoom(Long.MAX_VALUE);
+    diskRoom = Long.MAX_VALUE;
     kv.put(put(1)).join();
   }
 }

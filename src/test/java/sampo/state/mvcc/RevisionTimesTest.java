@@ -9,22 +9,29 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import sampo.backup.history.ClockReading;
+import sampo.backup.history.HistoryException;
+import sampo.backup.history.Moment;
+import sampo.backup.history.OpenMark;
+import sampo.backup.history.TimeMark;
+import sampo.backup.history.Timeline;
+import sampo.backup.history.WallClock;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
-import sampo.history.HistoryException;
-import sampo.history.Moment;
-import sampo.history.OpenMark;
-import sampo.history.TimeMark;
 import sampo.storage.MemoryBackend;
 
 final class RevisionTimesTest {
 
   private static final long START = 1_800_000_000_000L;
-  private static final Instant LATER = Instant.ofEpochMilli(START).plus(Duration.ofDays(100));
+  private static final ClockReading LATER =
+      ClockReading.of(START + Duration.ofDays(100).toMillis());
 
   private MemoryBackend backend = new MemoryBackend();
   private Store store = open();
@@ -43,20 +50,24 @@ final class RevisionTimesTest {
     for (long time : millis) {
       put(batch, "k" + batch.revision() % 100);
       if (time >= 0) {
-        batch.recordTime(batch.revision() - 1, START + time, user);
+        batch.recordTime(batch.revision() - 1, ClockReading.of(START + time), user);
       }
     }
     batch.commit(store.appliedIndex() + 1, 1);
   }
 
   private long at(long millis) {
-    return store.times().revisionAt(new Moment.At(Instant.ofEpochMilli(START + millis)), LATER);
+    return store
+        .times()
+        .find(new Moment.At(Instant.ofEpochMilli(START + millis)), LATER)
+        .revision();
   }
 
   private long ago(int seconds, long now) {
     return store
         .times()
-        .revisionAt(new Moment.Ago(Duration.ofSeconds(seconds)), Instant.ofEpochMilli(START + now));
+        .find(new Moment.Ago(Duration.ofSeconds(seconds)), ClockReading.of(START + now))
+        .revision();
   }
 
   private void transfer() throws IOException {
@@ -113,6 +124,93 @@ final class RevisionTimesTest {
     assertThat(found).isGreaterThan(5000);
   }
 
+  /// One leader, whose clock steps in both directions, also during long silence. Each answer is
+  /// checked against the true times of the writes.
+  @Test
+  void measuredStepsNeverGiveAWrongRevision() throws IOException {
+    int found = 0;
+    for (int seed = 0; seed < 100; seed++) {
+      var random = new Random(seed);
+      backend = new MemoryBackend();
+      store = open();
+      long[] elapsed = {0};
+      long[] error = {START};
+      var clock = new WallClock(7, () -> elapsed[0] + error[0], () -> elapsed[0]);
+      var written = new ArrayList<Long>();
+      var shown = new TreeMap<Long, Long>();
+      int writesAtStep = 0;
+      while (written.size() < 30) {
+        elapsed[0] += 1000 * (2 + random.nextInt(40));
+        switch (written.isEmpty() ? 9 : random.nextInt(20)) {
+          case 0 -> {
+            // Two steps between the same two writes are measured only as their sum.
+            if (writesAtStep < written.size()) {
+              error[0] += (random.nextBoolean() ? 1 : -1) * 60_000L * (1 + random.nextInt(3));
+            }
+            writesAtStep = written.size();
+          }
+          case 1 -> transfer();
+          case 2, 3, 4, 5, 6, 7, 8 -> shown.put(elapsed[0], elapsed[0] + error[0]);
+          default -> {
+            var batch = store.begin();
+            put(batch, "k");
+            batch.recordTime(batch.revision() - 1, clock.read(), "");
+            batch.commit(store.appliedIndex() + 1, 1);
+            written.add(elapsed[0]);
+          }
+        }
+      }
+      for (var then : shown.entrySet()) {
+        long wanted = 1 + written.stream().filter(time -> time < then.getKey()).count();
+        for (Moment moment :
+            List.of(
+                new Moment.At(Instant.ofEpochMilli(then.getValue())),
+                new Moment.Ago(Duration.ofMillis(elapsed[0] - then.getKey())))) {
+          try {
+            long revision = store.times().find(moment, clock.read()).revision();
+            assertThat(revision).as("seed %d: %s", seed, moment).isEqualTo(wanted);
+            found++;
+          } catch (HistoryException rejected) {
+            assertThat(rejected).hasMessageFindingMatch("ambiguous|future");
+          }
+        }
+      }
+    }
+    assertThat(found).isGreaterThan(2000);
+  }
+
+  @Test
+  void oneWriteOfAClockThatWasAheadDoesNotDisableLaterTimes() {
+    for (long ahead : new long[] {3_600_000, 365 * 86_400_000L}) {
+      backend = new MemoryBackend();
+      store = open();
+      write("", 10_000, ahead, 20_000, 30_000);
+      var found = store.times().find(new Moment.At(Instant.ofEpochMilli(START + 25_000)), LATER);
+      assertThat(found.revision()).isEqualTo(4);
+      assertThat(found.warning()).contains("wrong clock", "revision 2");
+      assertThat(at(40_000)).isEqualTo(5);
+      assertThatThrownBy(() -> at(15_000)).hasMessageContaining("revision 2 or 3");
+    }
+  }
+
+  @Test
+  void followerWhoseClockHasSteppedSinceTheLastWriteDoubtsAnAge() {
+    var marks =
+        List.of(new TimeMark(1, 2, 0, 0, "", 7, 0), new TimeMark(2, 3, 25_000, 25_000, "", 7, 0));
+    var timeline = Timeline.of(marks, 3);
+    var now = new ClockReading(35_000, 8, -30_000);
+    assertThatThrownBy(() -> timeline.find(new Moment.Ago(Duration.ofSeconds(20)), now, -30_000))
+        .hasMessageContaining("ambiguous");
+    assertThat(timeline.find(new Moment.Ago(Duration.ofSeconds(5)), now, -30_000).revision())
+        .isEqualTo(3);
+  }
+
+  @Test
+  void threadThatIsStoppedBetweenBothClocksSeesNoStep() {
+    var readings = new ArrayDeque<>(List.of(0L, 0L, 0L, 10L, 9000L, 9000L, 9000L, 9000L, 9000L));
+    assertThat(new WallClock(7, readings::remove, readings::remove).read().stepped()).isZero();
+  }
+
   @Test
   void timeThatTheClockShowedTwiceNamesBothRevisions() {
     write("", 10_000, 20_000, 30_000, 15_000, 25_000, 35_000);
@@ -145,7 +243,7 @@ final class RevisionTimesTest {
   void proposalWithoutRevisionDatesTheStateOfAnUpgradedStore() {
     write("", -1, -1);
     var batch = store.begin();
-    batch.recordTime(3, START, "");
+    batch.recordTime(3, ClockReading.of(START), "");
     batch.commit(9, 1);
     write("", 60_000);
     assertThat(at(30_000)).isEqualTo(3);
@@ -184,7 +282,7 @@ final class RevisionTimesTest {
             .setKey(ByteString.copyFromUtf8("k"))
             .setRangeEnd(ByteString.copyFromUtf8("l"));
     var _ = batch.deleteRange(all.build());
-    batch.recordTime(2001, START + 300, "bob");
+    batch.recordTime(2001, ClockReading.of(START + 300), "bob");
     batch.commit(store.appliedIndex(), 1);
     IntStream.range(0, 2000).forEach(i -> write("u" + i % 7, 400));
     assertThat(store.times().markOf(2002)).extracting(TimeMark::user).isEqualTo("bob");

@@ -11,10 +11,14 @@ import java.util.Comparator;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import sampo.etcd.EtcdException;
+import sampo.etcd.etcdserverpb.CompactionRequest;
+import sampo.etcd.etcdserverpb.DeleteRangeRequest;
+import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.storage.Backend;
@@ -27,6 +31,8 @@ import sampo.storage.NativeLevelDb;
 class StoreModelTest {
 
   private static final int STEPS = 400;
+  private static final int LARGE_ROUNDS = Integer.getInteger("store.rounds", 2);
+  private static final int LARGE_VALUES = 50;
 
   @Property(tries = 600)
   void agreesInMemory(@ForAll long seed, @ForAll @IntRange(min = 1, max = STEPS) int steps) {
@@ -44,6 +50,17 @@ class StoreModelTest {
   void agreesOnLevelDbInJava(@ForAll long seed, @ForAll @IntRange(min = 1, max = STEPS) int steps)
       throws IOException {
     inDirectory(directory -> new Run(seed, () -> JavaLevelDb.open(directory)).steps(steps));
+  }
+
+  /// Disk space is returned in steps of 32 MB, so only a larger store is compacted in parts.
+  @Example
+  void aLargeStoreAgreesOnLevelDb() throws IOException {
+    inDirectory(directory -> new Run(1, () -> NativeLevelDb.open(directory)).largeRounds());
+  }
+
+  @Example
+  void aLargeStoreAgreesOnLevelDbInJava() throws IOException {
+    inDirectory(directory -> new Run(1, () -> JavaLevelDb.open(directory)).largeRounds());
   }
 
   private interface InDirectory {
@@ -70,6 +87,9 @@ class StoreModelTest {
     private Batch batch;
     private long index;
 
+    /// The number of the last revisions that are read after a restart.
+    private long readRevisions = Long.MAX_VALUE;
+
     Run(long seed, Supplier<Backend> backend) {
       this.random = new Random(seed);
       this.requests = new RandomRequests(random);
@@ -87,6 +107,56 @@ class StoreModelTest {
       reopen();
       readAll();
       store.close();
+    }
+
+    /// In each round, a key and a row of a table are written before a restart and deleted after it.
+    /// The space is then returned as a member does automatically, or as Defragment does.
+    void largeRounds() {
+      readRevisions = 1;
+      var value = ByteString.copyFrom(new byte[1 << 20]);
+      for (int round = 0; round < LARGE_ROUNDS; round++) {
+        for (int i = 0; i < LARGE_VALUES; i++) {
+          put(ByteString.copyFromUtf8("large" + i), value);
+          commit();
+        }
+        var victim = ByteString.copyFromUtf8("victim" + round);
+        put(victim, victim);
+        batch.putRow("users", victim, victim);
+        commit();
+        reopen();
+        var delete = DeleteRangeRequest.newBuilder().setKey(victim).build();
+        same(() -> model.deleteRange(delete), () -> batch.deleteRange(delete));
+        batch.deleteRow("users", victim);
+        put(ByteString.copyFromUtf8("large0"), victim);
+        returnSpace(round % 2 == 0);
+        reopen();
+        var get = RangeRequest.newBuilder().setKey(victim).build();
+        assertThat(store.view().range(get).getKvsList()).isEmpty();
+        assertThat(store.rows("users")).isEmpty();
+        readAll();
+        for (int i = 0; i < 10; i++) {
+          step();
+        }
+      }
+      steps(0);
+    }
+
+    private void put(ByteString key, ByteString value) {
+      var put = PutRequest.newBuilder().setKey(key).setValue(value).build();
+      same(() -> model.put(put), () -> batch.put(put));
+    }
+
+    private void returnSpace(boolean ofAllRevisions) {
+      var compact = CompactionRequest.newBuilder().setRevision(batch.revision()).build();
+      same(() -> model.compact(compact), () -> batch.compact(compact));
+      commit();
+      while (store.compactSlice(1000)) {}
+      batch = store.begin();
+      put(ByteString.copyFromUtf8("last"), ByteString.EMPTY);
+      commit();
+      View view = store.view();
+      store.defragment(ofAllRevisions ? view.revision() : view.compactRevision(), Throttle.FULL);
+      store.verify(Throttle.FULL);
     }
 
     private void step() {
@@ -154,7 +224,8 @@ class StoreModelTest {
       View view = store.view();
       assertThat(view.revision()).isEqualTo(model.committedRevision());
       assertThat(view.compactRevision()).isEqualTo(model.compacted());
-      for (long revision = 1; revision <= model.committedRevision(); revision++) {
+      long first = Math.max(1, model.committedRevision() - readRevisions + 1);
+      for (long revision = first; revision <= model.committedRevision(); revision++) {
         RangeRequest all =
             RangeRequest.newBuilder()
                 .setRangeEnd(ByteString.copyFrom(new byte[1]))

@@ -24,7 +24,8 @@ import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
-import sampo.tools.probe.Login;
+import sampo.tools.client.Dial;
+import sampo.tools.client.Login;
 
 /// Imports into a target that nobody else writes to.
 final class CopyTest extends ImportFixture {
@@ -282,9 +283,8 @@ final class CopyTest extends ImportFixture {
     cluster.grantRole("root", "root");
     var _ = cluster.auth.authEnable(AuthEnableRequest.getDefaultInstance());
     var plain = new Traffic().to(cluster.endpoint);
-    var login = new Login("root", "pw");
-    return new Endpoints(
-        plain.members(), each -> plain.dial().apply(each).intercept(login), plain.timeout());
+    var dial = new Dial(null, new Login("root", "pw"));
+    return new Endpoints(plain.members(), dial, plain.timeout());
   }
 
   /// Writes what release 0.2.0 leaves: a lease for each run, and leases with shortened TTLs.

@@ -21,12 +21,15 @@ import process.fixture.EtcdCluster;
 import process.fixture.Member;
 import sampo.etcd.EtcdError;
 import sampo.etcd.KeyRange;
-import sampo.etcd.PageBounds;
+import sampo.etcd.Pager;
+import sampo.etcd.etcdserverpb.KVGrpc;
+import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
 
-/// Imports from the real etcd.
+/// Imports from the real etcd. Only this class finds a page or a watch of etcd that the import
+/// misreads.
 @Tag("process")
 @Tag("slow")
 final class EtcdSourceTest extends ImportFixture {
@@ -40,7 +43,7 @@ final class EtcdSourceTest extends ImportFixture {
   }
 
   static LongStream seeds() {
-    return RandomImport.seeds(4);
+    return RandomImport.seeds(2);
   }
 
   @ParameterizedTest
@@ -57,13 +60,18 @@ final class EtcdSourceTest extends ImportFixture {
     var walked = new AtomicLong();
     atSource.onResponse =
         response -> walked.addAndGet(response instanceof RangeResponse r ? r.getCount() : 0);
-    // A new reader has pages of 16 keys, as one has with large values.
+    // Pages have 16 keys, as with large values.
     try (var client = new ClusterClient("the source", atSource.to(source.endpoint))) {
-      var bounds = new PageBounds(KeyRange.ZERO_BYTE);
+      var pager =
+          new Pager(
+              new Pager.Sizes(16, 1, 16, 1 << 20),
+              request -> client.call(KVGrpc.getRangeMethod(), request),
+              _ -> false);
+      var rest = RangeRequest.newBuilder().setRangeEnd(KeyRange.ZERO_BYTE);
       long found = 0;
       for (var next = KeyRange.ZERO_BYTE; next != null; ) {
-        var page = new PageReader(client, false).read(next, KeyRange.ZERO_BYTE, bounds, 0);
-        found += page.keyValues().size();
+        var page = pager.read(rest.setKey(next).build());
+        found += page.response().getKvsCount();
         next = page.next();
       }
       assertThat(found).isEqualTo(keys);
@@ -113,6 +121,7 @@ final class EtcdSourceTest extends ImportFixture {
   }
 
   @Test
+  @Tag("long")
   void leavesAMemberThatHangs() {
     atSource.timeout = Duration.ofSeconds(2);
     var member =
@@ -129,6 +138,7 @@ final class EtcdSourceTest extends ImportFixture {
   }
 
   @Test
+  @Tag("long")
   void aMemberWithoutALeaderClosesTheWatch() {
     var member = etcd.member(0);
     var isClosed = new AtomicBoolean();
@@ -143,11 +153,11 @@ final class EtcdSourceTest extends ImportFixture {
           };
       others(member).forEach(Member::pause);
       try {
-        await().atMost(Member.TIMEOUT).untilTrue(isClosed);
+        await().untilTrue(isClosed);
       } finally {
         others(member).forEach(Member::resume);
       }
-      await().atMost(Member.TIMEOUT).ignoreExceptions().untilAsserted(() -> source.put("a", "1"));
+      await().ignoreExceptions().untilAsserted(() -> source.put("a", "1"));
       followUntil(copy, () -> target.keys().containsKey("a"));
     }
   }

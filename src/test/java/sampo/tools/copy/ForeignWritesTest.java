@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -158,9 +157,7 @@ final class ForeignWritesTest extends ImportFixture {
       copy.copy();
       boolean _ = copy.awaitEqual();
     }
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> !target.leaseIds().contains(1L) && source.leaseIds().isEmpty());
+    await().until(() -> !target.leaseIds().contains(1L) && source.leaseIds().isEmpty());
     if (compacts) {
       target.compact();
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,11 +12,6 @@ import java.util.TreeSet;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import process.fixture.Bytes;
-import process.fixture.Folders;
-import process.fixture.MemberFlags;
-import process.fixture.Ports;
-import sampo.SampoNode;
-import sampo.config.flags.Flags;
 import sampo.etcd.KeyRange;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.etcdserverpb.AuthGrpc;
@@ -47,8 +41,10 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.Nodes;
 
-/// A client of a cluster in the tests of the import. It shares no code with the import.
+/// A client of [Nodes] or of etcd that fills and compares stores in the tests of the import. It
+/// shares no code with the import.
 final class TestCluster implements AutoCloseable {
 
   /// Everything that "equal" is about, without the import's marker.
@@ -85,18 +81,9 @@ final class TestCluster implements AutoCloseable {
 
   /// Starts a member of Sampo in this JVM.
   static TestCluster start(String... more) throws IOException, InterruptedException {
-    Path directory = Folders.createInMemory("Copy-");
-    int port = Ports.free();
-    var flags =
-        new MemberFlags("m1", directory.resolve("m1"), port, Ports.free(), "", List.of(more));
-    var words = flags.inCluster("m1=" + flags.peerUrl()).with("--bcrypt-cost=4").words();
-    var node = SampoNode.start(Flags.parse(words.toArray(String[]::new)));
-    return new TestCluster(
-        "127.0.0.1:" + port,
-        () -> {
-          node.close();
-          Folders.delete(directory);
-        });
+    var member = new Nodes();
+    member.startCluster(1, more);
+    return new TestCluster("127.0.0.1:" + member.flags(0).clientPort(), member::close);
   }
 
   void clear() {

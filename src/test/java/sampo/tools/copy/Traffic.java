@@ -9,11 +9,11 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import sampo.tools.client.Dial;
 
 /// The messages between an import and one cluster. A test can act between any two of them.
 final class Traffic implements ClientInterceptor {
@@ -30,10 +30,7 @@ final class Traffic implements ClientInterceptor {
   Duration timeout = Duration.ofSeconds(20);
 
   Endpoints to(String... members) {
-    return new Endpoints(
-        List.of(members),
-        each -> NettyChannelBuilder.forTarget(each).usePlaintext().intercept(this),
-        timeout);
+    return new Endpoints(List.of(members), new Dial(null, null, "--", List.of(this)), timeout);
   }
 
   @Override

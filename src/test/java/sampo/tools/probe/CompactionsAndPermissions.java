@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.Event;
+import sampo.tools.client.Login;
 import sampo.tools.verify.Guarantee;
 import sampo.tools.verify.Operation;
 import sampo.tools.verify.Outcome;

@@ -32,9 +32,12 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.tools.client.Login;
 
 /// Calls in the name of a user, with authentication disabled and enabled, and after their token has
 /// become invalid.
+///
+/// Only this class finds a call that fails or blocks while the token is replaced.
 @Tag("slow")
 final class LoginTest {
 

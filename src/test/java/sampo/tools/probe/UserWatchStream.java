@@ -7,6 +7,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -17,6 +18,7 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.tools.client.Login;
 
 /// A watch stream in the name of one user. The caller creates one watcher after another and waits
 /// for each response.
@@ -38,7 +40,7 @@ final class UserWatchStream
   /// @throws StatusRuntimeException if the login fails
   static UserWatchStream open(Channel channel, String user, Consumer<WatchResponse> others) {
     var headers = new Metadata();
-    headers.put(Login.TOKEN, Login.token(channel, user, user));
+    headers.put(Login.TOKEN, Objects.requireNonNull(new Login(user, user).token(channel)));
     UserWatchStream stream = new UserWatchStream(others);
     var _ =
         WatchGrpc.newStub(channel)

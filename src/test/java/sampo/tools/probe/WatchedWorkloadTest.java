@@ -34,6 +34,7 @@ import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveResponse;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.tools.client.Login;
 import sampo.tools.verify.Guarantee;
 import sampo.tools.verify.Outcome;
 import sampo.tools.verify.Violation;
@@ -43,6 +44,9 @@ import sampo.tools.verify.Violation;
 ///
 /// Each workload has its own member. All workloads run at the same time, because they mostly wait:
 /// for leases to expire, for compactions and for watchers.
+///
+/// Only this class finds a workload that records too little for its checkers to find a wrong
+/// response.
 @Tag("slow")
 final class WatchedWorkloadTest {
 

@@ -36,6 +36,7 @@ import sampo.tls.LiveTls;
 import sampo.tls.TestCa;
 import sampo.tls.TlsProtocols;
 import sampo.tls.TlsSettings;
+import sampo.tools.client.Endpoint;
 
 /// Clients that are connected to a proxy, over real sockets.
 final class ProxyTest {

@@ -23,6 +23,8 @@ import sampo.tools.probe.Probe;
 import sampo.tools.verify.LiveModelServer.Behavior;
 
 /// The probe accepts correct servers, detects wrong ones, and deletes its keys.
+///
+/// Only this class finds a verdict of `sampo verify` that is wrong although the checkers are right.
 @Tag("slow")
 final class LiveVerdictTest {
 
@@ -112,9 +114,7 @@ final class LiveVerdictTest {
   }
 
   private static void awaitCalls(Probe probe) {
-    Awaitility.await("calls")
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> probe.recorder().calls().size() >= ENOUGH_CALLS);
+    Awaitility.await("calls").until(() -> probe.recorder().calls().size() >= ENOUGH_CALLS);
   }
 
   private static Plan plan(LiveModelServer server, String prefix) {

@@ -11,9 +11,9 @@ import org.slf4j.LoggerFactory;
 import sampo.etcd.Code;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
-import sampo.protocol.LimitExceeded;
 import sampo.storage.BackendException;
-import sampo.threads.Failures;
+import sampo.util.LimitExceeded;
+import sampo.util.threads.Failures;
 
 /// The gRPC status of an error.
 final class GrpcStatus {
@@ -33,6 +33,12 @@ final class GrpcStatus {
 
   static Status of(EtcdError error) {
     return BY_ERROR.getOrDefault(error, Status.UNKNOWN);
+  }
+
+  /// The text of etcd's error, or the name of the status.
+  static String text(Status status) {
+    var text = status.getDescription();
+    return status.isOk() || text == null ? status.getCode().name() : text;
   }
 
   /// Why the current call was cancelled: by its client, or because its deadline has passed.

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
+import sampo.api.Rpc;
 
 /// A request as it has arrived. It is decoded only when it is served, because a message may need
 /// some hundred times the memory of its bytes.
@@ -28,11 +29,8 @@ record ReceivedRequest<Q extends Message>(
   record Decoder<Q extends Message>(Parser<Q> parser, int maxBytes)
       implements Marshaller<ReceivedRequest<Q>> {
 
-    /// @param empty a message without fields
-    @SuppressWarnings("unchecked") // the parser of a message returns messages of its type
-    static <Q extends Message> Decoder<Q> of(Q empty, int maxBytes) {
-      return new Decoder<>(
-          DiscardUnknownFieldsParser.wrap((Parser<Q>) empty.getParserForType()), maxBytes);
+    static <Q extends Message> Decoder<Q> of(Rpc<Q, ?> rpc, int maxBytes) {
+      return new Decoder<>(DiscardUnknownFieldsParser.wrap(rpc.parser()), maxBytes);
     }
 
     @Override

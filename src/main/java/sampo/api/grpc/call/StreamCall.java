@@ -1,16 +1,15 @@
 package sampo.api.grpc.call;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import sampo.api.Rpc;
 import sampo.etcd.EtcdError;
 import sampo.fairness.Flow;
 import sampo.memory.ClientWaits;
-import sampo.metrics.GrpcMetrics;
 import sampo.service.request.Caller;
 import sampo.service.request.RequestListener;
 import sampo.service.request.ResponseStream;
@@ -20,44 +19,18 @@ import sampo.service.request.ResponseStream;
 ///
 /// @param <Q> the request
 /// @param <R> the response
-final class StreamCall<Q extends Message, R extends MessageLite>
-    extends ServerCall.Listener<ReceivedRequest<Q>>
-    implements ResponseStream<R>, BodyFlowControl.Call {
+final class StreamCall<Q extends Message, R extends Message>
+    extends ServerCall.Listener<ReceivedRequest<Q>> implements ResponseStream<R>, ArrivingCall {
 
-  /// Calls the service method.
-  @FunctionalInterface
-  public interface Handler<Q, R> {
-    /// Opens a stream.
-    ///
-    /// @return receives the client's requests and the end of the stream
-    RequestListener<Q> open(ResponseStream<R> client, Caller caller);
-  }
-
-  /// How long the streams of a method last, and whether learners serve them.
-  enum Lifetime {
-    /// The stream ends when its client ends it, as a watch does.
-    ENDLESS,
-    /// The stream ends after its last response.
-    FINITE,
-    /// As [#FINITE], and learners serve it too.
-    FINITE_ON_LEARNERS
-  }
-
-  /// The objects that all streams of one method share.
-  record MethodContext<Q extends Message, R>(
-      Handler<Q, R> handler,
-      Lifetime lifetime,
-      ServiceBuilder.Context context,
-      GrpcMetrics.Method metrics) {}
-
-  private final MethodContext<Q, R> method;
+  private final ServedMethod<Q> method;
   private final ServerCall<ReceivedRequest<Q>, R> call;
   private final Executor eventLoop;
+  private final @Nullable GrpcConnection connection;
   private final long began;
   private final Runnable leaderLost = this::onLeaderLost;
   private final Runnable stopped = this::onStopped;
   private final RequestListener<Q> listener;
-  private final StreamTraces traces;
+  private final StreamTraces<Q> traces;
   private final Caller caller;
   private boolean headersSent;
   private boolean ended;
@@ -72,7 +45,8 @@ final class StreamCall<Q extends Message, R extends MessageLite>
   private boolean awaitsRoom;
 
   private StreamCall(
-      MethodContext<Q, R> method,
+      ServedMethod<Q> method,
+      Rpc.Opener<Q, R> service,
       ServerCall<ReceivedRequest<Q>, R> call,
       Metadata headers,
       long began) {
@@ -80,44 +54,42 @@ final class StreamCall<Q extends Message, R extends MessageLite>
     this.method = method;
     this.call = call;
     this.eventLoop = EventLoopExecutor.of(call);
-    var connection = call.getAttributes().get(BodyFlowControl.OF_CONNECTION);
+    this.connection = GrpcConnection.of(call);
     if (connection != null) {
-      var _ = connection.begin(this);
+      var _ = connection.bodies().begin(this);
     }
     this.caller = Callers.of(call, headers, eventLoop);
-    this.traces = new StreamTraces(method.context.checks().member(), call, caller);
-    this.listener = method.handler.open(this, caller);
+    this.traces = new StreamTraces<>(method, caller);
+    this.listener = service.open(this, caller);
     if (CallChecks.requiresLeader(headers)) {
-      method.context.leaderLoss().add(leaderLost);
+      method.context().leaderLoss().add(leaderLost);
     }
     call.request(1);
-    if (!isEndless()) {
-      method.context.inFlight().begin();
+    if (!method.rpc().isEndless()) {
+      method.context().inFlight().begin();
     } else if (!ended) {
-      method.context.inFlight().add(stopped);
+      method.context().inFlight().add(stopped);
     }
   }
 
-  private boolean isEndless() {
-    return method.lifetime == Lifetime.ENDLESS;
-  }
-
-  /// Opens a stream, or refuses the call.
-  static <Q extends Message, R extends MessageLite> ServerCall.Listener<ReceivedRequest<Q>> open(
-      MethodContext<Q, R> method, ServerCall<ReceivedRequest<Q>, R> call, Metadata headers) {
-    long began = method.metrics.started();
-    boolean onLearners = method.lifetime == Lifetime.FINITE_ON_LEARNERS;
-    var refused = method.context.checks().refuseStream(headers, onLearners);
-    if (refused == null) {
-      if (method.context.memory().beginCall(true)) {
-        return new StreamCall<>(method, call, headers, began);
+  /// Opens a stream, or rejects the call.
+  static <Q extends Message, R extends Message> ServerCall.Listener<ReceivedRequest<Q>> open(
+      ServedMethod<Q> method,
+      Rpc.Opener<Q, R> service,
+      ServerCall<ReceivedRequest<Q>, R> call,
+      Metadata headers) {
+    long began = method.metrics().started();
+    var error = CallChecks.check(method, headers, method.rpc().emptyRequest());
+    if (error == null) {
+      if (method.member().memory().beginCall(true)) {
+        return new StreamCall<>(method, service, call, headers, began);
       }
-      method.context.memory().endCall(true, 0);
-      refused = EtcdError.TOO_MANY_REQUESTS;
+      method.member().memory().endCall(true, 0);
+      error = EtcdError.TOO_MANY_REQUESTS;
     }
-    var status = GrpcStatus.of(refused);
+    var status = GrpcStatus.of(error);
     call.close(status, new Metadata());
-    method.metrics.handled(status.getCode().value(), began);
+    method.metrics().handled(status.getCode().value(), began);
     return new ServerCall.Listener<>() {};
   }
 
@@ -126,12 +98,12 @@ final class StreamCall<Q extends Message, R extends MessageLite>
     if (ended) {
       return;
     }
-    method.metrics.received(received.bytes());
+    method.metrics().received(received.bytes());
     var decoded = received.decode();
     var request = decoded.message();
     if (request == null) {
-      method.metrics.unreadable();
-      abort(decoded.status());
+      method.metrics().unreadable();
+      reject(decoded.status());
     } else {
       traces.received(request, received.bytes());
       listener.next(request);
@@ -177,32 +149,28 @@ final class StreamCall<Q extends Message, R extends MessageLite>
   private void completed() {
     giveBack();
     if (awaitsRoom) {
-      var _ = method.context.memory().calls().cancel(roomFound);
+      var _ = method.member().memory().calls().cancel(roomFound);
     }
-    method.context.memory().endCall(true, 0);
-    if (!isEndless()) {
-      method.context.inFlight().end();
+    method.member().memory().endCall(true, 0);
+    if (!method.rpc().isEndless()) {
+      method.context().inFlight().end();
     }
   }
 
   private void onLeaderLost() {
-    abortOnEventLoop(EtcdError.NO_LEADER);
+    rejectOnEventLoop(EtcdError.NO_LEADER);
   }
 
   private void onStopped() {
-    abortOnEventLoop(EtcdError.STOPPED);
+    rejectOnEventLoop(EtcdError.STOPPED);
   }
 
-  private void abortOnEventLoop(EtcdError error) {
-    eventLoop.execute(() -> abort(GrpcStatus.of(error)));
+  private void rejectOnEventLoop(EtcdError error) {
+    eventLoop.execute(() -> reject(GrpcStatus.of(error)));
   }
 
   @Override
-  public void refuse(Status status) {
-    abort(status);
-  }
-
-  private void abort(Status status) {
+  public void reject(Status status) {
     if (!ended) {
       close(status);
       listener.gone();
@@ -217,8 +185,10 @@ final class StreamCall<Q extends Message, R extends MessageLite>
   /// Whether there is memory for another response. If not, the listener is told when there is. The
   /// last memory is for clients that have read what they were sent.
   private boolean hasMemory() {
-    var budget = method.context.memory().calls();
-    if (!awaitsRoom && budget.isTight() && (budget.isFull() || CallWaits.isBehind(call))) {
+    var budget = method.member().memory().calls();
+    if (!awaitsRoom
+        && budget.isTight()
+        && (budget.isFull() || (connection != null && connection.isBehind()))) {
       awaitsRoom = budget.awaitRoom(roomFound);
     }
     return !awaitsRoom;
@@ -235,7 +205,7 @@ final class StreamCall<Q extends Message, R extends MessageLite>
 
   @Override
   public Flow flow() {
-    return caller.flow(method.context.checks().member().permissions());
+    return caller.flow(method.member().permissions());
   }
 
   /// Counts a response unless the client reads as fast as the member sends.
@@ -243,16 +213,16 @@ final class StreamCall<Q extends Message, R extends MessageLite>
     if (call.isReady()) {
       return;
     }
-    var _ = method.context.memory().calls().take(bytes);
+    var _ = method.member().memory().calls().take(bytes);
     taken += bytes;
-    if (wait == null) {
-      wait = CallWaits.beginLasting(call, bytes);
+    if (wait == null && connection != null) {
+      wait = connection.waits().begin(bytes, true);
     }
   }
 
   private void giveBack() {
     if (taken > 0) {
-      method.context.memory().calls().giveBack(taken);
+      method.member().memory().calls().giveBack(taken);
       taken = 0;
     }
     if (wait != null) {
@@ -273,7 +243,7 @@ final class StreamCall<Q extends Message, R extends MessageLite>
     call.sendMessage(response);
     take(response.getSerializedSize());
     traces.sent(response);
-    method.metrics.sent(response.getSerializedSize());
+    method.metrics().sent(response.getSerializedSize());
   }
 
   @Override
@@ -303,17 +273,17 @@ final class StreamCall<Q extends Message, R extends MessageLite>
       if (wait != null) {
         wait.end();
       }
-      wait = CallWaits.begin(call, taken);
+      wait = connection == null ? null : connection.waits().begin(taken, false);
       call.close(status, new Metadata());
     }
   }
 
   private void finish(Status.Code code) {
     ended = true;
-    method.context.leaderLoss().remove(leaderLost);
-    if (isEndless()) {
-      method.context.inFlight().remove(stopped);
+    method.context().leaderLoss().remove(leaderLost);
+    if (method.rpc().isEndless()) {
+      method.context().inFlight().remove(stopped);
     }
-    method.metrics.handled(code.value(), began);
+    method.metrics().handled(code.value(), began);
   }
 }

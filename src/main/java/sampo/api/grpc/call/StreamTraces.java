@@ -2,22 +2,19 @@ package sampo.api.grpc.call;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
-import sampo.insight.Trace;
+import sampo.monitoring.insight.Trace;
 import sampo.service.request.Caller;
-import sampo.service.request.MemberContext;
 
 /// Observes a stream. A stream that ends after its last response is one request. Of a stream of
 /// watchers, the creation of each watcher is one. Renewals of leases are not observed.
-final class StreamTraces {
+final class StreamTraces<Q extends Message> {
 
-  private final MemberContext member;
-  private final ServerCall<?, ?> call;
+  private final ServedMethod<Q> method;
   private final Caller caller;
 
   /// The requests that wait for their response, or for the end of the stream.
@@ -25,24 +22,16 @@ final class StreamTraces {
 
   private long sentBytes;
 
-  StreamTraces(MemberContext member, ServerCall<?, ?> call, Caller caller) {
-    this.member = member;
-    this.call = call;
+  StreamTraces(ServedMethod<Q> method, Caller caller) {
+    this.method = method;
     this.caller = caller;
   }
 
   /// The client has sent a request.
-  void received(Message request, int bytes) {
-    boolean isWatch = request instanceof WatchRequest;
-    var observed =
-        switch (request) {
-          case WatchRequest watch when watch.hasCreateRequest() -> watch.getCreateRequest();
-          case WatchRequest _ -> null;
-          default -> call.getMethodDescriptor().getType().clientSendsOneMessage() ? request : null;
-        };
-    if (observed != null) {
-      var trace =
-          CallTraces.begin(member, call, observed, caller, bytes, System.nanoTime(), isWatch);
+  void received(Q request, int bytes) {
+    boolean isWhole = !method.rpc().takesStream();
+    if (isWhole || (request instanceof WatchRequest watch && watch.hasCreateRequest())) {
+      var trace = method.trace(request, caller, bytes, System.nanoTime(), isWhole);
       if (trace != null) {
         open.add(trace);
       }
@@ -65,7 +54,7 @@ final class StreamTraces {
   /// The stream has ended.
   void ended(Status status) {
     for (var trace = open.poll(); trace != null; trace = open.poll()) {
-      trace.ended(null, CallTraces.result(status), (int) Math.min(sentBytes, Integer.MAX_VALUE));
+      trace.ended(null, GrpcStatus.text(status), (int) Math.min(sentBytes, Integer.MAX_VALUE));
     }
   }
 }

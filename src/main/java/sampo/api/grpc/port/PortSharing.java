@@ -1,10 +1,11 @@
 package sampo.api.grpc.port;
 
+import io.grpc.Attributes;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpScheme;
 import io.netty.util.AsciiString;
 import java.time.Duration;
@@ -12,52 +13,58 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
-import sampo.api.grpc.call.BodyFlowControl;
+import sampo.api.grpc.call.EventLoopExecutor;
+import sampo.api.grpc.call.GrpcConnection;
+import sampo.api.http.HttpConnections;
 import sampo.memory.ClientMemory;
 import sampo.tls.LiveTls;
 
-/// Lets gRPC and HTTP/1.1 share a port, as etcd's clients expect, with or without TLS. HTTP/1.1 can
-/// be disabled.
+/// Lets gRPC and HTTP share a port, as etcd's clients expect, with or without TLS. HTTP can be
+/// disabled.
 public final class PortSharing implements InternalProtocolNegotiator.ProtocolNegotiator {
 
-  /// The ALPN protocols of a shared port. gRPC clients offer only HTTP/2. A client that offers both
-  /// wants `/health` or the like, which is served over HTTP/1.1 only.
-  private static final List<String> HTTP1_FIRST = List.of("http/1.1", "h2");
-
-  /// The ALPN protocols of a port without HTTP/1.1. HTTP/1.1 is accepted in the handshake, so that
-  /// its clients get an error that names the protocols of this port.
-  private static final List<String> GRPC_FIRST = List.of("h2", "http/1.1");
+  /// The ALPN protocols. A proxy that offers both may forward gRPC, which needs HTTP/2. A port
+  /// without HTTP accepts HTTP/1.1 too, so that its clients get an error that names its protocols.
+  private static final List<String> PROTOCOLS = List.of("h2", "http/1.1");
 
   private final InternalProtocolNegotiator.ProtocolNegotiator plain =
       InternalProtocolNegotiators.serverPlaintext();
-  private final @Nullable Consumer<ChannelPipeline> http1;
+  private final @Nullable HttpConnections http;
   private final Duration firstBytesTimeout;
   private final @Nullable LiveTls tls;
   private final boolean plainToo;
   private final ConnectionLimit connections;
   private final ClientMemory memory;
   private final int maxMessageBytes;
+  private Consumer<Channel> connected = _ -> {};
 
-  /// @param http1 adds the handlers for HTTP/1 to a connection's pipeline; null to refuse HTTP/1
+  /// @param http serves the requests that are not gRPC; null to refuse them
   /// @param firstBytesTimeout how long a new connection may take for its first bytes
   /// @param socket says whether connections use TLS
   /// @param connections decides whether a connection is served
   /// @param memory the memory of clients
   /// @param maxMessageBytes size limit of a gRPC message
   public PortSharing(
-      @Nullable Consumer<ChannelPipeline> http1,
+      @Nullable HttpConnections http,
       Duration firstBytesTimeout,
       Port.Socket socket,
       ConnectionLimit connections,
       ClientMemory memory,
       int maxMessageBytes) {
     this.connections = connections;
-    this.http1 = http1;
+    this.http = http;
     this.firstBytesTimeout = firstBytesTimeout;
     this.tls = socket.tls();
     this.plainToo = socket.plain();
     this.memory = memory;
     this.maxMessageBytes = maxMessageBytes;
+  }
+
+  /// Sets the listener for each connection that turns out to speak HTTP/2. It is called before the
+  /// server sends its first frame.
+  public PortSharing notifying(Consumer<Channel> listener) {
+    connected = listener;
+    return this;
   }
 
   @Override
@@ -67,25 +74,37 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
 
   @Override
   public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-    var bodies = BodyFlowControl.install(grpc, memory.requests(), maxMessageBytes);
     if (tls == null) {
-      return sniffer(plain.newHandler(grpc), bodies, "without TLS");
+      return sniffer(plain.newHandler(grpc), grpc, "without TLS");
     }
     var withoutTls =
-        plainToo ? sniffer(plain.newHandler(grpc), bodies, "with and without TLS") : null;
+        plainToo ? sniffer(plain.newHandler(grpc), grpc, "with and without TLS") : null;
     var next =
-        sniffer(InternalProtocolNegotiators.grpcNegotiationHandler(grpc), bodies, "within TLS");
-    var protocols = http1 == null ? GRPC_FIRST : HTTP1_FIRST;
-    return new TlsSniffer(tls, protocols, next, withoutTls, firstBytesTimeout, connections);
+        sniffer(InternalProtocolNegotiators.grpcNegotiationHandler(grpc), grpc, "within TLS");
+    return new TlsSniffer(tls, PROTOCOLS, next, withoutTls, firstBytesTimeout, connections);
   }
 
-  private ProtocolSniffer sniffer(ChannelHandler http2, BodyFlowControl bodies, String tls) {
+  private ProtocolSniffer sniffer(
+      ChannelHandler http2, GrpcHttp2ConnectionHandler grpc, String tls) {
     String protocols =
-        http1 == null
+        http == null
             ? "gRPC " + tls + ", HTTP/1.1 has ports of its own"
             : "gRPC and HTTP/1.1 " + tls;
     return new ProtocolSniffer(
-        http2, bodies, memory, http1, firstBytesTimeout, connections, protocols);
+        http2, channel -> setUp(grpc, channel), http, firstBytesTimeout, connections, protocols);
+  }
+
+  /// Prepares a connection that speaks HTTP/2, and returns the attributes of its calls.
+  private Attributes setUp(GrpcHttp2ConnectionHandler grpc, Channel channel) {
+    connected.accept(channel);
+    var connection = GrpcConnection.open(grpc, channel, memory, maxMessageBytes);
+    if (http != null) {
+      http.serveBesideGrpc(grpc, connection.bodies().uploads(), connection.waits());
+    }
+    return Attributes.newBuilder()
+        .set(EventLoopExecutor.OF_CONNECTION, new EventLoopExecutor(channel.eventLoop()))
+        .set(GrpcConnection.OF_CALL, connection)
+        .build();
   }
 
   @Override

@@ -1,8 +1,10 @@
 package sampo.api.grpc.port;
 
+import io.grpc.Attributes;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,13 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
-import sampo.api.grpc.call.BodyFlowControl;
-import sampo.api.grpc.call.CallWaits;
-import sampo.api.grpc.call.EventLoopExecutor;
-import sampo.memory.ClientMemory;
-import sampo.memory.ClientWaits;
 
 /// Distinguishes HTTP/2 from HTTP/1 by the first bytes of a connection: the preface of HTTP/2
 /// begins with `PRI`, and every HTTP/1 method with a letter. Other protocols are refused.
@@ -30,23 +28,20 @@ final class ProtocolSniffer extends FirstBytesDecoder {
   private static final byte[] HTTP2 = "PRI".getBytes(StandardCharsets.US_ASCII);
 
   private final ChannelHandler http2;
-  private final BodyFlowControl bodies;
-  private final ClientMemory memory;
+  private final Function<Channel, Attributes> setUp;
   private final @Nullable Consumer<ChannelPipeline> http1;
   private final ConnectionLimit connections;
   private final String protocols;
 
   /// @param http2 the handler for connections that speak HTTP/2
-  /// @param bodies the flow control of such a connection
-  /// @param memory the memory of clients
+  /// @param setUp prepares such a connection, and returns the attributes of its calls
   /// @param http1 adds the handlers for HTTP/1 to a pipeline; null to refuse HTTP/1
   /// @param timeout for the first bytes
   /// @param connections decides whether a connection is served
   /// @param protocols the protocols that this port serves, for the error text
   ProtocolSniffer(
       ChannelHandler http2,
-      BodyFlowControl bodies,
-      ClientMemory memory,
+      Function<Channel, Attributes> setUp,
       @Nullable Consumer<ChannelPipeline> http1,
       Duration timeout,
       ConnectionLimit connections,
@@ -54,8 +49,7 @@ final class ProtocolSniffer extends FirstBytesDecoder {
     super(timeout, connections);
     this.connections = connections;
     this.http2 = http2;
-    this.bodies = bodies;
-    this.memory = memory;
+    this.setUp = setUp;
     this.http1 = http1;
     this.protocols = protocols;
   }
@@ -100,11 +94,7 @@ final class ProtocolSniffer extends FirstBytesDecoder {
     var negotiation = negotiation();
     var attributes =
         InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
-            .set(
-                EventLoopExecutor.OF_CONNECTION,
-                new EventLoopExecutor(context.channel().eventLoop()))
-            .set(CallWaits.OF_CONNECTION, new ClientWaits(context.channel(), memory))
-            .set(BodyFlowControl.OF_CONNECTION, bodies)
+            .setAll(setUp.apply(context.channel()))
             .build();
     context.pipeline().addAfter(context.name(), null, http2);
     context.pipeline().addAfter(context.name(), null, new ControlFrameLimit(System::nanoTime));

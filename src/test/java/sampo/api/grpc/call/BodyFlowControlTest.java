@@ -8,20 +8,28 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import process.fixture.UnfinishedCall;
 import sampo.api.grpc.ClientPort;
+import sampo.api.grpc.ClientStream;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
+import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.etcd.etcdserverpb.WatchGrpc;
+import sampo.etcd.etcdserverpb.WatchRequest;
+import sampo.fairness.Flow;
 import sampo.memory.ClientMemory;
 import sampo.memory.MemoryBudget;
 import sampo.memory.RequestMemory;
@@ -30,9 +38,11 @@ import sampo.memory.RequestMemory;
 final class BodyFlowControlTest {
 
   private static final int VALUE_BYTES = 400_000;
+  private static final int FIRST_BYTES = 3_000_000;
 
   private final MemoryBudget budget = new MemoryBudget(() -> 2L << 20);
-  private final RequestMemory memory = new RequestMemory(budget, 100, Duration.ofSeconds(30));
+  private final RequestMemory memory =
+      new RequestMemory(budget, FIRST_BYTES, Duration.ofSeconds(30));
   private final ClientPort port = new ClientPort(new ClientMemory(() -> 64 << 20, 0, memory));
 
   @AfterEach
@@ -41,9 +51,13 @@ final class BodyFlowControlTest {
   }
 
   private static PutRequest put(int i) {
+    return put(i, VALUE_BYTES);
+  }
+
+  private static PutRequest put(int i, int bytes) {
     return PutRequest.newBuilder()
         .setKey(ByteString.copyFromUtf8("k" + i))
-        .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+        .setValue(ByteString.copyFrom(new byte[bytes]))
         .build();
   }
 
@@ -57,7 +71,9 @@ final class BodyFlowControlTest {
     final ClientCall<PutRequest, PutResponse> call;
 
     Call(ManagedChannel channel, CallOptions options) {
-      call = channel.newCall(KVGrpc.getPutMethod(), options);
+      // A unary call would keep its request until it is ended.
+      var put = KVGrpc.getPutMethod().toBuilder().setType(MethodType.CLIENT_STREAMING).build();
+      call = channel.newCall(put, options);
       call.start(this, new Metadata());
       call.request(2);
     }
@@ -80,6 +96,65 @@ final class BodyFlowControlTest {
     assertThat(calls).allSatisfy(call -> assertThat(call.get().isOk()).isTrue());
     assertThat(port.member().store().view().revision()).isEqualTo(61);
     awaitEmpty();
+  }
+
+  /// Their first bytes alone are four times the memory for them. They wait behind a claim, so that
+  /// they are all in progress at once. The stream has used more than the narrow window before.
+  @Test
+  void aBurstStaysAtItsClientWhoseOtherCallsGoOn() {
+    var watch = ClientStream.of(port.channel(), WatchGrpc.getWatchMethod());
+    var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFrom(new byte[5000]));
+    var request = WatchRequest.newBuilder().setCreateRequest(create).build();
+    watch.send(request);
+    assertThat(watch.next().getCreated()).isTrue();
+    var all = budget.claim(budget.limit(), Flow.LOCAL, () -> {});
+    var calls = IntStream.range(0, 200).mapToObj(i -> call(put(i, 70_000))).toList();
+    await().until(() -> budget.waiting() == 200 || calls.stream().anyMatch(Future::isDone));
+    assertThat(call(put(0, 100)).join().isOk()).isTrue();
+    watch.send(request.toBuilder().setCreateRequest(create.setKey(put(0, 0).getKey())).build());
+    assertThat(watch.next().getCreated()).isTrue();
+    var medium = call(put(0, 5000));
+    all.release();
+    assertThat(calls).allSatisfy(call -> assertThat(call.get().isOk()).isTrue());
+    assertThat(medium.join().isOk()).isTrue();
+    awaitEmpty();
+    assertThat(memory.firstBytes()).isZero();
+  }
+
+  /// Each request fits into one frame. They stay in progress because the client does not end them.
+  @Test
+  void aBurstOfSmallerRequestsStaysAtItsClientToo() {
+    var all = budget.claim(budget.limit(), Flow.LOCAL, () -> {});
+    var calls = new ArrayList<Call>();
+    for (int i = 0; i < 300; i++) {
+      calls.add(new Call(port.channel(), CallOptions.DEFAULT));
+      calls.getLast().call.sendMessage(put(i, 10_000));
+      // A round trip, so that few requests are on their way at a time.
+      assertThat(i % 10 > 0 || call(put(0, 1)).join().isOk()).isTrue();
+    }
+    await().until(() -> budget.waiting() > 150);
+    all.release();
+    calls.forEach(call -> call.call.halfClose());
+    assertThat(calls).allSatisfy(call -> assertThat(call.ended.get().isOk()).isTrue());
+    awaitEmpty();
+  }
+
+  /// Only the memory that a connection holds makes it heavy.
+  @Test
+  void idleWatchesDoNotKeepTheirClientOutWhileMemoryIsTight() {
+    for (int i = 0; i < 40; i++) {
+      var watch = ClientStream.of(port.channel(), WatchGrpc.getWatchMethod());
+      var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("idle"));
+      watch.send(WatchRequest.newBuilder().setCreateRequest(create).build());
+      assertThat(watch.next().getCreated()).isTrue();
+    }
+    var calls = port.member().context().memory().calls();
+    calls.take(calls.limit() * 9 / 10);
+    assertThat(call(put(0, 1)).join().isOk()).isTrue();
+    var unsent = Stream.generate(() -> new Call(port.channel(), CallOptions.DEFAULT)).limit(200);
+    var last = unsent.toList().getLast();
+    assertThat(last.send(put(0, 1)).join().getDescription())
+        .isEqualTo("etcdserver: too many requests");
   }
 
   private void awaitEmpty() {
@@ -110,12 +185,13 @@ final class BodyFlowControlTest {
     return new UnfinishedCall(port.port(), "etcdserverpb.KV/Put", announced, sent);
   }
 
-  /// Clients that only announce large requests hold no memory that others need.
+  /// Clients that only announce large requests hold no memory that others need. Only this test
+  /// finds a port that never starts the timeout of their arrival.
   @Test
   @Tag("slow")
   void unfinishedRequestsEnd() {
     var all = IntStream.range(0, 20).mapToObj(_ -> unfinished(500_000, 1000)).toList();
-    await().until(() -> memory.unfinished() == 20);
+    await().until(() -> memory.firstBytes() == 20 * 1000);
     assertThat(call(put(1)).join().isOk()).isTrue();
     for (var call : all) {
       var status = call.status();
@@ -125,19 +201,19 @@ final class BodyFlowControlTest {
               "sampo: the request of 500000 bytes did not arrive in time, 499000 are missing");
     }
     awaitEmpty();
-    assertThat(memory.unfinished()).isZero();
+    assertThat(memory.firstBytes()).isZero();
     all.forEach(UnfinishedCall::close);
   }
 
   @Test
   void tooManyUnfinishedRequestsAreRefused() {
-    var all = IntStream.range(0, 100).mapToObj(_ -> unfinished(50_000, 10)).toList();
-    await().until(() -> memory.unfinished() == 100);
+    var all = IntStream.range(0, 200).mapToObj(_ -> unfinished(50_000, 15_000)).toList();
+    await().until(() -> memory.firstBytes() == FIRST_BYTES);
     var status = call(put(1)).join();
     assertThat(status.getCode()).isEqualTo(Status.Code.UNKNOWN);
     assertThat(status.getDescription()).isEqualTo("etcdserver: too many requests");
     all.forEach(UnfinishedCall::close);
-    await().until(() -> memory.unfinished() == 0);
+    await().until(() -> memory.firstBytes() == 0);
     assertThat(call(put(1)).join().isOk()).isTrue();
   }
 

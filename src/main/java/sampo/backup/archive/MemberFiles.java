@@ -1,0 +1,253 @@
+package sampo.backup.archive;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sampo.backup.destination.Destination;
+import sampo.raft.Lineage;
+
+/// The files under the name of one member and cluster at one moment, or some of them, as their
+/// names describe them. A listing can have files of several timelines; [#in] selects those of one.
+public final class MemberFiles {
+
+  /// The order of the log, whatever the clocks have shown.
+  private static final Comparator<SavedBackup> ORDER =
+      Comparator.comparingLong(SavedBackup::revision)
+          .thenComparingLong(SavedBackup::index)
+          .thenComparing(SavedBackup::at);
+
+  private final Owner owner;
+
+  /// All files of the listing, by their names without the directory.
+  private final Map<String, Destination.Entry> listing;
+
+  private final List<SavedBackup> backups;
+  private final List<Label> labels;
+  private final List<Segment> segments;
+
+  /// A label or a segment with a stamp.
+  ///
+  /// @param index the last entry of the log that it has
+  record Stamped(String path, Stamp stamp, long index) {}
+
+  private MemberFiles(
+      Owner owner,
+      Map<String, Destination.Entry> listing,
+      List<SavedBackup> backups,
+      List<Label> labels,
+      List<Segment> segments) {
+    this.owner = owner;
+    this.listing = listing;
+    this.backups = backups.stream().sorted(ORDER).toList();
+    this.labels = labels;
+    this.segments = segments;
+  }
+
+  /// Lists the files. Those with other names are ignored.
+  ///
+  /// @param withHidden whether to list [Owner#hiddenDirectory] too, which is a second request
+  public static MemberFiles list(Destination destination, Owner owner, boolean withHidden)
+      throws IOException {
+    var entries = new ArrayList<>(destination.listAll(owner.prefix()));
+    // Empty would mean that everything is lost, or that the store lists only one level at a time.
+    if (entries.stream().noneMatch(file -> file.name().startsWith(owner.directory()))) {
+      entries.addAll(destination.list(owner.directory()));
+    }
+    if (withHidden) {
+      entries.addAll(destination.list(owner.hiddenDirectory()));
+    }
+    var listing = new HashMap<String, Destination.Entry>();
+    var labels = new ArrayList<Label>();
+    var segments = new ArrayList<Segment>();
+    for (var file : entries) {
+      String directory = file.name().substring(0, file.name().lastIndexOf('/') + 1);
+      String name = file.name().substring(directory.length());
+      if (List.of("", owner.directory(), owner.hiddenDirectory()).contains(directory)) {
+        listing.put(name, file);
+        Label.parse(name).ifPresent(labels::add);
+        Segment.parse(name)
+            .filter(_ -> directory.equals(owner.directory()))
+            .ifPresent(segments::add);
+      }
+    }
+    return new MemberFiles(
+        owner, listing, labeled(owner, listing, labels), labels, UnstampedFiles.linked(segments));
+  }
+
+  /// The backups with their labels. One that two writers claim is nobody's.
+  private static List<SavedBackup> labeled(
+      Owner owner, Map<String, Destination.Entry> listing, List<Label> labels) {
+    var byTime = labels.stream().collect(Collectors.groupingBy(Label::backup));
+    var best =
+        Comparator.comparing((Label l) -> l.stamp().exists()).thenComparingLong(Label::millis);
+    var backups = new ArrayList<SavedBackup>();
+    for (var file : listing.values()) {
+      var found = SavedBackup.parse(file).orElse(null);
+      if (found != null && found.owner().equals(owner)) {
+        List<Label> own = byTime.getOrDefault(found.at(), List.of());
+        if (own.stream().filter(label -> label.stamp().exists()).count() <= 1) {
+          boolean isLast = listing.containsKey(file.name() + SavedBackup.LAST);
+          Label label = own.stream().max(best).orElse(null);
+          backups.add(new SavedBackup(owner, found.at(), file.bytes(), label, isLast));
+        }
+      }
+    }
+    return backups;
+  }
+
+  /// The files of the log of a store.
+  public MemberFiles in(Lineage lineage) {
+    return in((stamp, index) -> lineage.contains(stamp.epoch(), index));
+  }
+
+  /// The files whose stamp and index pass a test, and the unstamped segments that they adopt.
+  MemberFiles in(BiPredicate<Stamp, Long> test) {
+    Predicate<Label> isOwn = l -> l.stamp().exists() && test.test(l.stamp(), l.position().index());
+    Set<Integer> adopted =
+        labels.stream().filter(isOwn).map(Label::history).collect(Collectors.toSet());
+    return with(
+        backup -> backup.label() != null && isOwn.test(backup.label()),
+        isOwn,
+        each ->
+            each.stamp().exists()
+                ? test.test(each.stamp(), each.to().index())
+                : adopted.contains(each.history()));
+  }
+
+  MemberFiles with(
+      Predicate<SavedBackup> backup, Predicate<Label> label, Predicate<Segment> segment) {
+    return new MemberFiles(
+        owner,
+        listing,
+        backups.stream().filter(backup).toList(),
+        labels.stream().filter(label).toList(),
+        segments.stream().filter(segment).toList());
+  }
+
+  /// These files without some of them.
+  MemberFiles without(MemberFiles some) {
+    Set<String> names = some.names();
+    return with(
+        backup -> !names.contains(backup.name()),
+        label -> !names.contains(label.name()),
+        segment -> !names.contains(segment.name()));
+  }
+
+  /// The names of the backups and segments that are not among some of these files.
+  public Set<String> foreignTo(MemberFiles own) {
+    return without(own).with(_ -> true, _ -> false, _ -> true).names();
+  }
+
+  /// The names of the backups, labels and segments, without directories.
+  public Set<String> names() {
+    var names = new HashSet<String>();
+    backups.forEach(each -> names.add(each.name()));
+    labels.forEach(each -> names.add(each.name()));
+    segments.forEach(each -> names.add(each.name()));
+    return names;
+  }
+
+  /// The labels and then the segments that have a stamp.
+  List<Stamped> stamped() {
+    return Stream.concat(
+            labels.stream().map(l -> new Stamped(path(l), l.stamp(), l.position().index())),
+            segments.stream()
+                .map(s -> new Stamped(owner.directory() + s.name(), s.stamp(), s.to().index())))
+        .filter(file -> file.stamp.exists())
+        .toList();
+  }
+
+  Owner owner() {
+    return owner;
+  }
+
+  /// The name of a label in the destination.
+  public String path(Label label) {
+    var file = listing.get(label.name());
+    return file == null ? owner.directory() + label.name() : file.name();
+  }
+
+  /// Whether the listing has a backup of that time, whoever has saved it.
+  public boolean hasBackupAt(Instant time) {
+    return listing.containsKey(SavedBackup.name(owner, time));
+  }
+
+  /// The backups, the oldest first.
+  public List<SavedBackup> backups() {
+    return backups;
+  }
+
+  /// All labels, also those without a backup.
+  public List<Label> labels() {
+    return labels;
+  }
+
+  /// The segments, in no order.
+  List<Segment> segments() {
+    return segments;
+  }
+
+  /// The size of all files. Unstamped labels are known only through their backups.
+  long bytes() {
+    Set<String> names = names();
+    backups.stream()
+        .map(SavedBackup::label)
+        .filter(Objects::nonNull)
+        .forEach(label -> names.add(label.name()));
+    return names.stream().mapToLong(this::bytes).sum();
+  }
+
+  long bytes(String name) {
+    var file = listing.get(name);
+    return file == null ? 0 : file.bytes();
+  }
+
+  /// The chains of files of one timeline, in order.
+  List<Chain> chains() {
+    return Chain.of(owner, segments, backups);
+  }
+
+  /// The most keys in the last state of a timeline whose files had ended before a time; 0 for none.
+  public long keysBefore(long millis) {
+    return stamped().stream()
+        .map(file -> file.stamp.timeline())
+        .distinct()
+        .map(timeline -> in((stamp, _) -> stamp.timeline() == timeline))
+        .filter(files -> files.lastMillis() <= millis && !files.backups.isEmpty())
+        .flatMap(
+            files ->
+                files.stamped().stream().max(Comparator.comparingLong(Stamped::index)).stream())
+        .mapToLong(last -> last.stamp.keys())
+        .max()
+        .orElse(0);
+  }
+
+  /// The time of the newest file, in milliseconds since the epoch; 0 for none.
+  public long lastMillis() {
+    long ofBackups = backups.stream().mapToLong(SavedBackup::millis).max().orElse(0);
+    return segments.stream()
+        .mapToLong(each -> Math.max(each.until(), each.latest()))
+        .reduce(ofBackups, Math::max);
+  }
+
+  /// The earliest time from which a chain can be restored, in milliseconds since the epoch; 0 if
+  /// none can.
+  public long oldestMillis() {
+    return chains().stream()
+        .flatMap(chain -> chain.backups().stream())
+        .mapToLong(SavedBackup::millis)
+        .min()
+        .orElse(0);
+  }
+}

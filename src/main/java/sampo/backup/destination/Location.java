@@ -1,0 +1,123 @@
+package sampo.backup.destination;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/// Where backups are, as an operator names it. `toString` returns that name.
+public sealed interface Location {
+
+  /// A directory of this machine.
+  record Directory(Path path) implements Location {
+    @Override
+    public String toString() {
+      return path.toString();
+    }
+  }
+
+  /// The objects of an S3-compatible store whose keys begin with a prefix.
+  ///
+  /// @param prefix empty, or with a `/` at its end
+  record Bucket(String name, String prefix) implements Location {
+    private static final String SCHEME = "s3://";
+    private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{1,253}\\w");
+    private static final Pattern PREFIX = Pattern.compile("((?!\\.\\.?/)[^/?#\\p{Cntrl}]+/)*");
+
+    /// The messages do not repeat the text, which may contain a password.
+    private static Bucket parse(String text) {
+      String path = text.substring(SCHEME.length()) + (text.endsWith("/") ? "" : "/");
+      int slash = path.indexOf('/');
+      if (slash < 0 || !NAME.matcher(path.substring(0, slash)).matches()) {
+        throw new IllegalArgumentException(
+            "expected s3://BUCKET/PREFIX, with the name of a bucket; the endpoint belongs in"
+                + " AWS_ENDPOINT_URL, and credentials in AWS_ACCESS_KEY_ID and"
+                + " AWS_SECRET_ACCESS_KEY");
+      }
+      if (!PREFIX.matcher(path.substring(slash + 1)).matches()) {
+        throw new IllegalArgumentException(
+            "the prefix of s3://BUCKET/PREFIX must not contain //, /./, /../, ? or #");
+      }
+      if (text.matches("(?s).*[\\h\\p{Cf}\"'“”‘’]")) {
+        throw new IllegalArgumentException(
+            "s3://BUCKET/PREFIX ends with a space or a quote: remove it, or add a / if it belongs"
+                + " to the prefix");
+      }
+      return new Bucket(path.substring(0, slash), path.substring(slash + 1));
+    }
+
+    @Override
+    public String toString() {
+      String text = SCHEME + name + "/" + prefix;
+      return text.substring(0, text.length() - 1);
+    }
+  }
+
+  /// @param text a path, or `s3://BUCKET/PREFIX`
+  /// @throws IllegalArgumentException if the text is no location; the message says why
+  static Location parse(String text) {
+    if (text.startsWith(Bucket.SCHEME)) {
+      return Bucket.parse(text);
+    }
+    // A mistyped URL must not become a local directory, where nobody looks for the backups.
+    if (text.matches("(?is)([a-z][a-z0-9+.-]*://|s3:/).*")) {
+      throw new IllegalArgumentException(
+          "expected a directory or s3://BUCKET/PREFIX; other URLs are not supported");
+    }
+    if (text.isBlank() || text.matches("(?is)[^a-z0-9./]+(s3:/|[a-z][a-z0-9+.-]*://).*")) {
+      throw new IllegalArgumentException(
+          "expected a directory or s3://BUCKET/PREFIX, without quotes or spaces around it");
+    }
+    // A directory that exists may hold backups, whatever its name is.
+    String doubt = doubt(text);
+    if (!doubt.isEmpty() && !Files.isDirectory(Path.of(text))) {
+      throw new IllegalArgumentException(
+          "expected a directory or s3://BUCKET/PREFIX, but the value "
+              + doubt
+              + "; if a directory of this name is meant, create it first");
+    }
+    return new Directory(Path.of(text));
+  }
+
+  /// Why a text is probably not the path that was meant; empty if it is a plain one.
+  private static String doubt(String text) {
+    if (text.matches("(?s)[\\h\"'`“”‘’].*|.*[\\h\"'`“”‘’]|.*[\\p{Cntrl}\\p{Cf}].*")) {
+      return "has quotes, spaces or invisible characters around it or in it";
+    }
+    if (text.matches("~.*|\\$.*|.*(/\\$\\w|\\$[{(]|\\{\\{|%\\w+%|<.*>).*")) {
+      return "has a ~, a variable or a placeholder that nothing has expanded";
+    }
+    return text.matches("(?i)[^/]*[:\\\\].*|s3;?//.*|.*://.*|[^/]*\\.amazonaws\\.com(/.*)?")
+        ? "looks like the address of another machine"
+        : "";
+  }
+
+  /// Opens the location without keys, and without accessing it yet.
+  default Destination open() {
+    return open(Encryption.NONE);
+  }
+
+  /// Opens the location, without accessing it yet.
+  default Destination open(Encryption encryption) {
+    return open(encryption, ServerSideEncryption.DEFAULT);
+  }
+
+  /// @param atStore applies only to a bucket
+  default Destination open(Encryption encryption, ServerSideEncryption atStore) {
+    return new EncryptingDestination(
+        switch (this) {
+          case Directory(var path) -> new DirectoryDestination(path);
+          case Bucket bucket -> openBucket(bucket, atStore);
+        },
+        encryption);
+  }
+
+  private static Destination openBucket(Bucket bucket, ServerSideEncryption atStore) {
+    try {
+      return BucketDestination.of(bucket, atStore);
+    } catch (NoClassDefFoundError embedded) {
+      throw new IllegalArgumentException(
+          bucket + " needs the libraries s3 and url-connection-client of software.amazon.awssdk",
+          embedded);
+    }
+  }
+}

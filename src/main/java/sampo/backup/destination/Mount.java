@@ -1,0 +1,35 @@
+package sampo.backup.destination;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// The mount point of the file system that has held a directory. If that is unmounted, the same
+/// path leads to the disk below it, where backups would be lost with the machine, and hidden by the
+/// next mount.
+record Mount(Path point) {
+
+  /// @param directory absolute; it need not exist
+  static Mount of(Path directory) throws IOException {
+    Path point = directory;
+    while (!Files.isDirectory(point) && point.getParent() != null) {
+      point = point.getParent();
+    }
+    point = point.toRealPath();
+    while (!isMountPoint(point)) {
+      point = point.resolveSibling("");
+    }
+    return new Mount(point);
+  }
+
+  /// Whether any file system is mounted here. One that was mounted again may have another number.
+  boolean isMounted() throws IOException {
+    return Files.exists(point) && isMountPoint(point);
+  }
+
+  private static boolean isMountPoint(Path path) throws IOException {
+    Path parent = path.getParent();
+    return parent == null
+        || !Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(parent, "unix:dev"));
+  }
+}

@@ -1,0 +1,116 @@
+package sampo.client;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import sampo.api.ask.AskProtocol.Kind;
+import sampo.etcd.etcdserverpb.ResponseHeader;
+
+/// Detects in the responses to one client that the history of the cluster has changed, as by a
+/// restore from a backup. Its sessions then end, and its watches list again. Thread-safe.
+///
+/// A response is of another history in these cases:
+///
+/// - It has another cluster id.
+/// - It is linearizable, and has a lower revision than the client had seen before the request.
+/// - Its revision has grown faster than any cluster writes. Restores add 10^9 by default.
+final class HistoryChanges {
+
+  /// The header of a watch may have a revision that the cluster has not reached, and a status may
+  /// be that of any member.
+  private static final Set<Kind> EXAMINED =
+      Set.of(
+          Kind.RANGE,
+          Kind.PUT,
+          Kind.DELETE_RANGE,
+          Kind.TXN,
+          Kind.LEASE_GRANT,
+          Kind.LEASE_KEEP_ALIVE);
+
+  /// More than a member lags, and more than a cluster writes in a second.
+  private static final long MAX_LAG = 100_000_000;
+
+  private static final long MAX_REVISIONS_PER_SECOND = 1_000_000;
+
+  /// The newest point of the history that the client has seen.
+  ///
+  /// @param changes the number of changes of the history before it
+  /// @param cluster 0 while it is unknown
+  /// @param revision 0 while it is unknown
+  /// @param nanos the time at which the request for it was started, in [System#nanoTime] units
+  record Seen(long changes, long cluster, long revision, long nanos) {}
+
+  private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+
+  /// Changes only under the lock of this object.
+  private volatile Seen seen = new Seen(0, 0, 0, 0);
+
+  private volatile @Nullable ByteString readableKey;
+
+  Seen seen() {
+    return seen;
+  }
+
+  /// The step that examines the response to a request that has not been sent yet. It must run
+  /// before the caller gets the response.
+  <R> Consumer<R> examination(ClientRequest<R> request) {
+    var before = seen;
+    long started = System.nanoTime();
+    return response -> examine(before, started, request, request.header().apply(response));
+  }
+
+  private void examine(
+      Seen before, long startedNanos, ClientRequest<?> request, ResponseHeader header) {
+    if (header.getRevision() == 0 || !EXAMINED.contains(request.kind())) {
+      return;
+    }
+    boolean hasChanged;
+    synchronized (this) {
+      if (seen.changes != before.changes) {
+        return; // the response may be of the earlier history
+      }
+      hasChanged =
+          isElsewhere(header)
+              || (header.getRevision() < before.revision && request.isLinearizable());
+      if (hasChanged || header.getRevision() >= seen.revision) {
+        long changes = seen.changes + (hasChanged ? 1 : 0);
+        seen = new Seen(changes, header.getClusterId(), header.getRevision(), startedNanos);
+      }
+    }
+    if (hasChanged) {
+      listeners.forEach(Runnable::run);
+    }
+  }
+
+  /// Whether the history that was seen cannot have led to this response.
+  private boolean isElsewhere(ResponseHeader header) {
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - seen.nanos);
+    return (seen.cluster != 0
+            && header.getClusterId() != 0
+            && header.getClusterId() != seen.cluster)
+        || (seen.revision != 0
+            && header.getRevision() - seen.revision > MAX_LAG + seconds * MAX_REVISIONS_PER_SECOND);
+  }
+
+  /// Runs a step at each change.
+  ///
+  /// @return makes the client forget the step
+  Runnable atChange(Runnable step) {
+    listeners.add(step);
+    return () -> listeners.remove(step);
+  }
+
+  /// Notes a key that the user may read. A linearizable read of it tells a member that lags from a
+  /// cluster that was restored.
+  void mayRead(ByteString key) {
+    readableKey = key;
+  }
+
+  Optional<ByteString> readableKey() {
+    return Optional.ofNullable(readableKey);
+  }
+}

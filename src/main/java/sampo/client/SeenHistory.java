@@ -1,0 +1,42 @@
+package sampo.client;
+
+import sampo.etcd.etcdserverpb.ResponseHeader;
+
+/// The history of a cluster, as far as one watch has seen it. A restore from a backup, or another
+/// cluster at the same address, can contradict it. Used by one thread after the other.
+final class SeenHistory {
+
+  /// 0 while it is unknown.
+  private volatile long cluster;
+
+  /// A revision that the cluster has certainly had. The position of a watch is none, because a
+  /// watch may start in the future.
+  private volatile long revision;
+
+  void note(ResponseHeader header) {
+    noteCluster(header);
+    noteRevision(header.getRevision());
+  }
+
+  void noteCluster(ResponseHeader header) {
+    cluster = header.getClusterId() == 0 ? cluster : header.getClusterId();
+  }
+
+  void noteRevision(long reached) {
+    revision = Math.max(revision, reached);
+  }
+
+  boolean isOfOtherCluster(ResponseHeader header) {
+    return cluster != 0 && header.getClusterId() != 0 && header.getClusterId() != cluster;
+  }
+
+  /// This proves another history only for a linearizable read, because any member may lag.
+  boolean isContradictedBy(ResponseHeader header) {
+    return isOfOtherCluster(header) || header.getRevision() < revision;
+  }
+
+  void forget() {
+    cluster = 0;
+    revision = 0;
+  }
+}

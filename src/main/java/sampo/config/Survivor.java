@@ -1,0 +1,32 @@
+package sampo.config;
+
+import java.util.regex.Pattern;
+
+/// The member from which a cluster continues after it has lost its quorum for good
+/// (`--continue-from`). The cluster gets another id then, so the setting cannot apply twice.
+///
+/// @param name the name of the member
+/// @param clusterId the cluster that has lost its quorum
+public record Survivor(String name, long clusterId) {
+
+  private static final Pattern FORM = Pattern.compile("(\\S+)@((?!0*$)\\p{XDigit}{1,16})");
+
+  /// Parses the result of [#toString].
+  ///
+  /// @throws InvalidSettings if the text has another form
+  public static Survivor parse(String text) {
+    var parts = FORM.matcher(text);
+    if (!parts.matches()) {
+      throw new InvalidSettings(
+          ("--continue-from is the name of a member and the hexadecimal id of its cluster, such as"
+                  + " m1@cdf818194e3a8c32, not \"%s\"")
+              .formatted(text));
+    }
+    return new Survivor(parts.group(1), Long.parseUnsignedLong(parts.group(2), 16));
+  }
+
+  @Override
+  public String toString() {
+    return "%s@%x".formatted(name, clusterId);
+  }
+}

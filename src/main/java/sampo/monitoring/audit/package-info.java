@@ -1,0 +1,12 @@
+/// The audit log: who did what to which key, as lines of JSON without values.
+/// docs/guides/insight.md describes it for operators.
+///
+/// 1. Every transport passes its requests through `sampo.api.Interceptor`.
+/// 2. [sampo.monitoring.audit.AuditLog#begin] decides whether a request is recorded, and keeps its
+///    keys.
+/// 3. When the request has ended, its line goes into a queue in memory.
+/// 4. A thread writes the queue to an [sampo.monitoring.audit.AuditFile] ten times a second.
+@NullMarked
+package sampo.monitoring.audit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,267 @@
+package sampo.monitoring.insight;
+
+import static sampo.monitoring.insight.Finding.Severity.critical;
+import static sampo.monitoring.insight.Finding.Severity.info;
+import static sampo.monitoring.insight.Finding.Severity.warning;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import sampo.monitoring.insight.Silence.Kind;
+
+/// Finds the members that take no part in the cluster, and what that means for the quorum.
+///
+/// 1. Each member that is down, locked out or without a link gets one finding.
+/// 2. The effect on the quorum is a sentence of the first such finding, and no finding of its own.
+/// 3. That sentence points to the recovery from a lost quorum, which discards data, only if the
+///    reports show that no member can have a leader.
+final class Availability {
+
+  private static final String SECRETS = "peer-secrets-differ";
+  private static final String NO_LEADER = "no-leader";
+  private static final String LINK_DOWN = "link-down";
+
+  /// The findings that say why a member takes no part.
+  private static final Set<String> REASONS =
+      Set.of("clusters-differ", "lost-data", SECRETS, "member-down", "member-locked-out");
+
+  private static final Set<String> OF_DISK = Set.of("disk-full", "disk-error", "slow-disk");
+
+  private static final Pattern ID = Pattern.compile("\\b[0-9a-f]{8,16}\\b");
+
+  private final Links links;
+  private final List<Finding> findings;
+  private final List<String> voters;
+  private final int quorum;
+  private final boolean hasLeader;
+
+  /// The ids of the members that take no part.
+  private final Set<String> failing = new HashSet<>();
+
+  private Availability(Links links, List<Finding> known) {
+    this.links = links;
+    this.findings = new ArrayList<>(known);
+    this.voters =
+        links.members().stream()
+            .max(Comparator.comparingLong(Health::commitIndex))
+            .map(Health::voters)
+            .orElse(List.of());
+    this.quorum = voters.size() / 2 + 1;
+    this.hasLeader = links.members().stream().anyMatch(member -> member.leader() != null);
+  }
+
+  /// The causes among the findings about availability and the known ones, in their order.
+  static List<Finding> causes(Links links, List<Finding> known) {
+    var cluster = new Availability(links, known);
+    links.silent().values().forEach(cluster::silent);
+    links.members().forEach(cluster::reporting);
+    links.members().forEach(cluster::linksOf);
+    return cluster.withEffect(Causes.among(cluster.findings));
+  }
+
+  private void add(String id, Finding.Severity severity, String member, String text) {
+    var command = "sampo member list " + (hasLeader ? "" : "--consistency=s ") + "-w table";
+    findings.add(new Finding(id, severity, links.name(member), text, command));
+  }
+
+  private void silent(Silence one) {
+    var id = one.id();
+    if (one.kind() == Kind.OTHER_CLUSTER && !links.isHeard(one)) {
+      failing.add(id);
+      add("clusters-differ", critical, id, "Another cluster has its URL: " + one.reason() + ".");
+    } else if (links.isLockedOut(one)) {
+      lockedOut(id);
+    } else if (one.kind() == Kind.REJECTS) {
+      var text = "It runs, but rejects the request: " + one.reason() + ". Look at its log.";
+      add("member-down", warning, id, text);
+    } else if (links.runs(one)) {
+      boolean isExplained = links.members().stream().anyMatch(member -> links.misses(member, id));
+      if (one.kind() != Kind.NO_REPORTS && !isExplained) {
+        var text = "Its state is unknown: other members hear it, but there is no report: %s.";
+        add("member-down", warning, id, text.formatted(one.reason()) + " Look at its log.");
+      }
+    } else if (!voters.contains(id) && links.name(id).equals(id)) {
+      add("member-not-started", info, id, "It was added, and has not started yet. Start it.");
+    } else {
+      failing.add(id);
+      var advice =
+          one.kind() == Kind.NOT_RUNNING
+              ? "Start it. If it ends again or waits, its log says why."
+              : "Start it. If it runs, look at its log, and at the network between the peer URLs.";
+      add("member-down", warning, id, "It does not answer: " + one.reason() + ". " + advice);
+    }
+  }
+
+  private void reporting(Health member) {
+    if (member.cannotVote()) {
+      failing.add(member.id());
+    }
+    if (links.isLockedOut(member)) {
+      lockedOut(member.id());
+    }
+    findings.replaceAll(
+        one ->
+            one.id().equals(NO_LEADER) && one.member().equals(member.member())
+                ? withoutLeader(member, one)
+                : one);
+  }
+
+  /// The finding of a member has the ids of others, and speaks for the whole cluster.
+  private Finding withoutLeader(Health member, Finding own) {
+    if (!hasLeader) {
+      var named =
+          ID.matcher(own.text()).replaceAll(id -> Matcher.quoteReplacement(links.name(id.group())));
+      return own.with(critical, named);
+    }
+    return member.hasJustStarted()
+        ? own.with(info, "It has just started, and does not know the leader yet.")
+        : own.with(
+            critical,
+            "It has no leader, although other members have one, so its clients cannot write. Look"
+                + " at its log.");
+  }
+
+  private void lockedOut(String id) {
+    failing.add(id);
+    var secrets = findings.stream().filter(one -> one.id().equals(SECRETS)).findFirst();
+    if (secrets.isPresent()) {
+      var text = secrets.get().text();
+      findings.removeIf(one -> one.id().equals(SECRETS) && one.member().isEmpty());
+      add(
+          SECRETS,
+          critical,
+          id,
+          secrets.get().member().isEmpty() ? "It is locked out. " + text : text);
+    } else {
+      add(
+          "member-locked-out",
+          warning,
+          id,
+          "It runs, but the other members that respond cannot connect to it. Do not replace it:"
+              + " give all members the same peer secret, or certificates of the same CA, or repair"
+              + " the network between their peer URLs. Their logs name the cause.");
+    }
+  }
+
+  /// A link that is down in both directions is reported once: at the member that has lost its
+  /// leader by it, or else at the first one.
+  private void linksOf(Health member) {
+    for (var id : member.silent()) {
+      var other = links.members().stream().filter(one -> one.id().equals(id)).findFirst();
+      boolean runs =
+          other.isPresent()
+              || links.silent().values().stream()
+                  .anyMatch(one -> one.id().equals(id) && links.runs(one));
+      boolean isReportedThere =
+          other
+              .filter(one -> links.misses(one, member.id()) && comesFirst(one, member))
+              .isPresent();
+      if (runs
+          && links.misses(member, id)
+          && !isReportedThere
+          && !failing.contains(id)
+          && !failing.contains(member.id())) {
+        add(
+            LINK_DOWN,
+            warning,
+            member.id(),
+            "It does not hear %s, which runs. Look at the network and the certificates between"
+                    .formatted(links.name(id))
+                + " their peer URLs.");
+      }
+    }
+  }
+
+  private static boolean comesFirst(Health one, Health other) {
+    return Comparator.comparing((Health member) -> member.leader() != null)
+            .thenComparing(Health::member)
+            .compare(one, other)
+        < 0;
+  }
+
+  private List<Finding> withEffect(List<Finding> causes) {
+    var names = failing.stream().filter(voters::contains).map(links::name).toList();
+    int up = voters.size() - names.size();
+    var reasons =
+        causes.stream()
+            .filter(
+                one ->
+                    (isReason(one) && names.contains(one.member()))
+                        || (!hasLeader && one.id().equals(LINK_DOWN)))
+            .toList();
+    var effect = hasLeader ? withLeader(up) : withoutLeader(up);
+    var all = new ArrayList<>(causes);
+    if (!hasLeader) {
+      boolean isExplained =
+          (up < quorum && !reasons.isEmpty())
+              || reasons.stream().anyMatch(one -> one.id().equals(LINK_DOWN));
+      var kept = all.stream().filter(one -> one.id().equals(NO_LEADER)).findFirst();
+      all.removeIf(one -> one.id().equals(NO_LEADER));
+      kept.filter(_ -> !isExplained).ifPresent(all::add);
+    }
+    for (var one : reasons) {
+      var text = one.equals(reasons.getFirst()) ? (one.text() + " " + effect).strip() : one.text();
+      all.set(all.indexOf(one), one.with(hasLeader ? one.severity() : critical, text));
+    }
+    if (reasons.isEmpty() && hasLeader && !effect.isEmpty()) {
+      all.add(new Finding("no-spare-member", warning, "", effect, "sampo member add NAME URL"));
+    }
+    return Causes.among(all);
+  }
+
+  /// A disk that is only slow, or almost full, keeps no member from taking part.
+  private static boolean isReason(Finding one) {
+    return REASONS.contains(one.id()) || (OF_DISK.contains(one.id()) && one.severity() == critical);
+  }
+
+  private String withLeader(int up) {
+    if (voters.size() <= 1 || up > quorum) {
+      return "";
+    }
+    return up == quorum
+        ? "One more loss stops the cluster: %d of %d voters answer, and writes need %d."
+            .formatted(up, voters.size(), quorum)
+        : "A member still has a leader, so it is unknown whether the quorum is lost. Run sampo"
+            + " doctor again.";
+  }
+
+  private String cluster() {
+    var newest = links.members().stream().max(Comparator.comparingLong(Health::commitIndex));
+    return newest.map(Health::cluster).orElse("");
+  }
+
+  /// Each text has the id of the finding that it replaces, which scripts search for.
+  private String withoutLeader(int up) {
+    var silent = links.silent().values().stream().filter(one -> voters.contains(one.id())).toList();
+    if (silent.stream().filter(one -> one.kind() != Kind.NOT_RUNNING).count() >= quorum) {
+      return ("No member that responds has a leader (no-leader). It is unknown whether %s are down,"
+              + " or are cut off and have one: run sampo doctor at each of them.")
+          .formatted(
+              silent.stream()
+                  .map(one -> links.name(one.id()))
+                  .sorted()
+                  .collect(Collectors.joining(" and ")));
+    }
+    if (up >= quorum) {
+      return "No member has a leader (no-leader).";
+    }
+    long gone =
+        silent.stream().filter(one -> !links.runs(one)).count()
+            + links.members().stream()
+                .filter(member -> member.hasLostData() && voters.contains(member.id()))
+                .count();
+    return "No member has a leader (no-leader): %d of %d voters can vote, and writes need %d."
+            .formatted(up, voters.size(), quorum)
+        + (voters.size() - gone < quorum
+            ? " If too few can be started with their data, follow \"Most members are lost\" in"
+                + " disasters.md, for the cluster "
+                + cluster()
+                + "."
+            : "");
+  }
+}

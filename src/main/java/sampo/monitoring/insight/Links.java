@@ -1,0 +1,75 @@
+package sampo.monitoring.insight;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import sampo.monitoring.insight.Silence.Kind;
+
+/// The connections between the members, by their reports. A report names only the voters that its
+/// member does not hear.
+///
+/// @param members the reports
+/// @param silent the members without a report, by their names
+record Links(List<Health> members, Map<String, Silence> silent) {
+
+  /// The name of the member with an id; the id if no report has its name.
+  String name(String id) {
+    return Stream.concat(
+            members.stream().filter(member -> member.id().equals(id)).map(Health::member),
+            members.stream().map(member -> member.members().getOrDefault(id, "")))
+        .filter(name -> !name.isEmpty())
+        .findFirst()
+        .orElse(id);
+  }
+
+  /// Whether a member should hear another one, and does not. Connections take some seconds to open
+  /// after a start.
+  boolean misses(Health member, String id) {
+    boolean isEarly =
+        member.hasJustStarted()
+            || members.stream().anyMatch(other -> other.id().equals(id) && other.hasJustStarted());
+    return failsHandshake(member, id) || (member.silent().contains(id) && !isEarly);
+  }
+
+  private static boolean failsHandshake(Health member, String id) {
+    var setup = member.setup();
+    return setup != null && setup.failedHandshakes().contains(id);
+  }
+
+  /// Whether some member has heard from a silent one in the last seconds.
+  boolean isHeard(Silence one) {
+    return one.kind() != Kind.NOT_RUNNING
+        && members.stream()
+            .anyMatch(
+                member ->
+                    member.voters().contains(one.id()) && !member.silent().contains(one.id()));
+  }
+
+  /// Whether there is a sign that a silent member runs.
+  boolean runs(Silence one) {
+    return switch (one.kind()) {
+      case REJECTS, NO_REPORTS, OTHER_CLUSTER -> true;
+      case NOT_RUNNING -> false;
+      case NO_RESPONSE ->
+          isHeard(one) || members.stream().anyMatch(member -> failsHandshake(member, one.id()));
+    };
+  }
+
+  /// Whether a silent member runs, and all that report miss it.
+  boolean isLockedOut(Silence one) {
+    return runs(one) && members.stream().allMatch(member -> misses(member, one.id()));
+  }
+
+  /// Whether a member has no working link to another one that reports. Of only two members, that is
+  /// the one without a leader.
+  boolean isLockedOut(Health member) {
+    var others = members.stream().filter(other -> !other.equals(member)).toList();
+    boolean isMinority =
+        others.size() > 1
+            || (member.leader() == null
+                && others.stream().anyMatch(other -> other.leader() != null));
+    return isMinority
+        && others.stream()
+            .allMatch(other -> misses(other, member.id()) || misses(member, other.id()));
+  }
+}

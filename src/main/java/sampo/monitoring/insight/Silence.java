@@ -1,0 +1,22 @@
+package sampo.monitoring.insight;
+
+/// The reason why there is no report of a member.
+///
+/// @param id the id of the member, in hexadecimal
+/// @param reason the details, for the operator
+public record Silence(String id, Kind kind, String reason) {
+
+  /// The state of the member, as far as its silence shows it.
+  public enum Kind {
+    /// Nothing: it may be down, or only out of reach.
+    NO_RESPONSE,
+    /// No process listens at its client URL, while the URL of another member works.
+    NOT_RUNNING,
+    /// It runs, and rejects the request.
+    REJECTS,
+    /// It runs, and serves no reports.
+    NO_REPORTS,
+    /// A member of another cluster responds at its client URL.
+    OTHER_CLUSTER
+  }
+}

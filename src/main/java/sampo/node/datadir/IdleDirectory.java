@@ -1,0 +1,113 @@
+package sampo.node.datadir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import sampo.storage.Directories;
+
+/// The directory `member` before its member starts, for the steps that recover a cluster. None of
+/// them deletes data.
+public final class IdleDirectory {
+
+  private static final String NOTE = "continue-from";
+  private static final String STAGED = "member.staged";
+
+  private final Path dataDir;
+  private final Path member;
+
+  public IdleDirectory(Path dataDir) {
+    this.dataDir = dataDir;
+    this.member = DataDirectory.of(dataDir);
+  }
+
+  /// Whether a member has run here, or a restore has. Files that are not understood count as data:
+  /// [DataDirectory#claim] converts or explains them.
+  public boolean hasData() throws IOException {
+    var manifest = manifest();
+    if (manifest != null) {
+      return (manifest.log() | manifest.store() | manifest.origin()) != 0 || manifest.isRemoved();
+    }
+    return entries().stream().anyMatch(entry -> !DirectoryManifest.holdsNoData(entry))
+        || !CheckedText.isUnwritten(member.resolve(DirectoryManifest.FILE));
+  }
+
+  /// The cluster whose member has its data here; 0 for none.
+  public long clusterId() throws IOException {
+    var manifest = manifest();
+    return manifest == null || manifest.isRemoved() ? 0 : manifest.cluster();
+  }
+
+  private @Nullable DirectoryManifest manifest() throws IOException {
+    try {
+      return DirectoryManifest.read(member);
+    } catch (CheckedText.Damaged | DirectoryManifest.OtherLayout notUnderstood) {
+      return null;
+    }
+  }
+
+  private List<Path> entries() throws IOException {
+    if (!Files.isDirectory(member)) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(member)) {
+      return entries.toList();
+    }
+  }
+
+  /// Renames the directory to `member.before-SUFFIX`, or to that with a number.
+  ///
+  /// @return its new path
+  public Path moveAside(String suffix) throws IOException {
+    Path aside = dataDir.resolve("member.before-" + suffix);
+    for (int number = 2; Files.exists(aside); number++) {
+      aside = dataDir.resolve("member.before-%s-%d".formatted(suffix, number));
+    }
+    try (var _ = DirectoryLock.acquire(member, "another member")) {
+      Files.move(member, aside, StandardCopyOption.ATOMIC_MOVE);
+    }
+    Directories.sync(dataDir);
+    return aside;
+  }
+
+  /// Deletes what an earlier restore has left in its data directory.
+  ///
+  /// @return the data directory for a restore that counts only after [#acceptStaged]
+  public Path clearStaged() throws IOException {
+    Path staged = dataDir.resolve(STAGED);
+    if (Files.exists(staged)) {
+      new StampedDirectory(staged).delete();
+    }
+    return staged;
+  }
+
+  /// Puts the restored data in place. The directory must have no data ([#hasData]).
+  public void acceptStaged() throws IOException {
+    if (entries().stream().allMatch(DirectoryManifest::holdsNoData)) {
+      new StampedDirectory(member).delete();
+    } else {
+      var _ = moveAside("restore");
+    }
+    Files.move(DataDirectory.of(dataDir.resolve(STAGED)), member, StandardCopyOption.ATOMIC_MOVE);
+    Directories.sync(dataDir);
+    var _ = clearStaged();
+  }
+
+  /// How far `--continue-from` has got in this directory; empty if it has not begun.
+  public String note() throws IOException {
+    String text = CheckedText.read(member.resolve(NOTE));
+    return text == null ? "" : text.strip();
+  }
+
+  /// Replaces the [#note] durably.
+  public void note(String text) throws IOException {
+    if (!text.isEmpty()) {
+      CheckedText.replace(member.resolve(NOTE), text + "\n");
+    } else if (Files.deleteIfExists(member.resolve(NOTE))) {
+      Directories.sync(member);
+    }
+  }
+}

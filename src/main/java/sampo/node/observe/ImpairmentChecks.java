@@ -1,0 +1,127 @@
+package sampo.node.observe;
+
+import actors.Raft;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.api.dashboard.Reports;
+import sampo.config.RoleSettings;
+import sampo.monitoring.metrics.Metrics;
+import sampo.node.components.MemberActors;
+import sampo.node.components.MemberComponents;
+import sampo.raft.MemberId;
+import sampo.raft.impairment.Impairment;
+import sampo.raft.impairment.Observation;
+import sampo.raft.impairment.Succession;
+import sampo.raft.impairment.Vitals;
+import sampo.raft.impairment.Withdrawal;
+
+/// Gives [Withdrawal] and [Succession] their observations, and carries their decisions out. It
+/// never waits for the disk or the network, because it matters when those fail.
+public final class ImpairmentChecks {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
+  private final MemberComponents parts;
+  private final MemberActors actors;
+  private final RoleSettings settings;
+  private final PeerVitals peers;
+  private final Withdrawal withdrawal;
+  private final Succession succession;
+  private final AtomicLong withdrawals = new AtomicLong();
+
+  /// Adds the report and the metrics.
+  public ImpairmentChecks(MemberComponents parts, MemberActors actors) {
+    this.parts = parts;
+    this.actors = actors;
+    this.settings = parts.settings().service().membership().role();
+    var reports = parts.instruments().reports();
+    this.peers = new PeerVitals(reports, actors.contacts());
+    this.withdrawal = new Withdrawal(parts.settings().electionTimeout(), System.nanoTime());
+    this.succession = new Succession(settings.withdraws(), System.nanoTime());
+    reports.with(PeerVitals.REPORT, Reports.Readers.USERS, () -> PeerVitals.json(vitals()));
+    register(parts.instruments().registry());
+    parts.withdrawal().onChange(_ -> report());
+  }
+
+  private void register(Metrics metrics) {
+    metrics.gauges(
+        "sampo_withdrawn",
+        "1 for the cause by which this member sends its clients to other members.",
+        set -> {
+          for (Impairment cause : Impairment.values()) {
+            set.of(
+                cause == parts.withdrawal().cause() ? 1 : 0, cause.name().toLowerCase(Locale.ROOT));
+          }
+        },
+        "cause");
+    metrics.counter(
+        "sampo_withdrawals_total", "Times that this member has withdrawn.", withdrawals::get);
+  }
+
+  private void report() {
+    Impairment cause = parts.withdrawal().cause();
+    String name = parts.settings().name();
+    if (cause == null) {
+      LOGGER.info("{} ends its withdrawal, and takes clients again", name);
+    } else {
+      withdrawals.incrementAndGet();
+      LOGGER.warn(
+          "{} withdraws, and sends its clients to other members: {}. Run sampo doctor",
+          name,
+          cause.text());
+    }
+  }
+
+  private Vitals vitals() {
+    var status = parts.status().status();
+    return new Vitals(
+        status.leader(),
+        status.commitIndex(),
+        status.lastApplied(),
+        status.diskStalls(),
+        parts.withdrawal().isWithdrawn(),
+        parts.insight().journal().usualMicros(System.nanoTime()),
+        settings.priorities().of(parts.settings().name()));
+  }
+
+  /// Must be called several times a second, by one thread.
+  public void tick() {
+    long nanos = System.nanoTime();
+    MemberId self = parts.settings().memberId();
+    List<MemberId> voters = parts.status().status().voters();
+    List<MemberId> others = voters.stream().filter(voter -> !voter.equals(self)).toList();
+    Vitals own = vitals();
+    Set<MemberId> silent = own.leader() == null ? peers.silent(others) : Set.of();
+    var now = new Observation(nanos, self, own, voters, peers.latest(), silent, peers.down(nanos));
+    if (settings.withdraws()) {
+      parts.withdrawal().set(withdrawal.observe(now));
+    }
+    succession.observe(now).ifPresent(handover -> handOver(handover, own));
+    if (withdrawal.needsReports() || succession.takeTurnToAsk(now)) {
+      peers.ask(others, nanos);
+    }
+    if (withdrawal.needsReports() && own.leader() == null) {
+      parts.peers().members().entrySet().stream()
+          .filter(member -> others.contains(member.getKey()))
+          .forEach(member -> peers.probe(member.getKey(), member.getValue(), nanos));
+    }
+  }
+
+  private void handOver(Succession.Handover handover, Vitals own) {
+    LOGGER.info(
+        "{} transfers leadership to {}: {}",
+        parts.settings().name(),
+        handover.to(),
+        switch (handover.reason()) {
+          case PRIORITY -> "that member has a higher --leader-priority";
+          case SLOW_DISK ->
+              "a write to its own log takes %d ms, far longer than at the other members"
+                  .formatted(own.writeMicros() / 1000);
+        });
+    actors.raft().tell(new Raft.TransferLeadership(handover.to()));
+  }
+}

@@ -1,0 +1,222 @@
+package sampo.storage;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.util.Date;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.stream.Collectors;
+import org.iq80.leveldb.Options;
+import org.iq80.leveldb.Snapshot;
+import org.iq80.leveldb.WriteOptions;
+import org.iq80.leveldb.impl.DbImpl;
+import org.iq80.leveldb.impl.FileMetaData;
+import org.iq80.leveldb.impl.Filename;
+import org.iq80.leveldb.impl.InternalUserComparator;
+import org.iq80.leveldb.impl.LogWriter;
+import org.iq80.leveldb.impl.VersionEdit;
+import org.iq80.leveldb.impl.VersionSet;
+import org.iq80.leveldb.impl.WriteBatchImpl;
+import org.iq80.leveldb.util.Slice;
+import org.jspecify.annotations.Nullable;
+
+/// A database of LevelDB in Java, with [GuardedVersions] and [OpenTables] in place of the library's
+/// own components. It also differs from the library in this:
+///
+/// - A write that the disk has taken only in part fails.
+/// - A failed compaction ends all compactions, and fails the calls that wait for one. The library
+///   would retry for ever.
+/// - The compaction of a range is not skipped if another compaction is running.
+final class GuardedDb extends DbImpl {
+
+  private static final Field LOG = field("log");
+  private static final Field VERSIONS = field("versions");
+  private static final Field FAILURE = field("backgroundException");
+
+  private final Lock lock = (Lock) PortFields.get(field("mutex"), this);
+  private final AtomicBoolean stopsCompactions =
+      (AtomicBoolean) PortFields.get(field("shuttingDown"), this);
+
+  /// Guarded by the lock.
+  private boolean isClosing;
+
+  private GuardedDb(Options options, File directory) throws IOException {
+    super(options, directory);
+  }
+
+  private static Field field(String name) {
+    return PortFields.of(DbImpl.class, name);
+  }
+
+  /// Opens or creates a database. Waits for a compaction that the library begins at once.
+  static GuardedDb open(File directory, Options options) throws IOException {
+    var db = new GuardedDb(options, directory);
+    try {
+      db.suspendCompactions();
+      try {
+        db.replaceComponents(directory, DbOptions.openTables(options));
+      } finally {
+        db.resumeCompactions();
+      }
+      return db;
+    } catch (InterruptedException e) {
+      db.close();
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while the database was opened");
+    } catch (IOException | RuntimeException failed) {
+      db.close();
+      throw failed;
+    }
+  }
+
+  private void replaceComponents(File directory, int openTables) throws IOException {
+    var old = (VersionSet) PortFields.get(VERSIONS, this);
+    var order = old.getInternalKeyComparator();
+    var tables = new OpenTables(directory, openTables, new InternalUserComparator(order));
+    var versions = new GuardedVersions(directory, tables, order);
+    versions.recover();
+    // The first change begins a new manifest, which LevelDbImage expects to stay.
+    versions.logAndApply(new VersionEdit());
+    Directories.sync(directory.toPath());
+    old.getTableCache().close();
+    old.destroy();
+    PortFields.set(VERSIONS, this, versions);
+    PortFields.set(field("tableCache"), this, tables);
+    PortFields.set(field("databaseDir"), this, new WithoutLiveTables(directory, versions));
+    Field progress = field("backgroundCondition");
+    PortFields.set(progress, this, new Progress((Condition) PortFields.get(progress, this)));
+    // A first compaction that has failed is retried, now with checksums that tell the cause.
+    PortFields.set(FAILURE, this, null);
+    Files.deleteIfExists(
+        directory.toPath().resolve(Filename.descriptorFileName(old.getManifestFileNumber())));
+  }
+
+  @Override
+  public @Nullable Snapshot writeInternal(WriteBatchImpl updates, WriteOptions options) {
+    Snapshot snapshot = super.writeInternal(updates, options);
+    lock.lock();
+    try {
+      PortFields.requireWhole((LogWriter) PortFields.get(LOG, this));
+      return snapshot;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void compactRange(int level, Slice start, Slice end) {
+    var versions = (GuardedVersions) PortFields.get(VERSIONS, this);
+    lock.lock();
+    try {
+      long before = versions.requestedCompactions();
+      while (versions.requestedCompactions() == before) {
+        super.compactRange(level, start, end);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      if (!isClosing) {
+        isClosing = true;
+        // The library takes the flag for the sign that it is closed.
+        stopsCompactions.set(false);
+      }
+    } finally {
+      lock.unlock();
+    }
+    super.close();
+  }
+
+  /// The condition that the library signals after each compaction, also a failed one, and for which
+  /// it waits in loops.
+  @SuppressWarnings({"WaitNotInLoop", "JavaUtilDate"})
+  private final class Progress implements Condition {
+    private final Condition real;
+
+    Progress(Condition real) {
+      this.real = real;
+    }
+
+    @Override
+    public void awaitUninterruptibly() {
+      if (!isClosing) {
+        checkBackgroundException();
+      }
+      real.awaitUninterruptibly();
+    }
+
+    @Override
+    public void signalAll() {
+      if (!isClosing && PortFields.get(FAILURE, GuardedDb.this) != null) {
+        stopsCompactions.set(true);
+      }
+      real.signalAll();
+    }
+
+    @Override
+    public void signal() {
+      signalAll();
+    }
+
+    @Override
+    public void await() throws InterruptedException {
+      real.await();
+    }
+
+    @Override
+    public boolean await(long time, TimeUnit unit) throws InterruptedException {
+      return real.await(time, unit);
+    }
+
+    @Override
+    public long awaitNanos(long nanos) throws InterruptedException {
+      return real.awaitNanos(nanos);
+    }
+
+    @Override
+    public boolean awaitUntil(Date deadline) throws InterruptedException {
+      return real.awaitUntil(deadline);
+    }
+  }
+
+  /// The directory as the library lists it after each compaction, to delete obsolete files. It
+  /// searches a list of all live tables for each file, which takes quadratic time while reads and
+  /// writes wait. It would keep the files that are left out here.
+  private static final class WithoutLiveTables extends File {
+    private static final long serialVersionUID = 1;
+
+    private final transient VersionSet versions;
+
+    WithoutLiveTables(File directory, VersionSet versions) {
+      super(directory.getPath());
+      this.versions = versions;
+    }
+
+    @Override
+    public File @Nullable [] listFiles() {
+      Set<Long> live =
+          versions.getLiveFiles().stream().map(FileMetaData::getNumber).collect(Collectors.toSet());
+      return listFiles(
+          (File file) -> {
+            var name = Filename.parseFileName(file);
+            return name == null
+                || name.getFileType() != Filename.FileType.TABLE
+                || !live.contains(name.getFileNumber());
+          });
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package sampo.storage;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import org.iq80.leveldb.impl.Compaction;
+import org.iq80.leveldb.impl.FileMetaData;
+import org.iq80.leveldb.impl.Filename;
+import org.iq80.leveldb.impl.InternalKey;
+import org.iq80.leveldb.impl.InternalKeyComparator;
+import org.iq80.leveldb.impl.LogWriter;
+import org.iq80.leveldb.impl.TableCache;
+import org.iq80.leveldb.impl.VersionEdit;
+import org.iq80.leveldb.impl.VersionSet;
+import org.jspecify.annotations.Nullable;
+
+/// The choice of compactions and the manifest of LevelDB in Java, with the invariants of LevelDB
+/// that the port does not keep:
+///
+/// - A newer row is never at a deeper level than an older row of its key. Otherwise reads find the
+///   older one, and a deletion is dropped before the row that it deletes. The tables of level 0
+///   overlap, and the port misjudges which ones do. So all new rows go to that level, and it is
+///   compacted only as a whole.
+/// - The manifest names a table only when it is complete, and durable with its directory entry.
+/// - After a failed write to the manifest, no file is deleted and nothing more is written to it,
+///   because the record may be on the disk or not.
+///
+/// The library holds its lock during each call.
+final class GuardedVersions extends VersionSet {
+
+  private static final Field MANIFEST = PortFields.of(VersionSet.class, "descriptorLog");
+
+  private final Path directory;
+  private @Nullable IOException failure;
+  private long requestedCompactions;
+
+  GuardedVersions(File directory, TableCache tables, InternalKeyComparator order)
+      throws IOException {
+    super(directory, tables, order);
+    this.directory = directory.toPath();
+  }
+
+  /// The number of compactions of a range that have begun.
+  long requestedCompactions() {
+    return requestedCompactions;
+  }
+
+  @Override
+  public @Nullable Compaction compactRange(int level, InternalKey begin, InternalKey end) {
+    requestedCompactions++;
+    return withWholeLevel0(super.compactRange(level, begin, end));
+  }
+
+  @Override
+  public @Nullable Compaction pickCompaction() {
+    return withWholeLevel0(super.pickCompaction());
+  }
+
+  private @Nullable Compaction withWholeLevel0(@Nullable Compaction chosen) {
+    if (chosen == null || chosen.getLevel() != 0) {
+      return chosen;
+    }
+    var tables = getCurrent().getFiles(0);
+    var order = getInternalKeyComparator();
+    return super.compactRange(
+        0,
+        tables.stream().map(FileMetaData::getSmallest).min(order).orElseThrow(),
+        tables.stream().map(FileMetaData::getLargest).max(order).orElseThrow());
+  }
+
+  /// Fails with an unchecked exception. After an `IOException` the library would delete the new
+  /// tables and continue.
+  @Override
+  public void logAndApply(VersionEdit edit) {
+    if (failure == null) {
+      try {
+        requireDurableTables(edit);
+        super.logAndApply(edit.getLogNumber() == null ? edit : atLevel0(edit));
+        PortFields.requireWhole((LogWriter) PortFields.get(MANIFEST, this));
+        return;
+      } catch (IOException e) {
+        failure = e;
+      }
+    }
+    throw new UncheckedIOException(failure);
+  }
+
+  private void requireDurableTables(VersionEdit edit) throws IOException {
+    for (FileMetaData table : edit.getNewFiles().values()) {
+      Path file = directory.resolve(Filename.tableFileName(table.getNumber()));
+      boolean isMoved = edit.getDeletedFiles().containsValue(table.getNumber());
+      if (!isMoved && !LevelDbCheck.hasIntactBlocks(file)) {
+        throw new IOException(file + " was written only in part; the disk may have been full");
+      }
+    }
+    Directories.sync(directory);
+  }
+
+  /// @param flush replaces a log by a table
+  private static VersionEdit atLevel0(VersionEdit flush) {
+    var edit = new VersionEdit();
+    edit.setLogNumber(flush.getLogNumber());
+    edit.setPreviousLogNumber(0);
+    flush.getNewFiles().values().forEach(table -> edit.addFile(0, table));
+    return edit;
+  }
+}

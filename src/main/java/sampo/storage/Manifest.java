@@ -1,0 +1,90 @@
+package sampo.storage;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.iq80.leveldb.impl.FileChannelLogWriter;
+import org.iq80.leveldb.impl.FileMetaData;
+import org.iq80.leveldb.impl.VersionEdit;
+import org.iq80.leveldb.util.Slices;
+
+/// The content of a `MANIFEST-*` of LevelDB, as far as it has been read: which files have the rows.
+final class Manifest {
+
+  record Table(int level, FileMetaData file) {}
+
+  private final Map<Long, Table> tables = new TreeMap<>();
+  private long bytes;
+  private long oldestLog;
+  private long lastSequence;
+  private long nextNumber;
+
+  /// The tables by their numbers. Changes of the map count for [#write].
+  Map<Long, Table> tables() {
+    return tables;
+  }
+
+  /// The number of the first log whose rows are not in the tables.
+  long oldestLog() {
+    return oldestLog;
+  }
+
+  /// The first number that the manifest knows no file for; 0 if it describes no database yet.
+  long nextNumber() {
+    return nextNumber;
+  }
+
+  /// Reads the records that were added to a file since the last call.
+  ///
+  /// @return false if the file has bytes after its last whole record
+  boolean read(Path path) throws IOException {
+    try (FileChannel file = FileChannel.open(path)) {
+      var records = new LogFile(file);
+      bytes = records.read(bytes, this::apply);
+      return records.length() == bytes;
+    }
+  }
+
+  private void apply(byte[] record) {
+    var edit = new VersionEdit(Slices.wrappedBuffer(record));
+    edit.getDeletedFiles().values().forEach(tables::remove);
+    edit.getNewFiles()
+        .forEach((level, file) -> tables.put(file.getNumber(), new Table(level, file)));
+    oldestLog = Objects.requireNonNullElse(edit.getLogNumber(), oldestLog);
+    lastSequence = Objects.requireNonNullElse(edit.getLastSequenceNumber(), lastSequence);
+    nextNumber = Objects.requireNonNullElse(edit.getNextFileNumber(), nextNumber);
+  }
+
+  /// Changes the recorded size of a table, in bytes.
+  void resize(long number, long size) {
+    tables.computeIfPresent(
+        number,
+        (_, old) ->
+            new Table(
+                old.level(),
+                new FileMetaData(number, size, old.file().getSmallest(), old.file().getLargest())));
+  }
+
+  /// Writes the content as a new manifest of one record, durably.
+  ///
+  /// @param number the number in the name of the file; above those of all other files
+  void write(Path path, long number) throws IOException {
+    var edit = new VersionEdit();
+    tables.values().forEach(table -> edit.addFile(table.level(), table.file()));
+    edit.setComparatorName("leveldb.BytewiseComparator");
+    edit.setLogNumber(oldestLog);
+    edit.setPreviousLogNumber(0);
+    edit.setLastSequenceNumber(lastSequence);
+    edit.setNextFileNumber(number + 1);
+    var writer = new FileChannelLogWriter(path.toFile(), number);
+    try {
+      writer.addRecord(edit.encode(), true);
+      PortFields.requireWhole(writer);
+    } finally {
+      writer.close();
+    }
+  }
+}

@@ -1,6 +1,0 @@
-/// The background threads of a member. A failure in one of their tasks is logged, and ends neither
-/// the thread nor the later runs of the task.
-@NullMarked
-package sampo.threads;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// Brings keys back to a state of the past by new writes, on Sampo or etcd. [sampo.undo.Undo] lists
-/// the steps. The package knows no transport, so commands and members both use it.
-@NullMarked
-package sampo.undo;
-
-import org.jspecify.annotations.NullMarked;

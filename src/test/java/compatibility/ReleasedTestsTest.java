@@ -1,0 +1,218 @@
+package compatibility;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import process.fixture.Folders;
+import process.fixture.Processes;
+import process.fixture.ReleasedJar;
+
+/// Runs the last release's own tests of the public classes and of the commands against today's
+/// classes and program. Only this class finds a call or a command that keeps its name and changes
+/// what it does, because today's tests change with it.
+///
+/// 1. It takes the sources and documents of the release from git, and gives them today's `ops`.
+/// 2. It applies [#DIFFERENCES], which changes the expectations of corrected wrong results.
+/// 3. It compiles the files that have tests, and lets them replace today's in a copy of the test
+///    classes. The fixtures stay today's, because they are built from classes that are not public.
+/// 4. It runs the tests. All must pass.
+///
+/// `-Dreleased.tests=REGEX` selects classes by a part of their names. After a failure, the
+/// directory below `target/process` has the sources and the output.
+@Tag("process")
+@Tag("long")
+final class ReleasedTestsTest {
+
+  private static final ReleasedJar RELEASE = ReleasedJar.V0_3_0;
+  private static final Path DIFFERENCES = Path.of("src/test/resources/released-tests.patch");
+
+  /// Their subpackages test classes that are not public.
+  private static final List<String> PACKAGES =
+      List.of("sampo/cli", "sampo/client", "sampo/junit", "sampo/pekko", "sampo/pekko/state");
+
+  /// The packages, not public, that these tests import and that have moved since the release.
+  private static final Map<String, String> MOVED =
+      Map.of(
+          "archive|bolt|destination|history|undo", "backup.$1",
+          "state\\.backup", "backup.file",
+          "audit|insight|metrics", "monitoring.$1",
+          "text|threads", "util.$1",
+          "protocol", "util",
+          "cli\\.connect(?=\\.Connection;)|tools\\.probe(?=\\.Login;)", "tools.client");
+
+  private static final Pattern HAS_TESTS =
+      Pattern.compile("@(Test|ParameterizedTest|TestFactory)\\b");
+
+  private static final int JVMS = Integer.getInteger("released.jvms", 2);
+
+  private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
+  private static final Path AOT_CACHE = Path.of("target", "members.aot");
+  private static final Path CLASSES = Path.of("target", "classes").toAbsolutePath();
+
+  private final Path directory =
+      Path.of("target", "process", "ReleasedTests-" + System.nanoTime()).toAbsolutePath();
+  private final Path sources = directory.resolve("src/test/java");
+  private final Path compiled = directory.resolve("target/test-classes");
+
+  @Test
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
+  void theTestsOfTheLastReleasePass() throws Exception {
+    var commit = List.of("git", "cat-file", "-e", RELEASE.commit() + "^{commit}");
+    Assumptions.assumeTrue(
+        Processes.run(Map.of(), "", commit).exitCode() == 0,
+        "this clone has no commit " + RELEASE.commit());
+    extract();
+    var files = filesWithTests();
+    for (Path file : files) {
+      correctImports(file);
+    }
+    compile(files);
+    var wanted = Pattern.compile(System.getProperty("released.tests", "")).asPredicate();
+    var tests =
+        files.stream()
+            .map(this::className)
+            .filter(name -> name.endsWith("Test"))
+            .filter(wanted)
+            .toList();
+    var results = run(tests);
+    long passed = results.stream().filter(line -> line.startsWith("SUCCESSFUL")).count();
+    System.out.printf(
+        "figure: %d tests in %d classes of the last release pass%n", passed, tests.size());
+    results.stream().filter(line -> line.startsWith("ABORTED")).forEach(System.out::println);
+    assertThat(results)
+        .as("fix a difference, or correct the test in %s; see %s", DIFFERENCES, directory)
+        .filteredOn(line -> line.startsWith("FAILED"))
+        .isEmpty();
+    assertThat(passed).isPositive();
+    Folders.delete(directory);
+  }
+
+  private void extract() throws IOException {
+    Path archive = Files.createDirectories(directory).resolve("source.tar");
+    succeed("git", "archive", "--output=" + archive, RELEASE.commit());
+    // Today's fixtures read today's documents, which may have other paths.
+    succeed("cp", "-a", "ops", "docs", directory.toString());
+    succeed("tar", "-xf", archive.toString(), "-C", directory.toString(), "--exclude=ops");
+    succeed("git", "-C", directory.toString(), "init", "--quiet");
+    succeed(
+        "git",
+        "-C",
+        directory.toString(),
+        "apply",
+        "--allow-empty",
+        DIFFERENCES.toAbsolutePath().toString());
+    Files.createDirectories(directory.resolve("target/surefire"));
+    Files.createSymbolicLink(directory.resolve(AOT_CACHE), AOT_CACHE.toAbsolutePath());
+    succeed("cp", "-a", "target/test-classes", compiled.toString());
+  }
+
+  /// The files with tests in the packages, and those for members that run commands.
+  private List<Path> filesWithTests() throws IOException {
+    var files = new ArrayList<Path>();
+    for (String name : PACKAGES) {
+      files.addAll(filesWithTests(name, ""));
+    }
+    files.addAll(filesWithTests("process", "Program.client()"));
+    return files;
+  }
+
+  private List<Path> filesWithTests(String name, String text) throws IOException {
+    var found = new ArrayList<Path>();
+    try (Stream<Path> files = Files.list(sources.resolve(name))) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        String source = Files.readString(file);
+        boolean isTest = file.toString().endsWith("Test.java") || HAS_TESTS.matcher(source).find();
+        if (isTest && source.contains(text)) {
+          found.add(file);
+        }
+      }
+    }
+    return found;
+  }
+
+  private static void correctImports(Path test) throws IOException {
+    String source = Files.readString(test);
+    for (var move : MOVED.entrySet()) {
+      String name = "(?<=import (?:static )?sampo\\.)(" + move.getKey() + ")(?=\\.)";
+      source = source.replaceAll(name, move.getValue());
+    }
+    Files.writeString(test, source);
+  }
+
+  private String className(Path test) {
+    return sources.relativize(test).toString().replace(".java", "").replace('/', '.');
+  }
+
+  private void compile(List<Path> tests) {
+    var words =
+        new ArrayList<>(List.of(JDK.resolve("javac").toString(), "-J-XX:TieredStopAtLevel=1"));
+    words.addAll(List.of("-proc:none", "-parameters", "-nowarn", "-d", compiled.toString()));
+    words.addAll(List.of("-cp", classPath()));
+    tests.forEach(test -> words.add(test.toString()));
+    succeed(words.toArray(String[]::new));
+  }
+
+  private String classPath() {
+    var jars =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> entry.endsWith(".jar"));
+    return Stream.concat(Stream.of(compiled, CLASSES).map(String::valueOf), jars)
+        .collect(joining(File.pathSeparator));
+  }
+
+  private List<String> run(List<String> tests) throws IOException, InterruptedException {
+    Path results = directory.resolve("results.txt");
+    var jvms = new ArrayList<Process>();
+    try {
+      for (int i = 0; i < Math.min(JVMS, tests.size()); i++) {
+        var words = runner(results);
+        IntStream.iterate(i, next -> next < tests.size(), next -> next + JVMS)
+            .forEach(next -> words.add(tests.get(next)));
+        var log = directory.resolve("output-" + i + ".log").toFile();
+        var builder = new ProcessBuilder(words).directory(directory.toFile());
+        jvms.add(builder.redirectErrorStream(true).redirectOutput(log).start());
+      }
+      for (var jvm : jvms) {
+        assertThat(jvm.waitFor()).as("the exit code of a JVM; see %s", directory).isZero();
+      }
+    } finally {
+      jvms.forEach(Process::destroy);
+    }
+    return Files.readAllLines(results);
+  }
+
+  private List<String> runner(Path results) {
+    var words = new ArrayList<>(List.of(JDK.resolve("java").toString(), "-ea"));
+    words.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    words.addAll(
+        List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+    words.add("-Djava.io.tmpdir=" + directory.resolve("target/surefire"));
+    System.getProperties().stringPropertyNames().stream()
+        .filter(name -> name.startsWith("process."))
+        .forEach(name -> words.add("-D" + name + "=" + System.getProperty(name)));
+    words.addAll(List.of("-cp", classPath()));
+    words.addAll(List.of(ReleasedTestRunner.class.getName(), results.toString()));
+    return words;
+  }
+
+  private static void succeed(String... words) {
+    var result = Processes.run(Map.of(), "", List.of(words), Duration.ofMinutes(10));
+    assertThat(result.exitCode()).as("%s: %s", words[0], result).isZero();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package sampo.backup.file;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,126 @@
+package sampo.cli;
+
+import static java.util.function.Predicate.not;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import sampo.cli.syntax.FlagSyntax;
+import sampo.config.InvalidSettings;
+import sampo.config.flags.Configuration;
+import sampo.config.flags.UnsupportedFlags;
+
+/// The references of flags, from picocli's model of the commands.
+final class FlagPages {
+  private final CommandSpec program;
+
+  FlagPages(CommandSpec program) {
+    this.program = program;
+  }
+
+  String ofMember() {
+    var page =
+        new Markdown(
+            """
+            # Flags of a member
+
+            These are the flags of `sampo server` and `etcd`. Each is also an environment variable
+            (`ETCD_DATA_DIR` for `--data-dir`) and a key of the configuration file; see
+            [Configuration](../guides/configuration.md). [Settings](settings.md) has what no flag
+            sets.
+            """);
+    var server = Objects.requireNonNull(program.subcommands().get("server")).getCommandSpec();
+    var own = HelpText.ownOptions(server);
+    page.table(List.of("flag", "meaning"), rows(server.options().stream().filter(own::contains)));
+    page.block("## Flags of etcd that Sampo does not support");
+    page.table(List.of("flags", "response of a member"), unsupported());
+    return page.toString();
+  }
+
+  /// The flags, grouped by what a member says when it gets one.
+  private static List<List<String>> unsupported() {
+    var command = CommandSpec.create();
+    UnsupportedFlags.addTo(command);
+    var flags = new LinkedHashMap<String, List<String>>();
+    for (var option : command.options()) {
+      var flag = option.longestName();
+      flags.computeIfAbsent(responseTo(flag), _ -> new ArrayList<>()).add(Markdown.code(flag));
+    }
+    return flags.entrySet().stream()
+        .map(each -> List.of(String.join(", ", each.getValue()), each.getKey()))
+        .toList();
+  }
+
+  private static String responseTo(String flag) {
+    String response;
+    try {
+      // The only one of these flags that checks its value, --v2-deprecation, accepts this one.
+      response = Configuration.parse(flag + "=gone").notes().getFirst();
+    } catch (InvalidSettings rejected) {
+      response = rejected.getMessage() + ". The member does not start";
+    }
+    return Markdown.prose(List.of(response.substring(flag.length())));
+  }
+
+  String ofCommands() {
+    var page =
+        new Markdown(
+            """
+            # Commands and their flags
+
+            Every client command also takes the flags of [`sampo options`](#sampo-options). [The
+            `sampo` command](commands.md) describes input, output and exit codes, and [Flags of a
+            member](flags.md) the command `sampo server`.
+            """);
+    HelpText.groups(program)
+        .forEach(
+            (title, commands) -> {
+              page.block("## " + title);
+              commands.stream()
+                  .filter(command -> !Set.of("server", "help").contains(command.name()))
+                  .forEach(command -> describe(command, page));
+            });
+    return page.toString();
+  }
+
+  private static void describe(CommandSpec command, Markdown page) {
+    var subcommands = HelpText.subcommands(command);
+    page.block("### " + command.qualifiedName());
+    if (subcommands.isEmpty()) {
+      var help = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF));
+      page.block(Markdown.code(HelpText.shortSynopsis(help).strip().replaceAll("\\s+", " ")));
+    }
+    var description = String.join("\n", command.usageMessage().description());
+    boolean hasLayout = description.contains("\n ");
+    page.block(
+        hasLayout ? "```\n" + description + "\n```" : Markdown.prose(HelpText.paragraphs(command)));
+    var arguments =
+        Stream.<ArgSpec>concat(
+            command.positionalParameters().stream(), HelpText.ownOptions(command).stream());
+    page.table(List.of("argument", "meaning"), rows(arguments));
+    subcommands.forEach(each -> describe(each, page));
+  }
+
+  private static List<List<String>> rows(Stream<? extends ArgSpec> arguments) {
+    return arguments
+        .filter(not(ArgSpec::hidden))
+        .map(each -> List.of(label(each), Markdown.prose(List.of(each.description()))))
+        .toList();
+  }
+
+  private static String label(ArgSpec argument) {
+    if (argument instanceof OptionSpec option) {
+      var names = String.join(", ", option.names());
+      return Markdown.code(
+          names + (FlagSyntax.takesValue(option) ? "=" + option.paramLabel() : ""));
+    }
+    return Markdown.code(argument.paramLabel());
+  }
+}

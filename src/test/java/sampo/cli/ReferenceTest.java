@@ -1,0 +1,43 @@
+package sampo.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// The references of flags and settings are what the code generates today.
+final class ReferenceTest {
+  private static final String REWRITE =
+      "mvn -q -Dfast -Dtest=ReferenceTest -Dreference.rewrite test";
+
+  private final FlagPages flags = new FlagPages(Main.commandLine(Map.of()).getCommandSpec());
+
+  @Test
+  void theFlagsOfAMemberAreCurrent() throws IOException {
+    requireCurrent("flags.md", flags.ofMember());
+  }
+
+  @Test
+  void theFlagsOfTheCommandsAreCurrent() throws IOException {
+    requireCurrent("command-flags.md", flags.ofCommands());
+  }
+
+  @Test
+  void theSettingsAreCurrent() throws IOException {
+    requireCurrent("settings.md", new SettingsPage().text());
+  }
+
+  private static void requireCurrent(String name, String text) throws IOException {
+    var page = Path.of("docs", "reference", name);
+    var expected = "<!-- Generated from the code by: %s -->\n\n%s".formatted(REWRITE, text);
+    if (System.getProperty("reference.rewrite") != null) {
+      Files.writeString(page, expected);
+    }
+    assertThat(Files.readString(page))
+        .withFailMessage("%s is outdated. Regenerate it: %s", page, REWRITE)
+        .isEqualTo(expected);
+  }
+}

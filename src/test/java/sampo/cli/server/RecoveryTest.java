@@ -1,0 +1,350 @@
+package sampo.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import process.fixture.AgeKey;
+import process.fixture.Bytes;
+import process.fixture.Member;
+import process.fixture.MemberFlags;
+import process.fixture.Ports;
+import sampo.SampoNode;
+import sampo.cli.transfer.SnapshotCommand;
+import sampo.config.flags.Configuration;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.etcd.etcdserverpb.RangeResponse;
+
+/// Members that keep one set of flags come back after each kind of loss, or wait and say why. Only
+/// this class finds a recovery that restores stale data, or bootstraps an empty cluster.
+@Tag("process")
+@Tag("slow")
+final class RecoveryTest {
+
+  private static final String WAITS = "bootstraps no empty cluster";
+
+  /// A member from the beginning of its startup.
+  private record Started(Thread thread, FutureTask<SampoNode> node) {}
+
+  private final Map<String, MemberFlags> flags = new HashMap<>();
+  private final Map<String, Started> started = new HashMap<>();
+  private final Queue<String> log = new ConcurrentLinkedQueue<>();
+  private final Logger logger = (Logger) LoggerFactory.getLogger("sampo.node");
+  private final AppenderBase<ILoggingEvent> appender =
+      new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+          log.add(event.getFormattedMessage());
+        }
+      };
+
+  @TempDir private Path directory;
+  private List<String> common = List.of();
+
+  @BeforeEach
+  void readLog() {
+    appender.start();
+    logger.addAppender(appender);
+  }
+
+  @AfterEach
+  void stopAll() throws InterruptedException {
+    logger.detachAppender(appender);
+    stop(started.keySet().toArray(String[]::new));
+  }
+
+  private void cluster(String... names) {
+    for (String name : names) {
+      var data = directory.resolve(name);
+      flags.put(name, new MemberFlags(name, data, Ports.free(), Ports.free(), "", List.of()));
+    }
+    String all =
+        flags.values().stream()
+            .map(each -> each.name() + "=" + each.peerUrl())
+            .collect(Collectors.joining(","));
+    flags.replaceAll((_, each) -> each.inCluster(all).with("--initial-cluster-state=auto"));
+  }
+
+  private Path backups() {
+    return directory.resolve("backups");
+  }
+
+  private void restoreAutomatically(String... more) {
+    common = new ArrayList<>(List.of(more));
+    common.addAll(List.of("--backup-dir=" + backups(), "--backup-continuous", "--auto-restore"));
+  }
+
+  private void start(String... names) {
+    log.clear();
+    for (String name : names) {
+      var words = flags.get(name).with(common.toArray(String[]::new)).words();
+      var settings = Configuration.parse(words.toArray(String[]::new)).settings();
+      var node =
+          new FutureTask<>(() -> Recovery.start(settings, SampoNode::start, RecoveryTest::run));
+      started.put(name, new Started(Thread.ofPlatform().start(node), node));
+    }
+  }
+
+  private static int run(List<String> words) {
+    return new CommandLine(SnapshotCommand.class)
+        .execute(words.stream().skip(1).toArray(String[]::new));
+  }
+
+  private void stop(String... names) throws InterruptedException {
+    for (String name : names) {
+      var member = started.remove(name);
+      member.thread().interrupt();
+      member.thread().join();
+      if (member.node().state() == FutureTask.State.SUCCESS) {
+        member.node().resultNow().close();
+      }
+    }
+  }
+
+  private void lose(String... names) throws IOException, InterruptedException {
+    stop(names);
+    for (String name : names) {
+      Files.move(
+          directory.resolve(name), Files.createTempDirectory(directory, "lost").resolve("d"));
+    }
+  }
+
+  private SampoNode node(String name) throws Exception {
+    return started.get(name).node().get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private static <T> T eventually(Callable<T> call) {
+    return Awaitility.await().ignoreExceptions().until(call, _ -> true);
+  }
+
+  private static void await(String what, Callable<Boolean> condition) {
+    Awaitility.await(what).ignoreExceptions().until(condition);
+  }
+
+  private void awaitLine(String text) {
+    await(text, () -> log.stream().anyMatch(line -> line.contains(text)));
+  }
+
+  /// Returns the revision.
+  private long put(String name, String value) {
+    var put = PutRequest.newBuilder().setKey(Bytes.of("k")).setValue(Bytes.of(value)).build();
+    return eventually(() -> node(name).kv().put(put).get().getHeader().getRevision());
+  }
+
+  /// Waits until all members vote, and returns their one cluster id.
+  private long allHave(String value) throws Exception {
+    var ids = new ArrayList<Long>();
+    for (String name : flags.keySet()) {
+      var node = node(name);
+      await(name + " knows all voters", () -> node.status().voters().size() == flags.size());
+      var get = RangeRequest.newBuilder().setKey(Bytes.of("k")).build();
+      RangeResponse found = eventually(() -> node.kv().range(get).get());
+      assertThat(found.getKvsList().stream().map(each -> each.getValue().toStringUtf8()))
+          .as(name)
+          .containsExactly(value);
+      ids.add(found.getHeader().getClusterId());
+    }
+    assertThat(ids).containsOnly(ids.getFirst());
+    return ids.getFirst();
+  }
+
+  /// Writes a value, and waits for the first backup. A member archives the rest when it stops.
+  private long archive(String value) throws Exception {
+    long revision = put("a", value);
+    String prefix = "a-%016x-".formatted(allHave(value));
+    await(
+        "a backup",
+        () -> {
+          try (var files = Files.list(backups())) {
+            return files.anyMatch(f -> f.toString().matches(".*/" + prefix + ".*\\.db(\\.age)?"));
+          }
+        });
+    return revision;
+  }
+
+  private static int status(String url) throws IOException {
+    return ((HttpURLConnection) URI.create(url).toURL().openConnection()).getResponseCode();
+  }
+
+  @Test
+  void aClusterComesBackAfterEachLossOfAllDataAndOnlyThen() throws Exception {
+    cluster("a", "b");
+    restoreAutomatically();
+    start("a", "b");
+    archive("first");
+    long first = allHave("first");
+
+    lose("a");
+    stop("b");
+    start("a");
+    awaitLine("bootstraps no cluster while");
+    start("b");
+    awaitLine("--continue-from=NAME@%x".formatted(first));
+    assertThat(started.get("a").node()).isNotDone();
+
+    lose("b");
+    start("b");
+    long second = allHave("first");
+    archive("second");
+
+    lose("a", "b");
+    start("a", "b");
+    assertThat(List.of(first, second, allHave("second"))).doesNotHaveDuplicates();
+  }
+
+  @Test
+  @Tag("long")
+  void aDeclaredStateIsRestoredOnce() throws Exception {
+    cluster("a");
+    restoreAutomatically();
+    start("a");
+    archive("early");
+    long wanted = put("a", "wanted");
+    put("a", "wrong");
+    lose("a");
+    start("a");
+    allHave("wrong");
+    long last = archive("on a rival timeline");
+
+    restoreAutomatically("--initial-snapshot-to=" + wanted);
+    lose("a");
+    start("a");
+    allHave("wanted");
+    assertThat(archive("later")).as("no revision occurs twice").isGreaterThan(last);
+    lose("a");
+    start("a");
+    allHave("later");
+  }
+
+  @Test
+  @Tag("long")
+  void aMemberIsLiveWhileItWaitsForTheLocationAndTheKey() throws Exception {
+    var key = AgeKey.generate(directory.resolve("kept-elsewhere"));
+    Path identity = directory.resolve("identity");
+    String probes = "http://127.0.0.1:" + Ports.free();
+    cluster("a");
+    restoreAutomatically(
+        "--backup-recipient=" + key.recipient(),
+        "--initial-snapshot-identity=" + identity,
+        "--listen-metrics-urls=" + probes);
+    start("a");
+    archive("secret");
+    lose("a");
+
+    Path away = Files.move(backups(), directory.resolve("away"));
+    Files.createFile(backups());
+    start("a");
+    awaitLine("cannot be read");
+    Files.delete(backups());
+    Files.move(away, backups());
+    awaitLine(identity + " does not exist");
+    assertThat(status(probes + "/livez")).isEqualTo(200);
+    assertThat(status(probes + "/readyz")).isEqualTo(503);
+    Files.copy(key.file(), identity);
+    allHave("secret");
+  }
+
+  @Test
+  void theBackupsOfAMemberThatWasNotAskedAreNeitherRestoredNorIgnored() throws Exception {
+    cluster("a");
+    restoreAutomatically();
+    start("a");
+    archive("running");
+    flags.clear();
+    cluster("stranger");
+    start("stranger");
+    awaitLine(WAITS + ": the last files in " + backups() + " are from [a]");
+  }
+
+  @Test
+  @Tag("long")
+  void theFirstMemberBeginsNoEmptyClusterWhileOnlyAnotherOneSeesBackups() throws Exception {
+    cluster("a");
+    restoreAutomatically();
+    start("a");
+    archive("kept");
+    lose("a");
+    cluster("0", "a");
+    start("a");
+    common = List.of("--backup-dir=" + directory.resolve("empty"), "--auto-restore");
+    start("0");
+    awaitLine(WAITS + " while");
+  }
+
+  @Test
+  void aClusterContinuesFromItsSurvivorOnce() throws Exception {
+    cluster("a", "b", "c");
+    start("a", "b", "c");
+    put("c", "kept");
+    long lost = allHave("kept");
+    lose("a", "b");
+    start("a");
+    node("a");
+
+    stop("a", "c");
+    common = List.of("--continue-from=a@%x".formatted(lost));
+    start("a");
+    assertThatThrownBy(() -> node("a"))
+        .isInstanceOf(ExecutionException.class)
+        .hasMessageContaining("names a member that has lost its data");
+
+    common = List.of("--continue-from=c@%x".formatted(lost));
+    start("a", "c");
+    awaitLine("continues alone once");
+    start("b");
+    long continued = allHave("kept");
+    assertThat(continued).isNotEqualTo(lost);
+    assertThat(directory.resolve("a/member.before-%x".formatted(lost))).isDirectory();
+
+    stop("a", "b", "c");
+    start("a", "b", "c");
+    assertThat(allHave("kept")).isEqualTo(continued);
+  }
+
+  @Test
+  @Tag("long")
+  void aSurvivorThatIsNamedWhileTheClusterHasALeaderStaysWithoutEffect() throws Exception {
+    cluster("a", "b", "c");
+    start("a", "b", "c");
+    put("c", "kept");
+    long cluster = allHave("kept");
+    common = List.of("--continue-from=c@%x".formatted(cluster));
+    stop("c");
+    start("c");
+    awaitLine("is void");
+    assertThat(allHave("kept")).isEqualTo(cluster);
+    await("the note", () -> Files.exists(directory.resolve("c/member/continue-from")));
+    stop("a", "c");
+    start("c");
+    node("c");
+    start("a");
+    assertThat(allHave("kept")).isEqualTo(cluster);
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package sampo.state.backup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,26 @@
+package simulation;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Bugs that show only on long or thin links.
+final class SitesMutations {
+
+  private SitesMutations() {}
+
+  static List<Mutation> all() {
+    return Stream.of(
+            Mutation.of(
+                "the retry of a lease question cancels the attempt before it",
+                "actors.LeaseQuestions",
+                "new Asked(asked.askId(), leader,",
+                "new Asked(askIds.getAsLong(), leader,"),
+            Mutation.of(
+                "a leader takes a large entry on a thin link for a stall",
+                "sampo.raft.StallDetector",
+                "MOST + awaitedBytes / BYTES_PER_CHECK",
+                "MOST"))
+        .map(Mutation::ofSites)
+        .toList();
+  }
+}

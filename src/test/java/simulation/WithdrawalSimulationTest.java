@@ -1,0 +1,190 @@
+package simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import sampo.raft.MemberId;
+import sampo.raft.impairment.Observation;
+import sampo.raft.impairment.Vitals;
+import sampo.raft.impairment.Withdrawal;
+import sampo.raft.impairment.WithdrawalStatus;
+
+/// [Withdrawal] beside the real Raft roles, with its reports on the simulated network. Whatever
+/// elections a fault causes, only the member that is cut off withdraws, and it does so in time.
+final class WithdrawalSimulationTest {
+
+  private static final int SEEDS = Integer.getInteger("withdrawal.seeds", 4);
+  private static final long TICK = Duration.ofMillis(300).toNanos();
+  private static final long SILENCE = Duration.ofMillis(2300).toNanos();
+
+  /// The faults of a member. Only the last ones impair it.
+  private enum Event {
+    CRASH,
+    CRASH_OF_ALL_OTHERS,
+    PAUSE,
+    SLOW,
+    SLOW_EVERYWHERE,
+    CUT_FROM_LEADER,
+    ISOLATION
+  }
+
+  private final BehaviorPool behaviors = new BehaviorPool();
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void onlyTheImpairedMemberWithdraws(int members) {
+    for (long seed = 0; seed < SEEDS; seed++) {
+      var weather = Weather.calm(members, 1 << 20);
+      var run =
+          new Run(new SimulatedCluster(behaviors, weather, Chance.of(seed), new Trace(false)));
+      var random = new SplittableRandom(seed);
+      for (Event event : Event.values()) {
+        run.check(event, run.cluster.members().get(random.nextInt(members)), "seed " + seed);
+      }
+    }
+  }
+
+  private static final class Run {
+    final SimulatedCluster cluster;
+    final Map<MemberId, Monitor> monitors = new HashMap<>();
+    final Set<MemberId> withdrawn = new HashSet<>();
+
+    Run(SimulatedCluster cluster) {
+      this.cluster = cluster;
+      cluster.start();
+      during(6);
+    }
+
+    void check(Event event, SimulatedMember victim, String seed) {
+      var leader = Objects.requireNonNull(cluster.leader());
+      var others = cluster.members().stream().filter(other -> other != victim).toList();
+      switch (event) {
+        case CRASH -> victim.crash(false);
+        case CRASH_OF_ALL_OTHERS -> others.forEach(other -> other.crash(false));
+        case PAUSE -> victim.pause();
+        case SLOW -> victim.setSlowness(100);
+        case SLOW_EVERYWHERE -> cluster.members().forEach(member -> member.setSlowness(100));
+        case CUT_FROM_LEADER -> cut(victim, victim == leader ? List.of() : List.of(leader));
+        case ISOLATION -> cut(victim, others);
+      }
+      boolean isImpaired =
+          event == Event.ISOLATION || (event == Event.CUT_FROM_LEADER && victim != leader);
+      Set<MemberId> expected = isImpaired ? Set.of(victim.id()) : Set.of();
+      during(5);
+      assertThat(withdrawn).as("%s: 5 s of %s at %s", seed, event, victim).isEqualTo(expected);
+      during(3);
+      cluster.heal();
+      during(10);
+      assertThat(withdrawn).as("%s: %s at %s", seed, event, victim).isEqualTo(expected);
+      assertThat(monitors.values()).noneMatch(monitor -> monitor.status.isWithdrawn());
+      withdrawn.clear();
+    }
+
+    private void cut(SimulatedMember one, List<SimulatedMember> others) {
+      for (var other : others) {
+        cluster.network().cut(one.id(), other.id());
+        cluster.network().cut(other.id(), one.id());
+      }
+    }
+
+    private long now() {
+      return cluster.eventQueue().now();
+    }
+
+    private void during(int seconds) {
+      for (long end = now() + Duration.ofSeconds(seconds).toNanos(); now() < end; ) {
+        cluster.runFor(TICK);
+        for (var member : cluster.members()) {
+          if (!member.isUp()) {
+            monitors.remove(member.id());
+          } else if (!member.isPaused()) {
+            monitors.computeIfAbsent(member.id(), _ -> new Monitor(member)).tick();
+          }
+        }
+      }
+    }
+
+    /// The part of a member that observes, as `ImpairmentChecks` does in a process.
+    private final class Monitor {
+      final SimulatedMember member;
+      final Withdrawal withdrawal = new Withdrawal(Duration.ofSeconds(1), now());
+      final WithdrawalStatus status = new WithdrawalStatus();
+      final Map<MemberId, Vitals.Report> reports = new HashMap<>();
+      final Map<MemberId, Long> heard = new HashMap<>();
+
+      Monitor(SimulatedMember member) {
+        this.member = member;
+      }
+
+      @Nullable Vitals vitals() {
+        var raft = member.status();
+        return raft == null
+            ? null
+            : new Vitals(
+                raft.leader(),
+                raft.commitIndex(),
+                raft.lastApplied(),
+                raft.diskStalls(),
+                status.isWithdrawn(),
+                0,
+                Vitals.DEFAULT_PRIORITY);
+      }
+
+      void tick() {
+        var own = vitals();
+        if (own == null) {
+          return;
+        }
+        var voters = cluster.membership().voters();
+        var silent =
+            voters.stream()
+                .filter(peer -> now() - heard.getOrDefault(peer, 0L) > SILENCE)
+                .collect(Collectors.toSet());
+        var down =
+            voters.stream()
+                .filter(peer -> !cluster.member(peer).isUp())
+                .collect(Collectors.toSet());
+        status.set(
+            withdrawal.observe(
+                new Observation(now(), member.id(), own, voters, reports, silent, down)));
+        if (status.isWithdrawn()) {
+          withdrawn.add(member.id());
+        }
+        for (var peer : List.copyOf(monitors.values())) {
+          if (peer != this) {
+            send(peer, () -> peer.heard.put(member.id(), now()));
+            ask(peer, now());
+          }
+        }
+      }
+
+      private void ask(Monitor peer, long asked) {
+        if (withdrawal.needsReports()) {
+          send(peer, () -> peer.respond(this, asked));
+        }
+      }
+
+      private void respond(Monitor to, long asked) {
+        var own = vitals();
+        if (own != null) {
+          send(to, () -> to.reports.put(member.id(), new Vitals.Report(own, asked)));
+        }
+      }
+
+      private void send(Monitor to, Runnable arrival) {
+        cluster.network().send(member.id(), to.member.id(), () -> to.member.whenAwake(arrival));
+      }
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package torture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Runs `ops/torture --cuts` for a few cuts. Only this class finds a write that is acknowledged
+/// before it is on the disk, or files that a member cannot use after a power cut.
+@Tag("torture")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class PowerCutTest {
+
+  private static final String KEPT = "data and logs stay in ";
+
+  private final List<String> output = new ArrayList<>();
+
+  /// @return the exit code
+  private int torture(String... flags) {
+    int code = Torture.run(output::add, flags);
+    output.forEach(System.out::println);
+    var noDisks = output.stream().filter(line -> line.startsWith(Disks.NONE)).toList();
+    if (!noDisks.isEmpty()) {
+      deleteKeptFiles();
+    }
+    assumeTrue(noDisks.isEmpty(), noDisks::toString);
+    return code;
+  }
+
+  private void deleteKeptFiles() {
+    output.stream()
+        .filter(line -> line.startsWith(KEPT))
+        .forEach(line -> DataFaults.delete(Path.of(line.substring(KEPT.length()))));
+  }
+
+  /// The first startup is cut, and then one member, a majority and all.
+  @Test
+  void aClusterLosesNothing() {
+    assertThat(torture("--cuts=5", "--seed=1")).as("output: %s", output).isZero();
+    assertThat(String.join("\n", output)).contains("ONE=", "MAJORITY=", "ALL=");
+  }
+
+  /// These cuts aim at each phase but the return of space, and hit one member, a majority and all.
+  /// The phases that they hit depend on the speed of the machine.
+  @Test
+  @Tag("long")
+  void aClusterLosesNothingInAnyPhase() {
+    assertThat(torture("--cuts=9", "--seed=1")).as("output: %s", output).isZero();
+    assertThat(String.join("\n", output)).contains("ONE=", "MAJORITY=", "ALL=", "verified 1 times");
+  }
+
+  /// A single member has no other copy that could hide a loss.
+  @Test
+  @Tag("long")
+  void aSingleMemberWithLevelDbInJavaLosesNothing() {
+    int code = torture("--cuts=3", "--seed=1", "--members=1", "--java-leveldb");
+    assertThat(code).as("output: %s", output).isZero();
+  }
+
+  @Test
+  void aMemberThatDoesNotSyncLosesAcknowledgedWrites() {
+    int code = torture("--cuts=20", "--seed=1", "--members=1", "--flag=--unsafe-no-fsync");
+    deleteKeptFiles();
+    assertThat(code).as("output: %s", output).isOne();
+    assertThat(output)
+        .anyMatch(line -> line.matches("NO: (acknowledged writes are lost|m1 ended by itself).*"));
+  }
+}
