@@ -90,10 +90,12 @@ final class LargeResponsesTest {
     assertThat(response.getKvsList().equals(stored.getKvsList())).isTrue();
   }
 
+  /// The default window grows to 8 MiB on a fast machine, and takes responses that nobody reads.
   private ManagedChannel withSmallWindow() {
     return NettyChannelBuilder.forAddress("127.0.0.1", port.port())
         .usePlaintext()
         .flowControlWindow(65_535)
+        .maxInboundMessageSize(Integer.MAX_VALUE)
         .build();
   }
 
@@ -206,10 +208,6 @@ final class LargeResponsesTest {
     final CompletableFuture<Metadata> begun = new CompletableFuture<>();
     final CompletableFuture<RangeResponse> response = new CompletableFuture<>();
 
-    SlowList() {
-      this(port.channel());
-    }
-
     SlowList(Channel channel) {
       call = channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
       call.start(this, new Metadata());
@@ -238,7 +236,8 @@ final class LargeResponsesTest {
   @Test
   void aSlowListIsNotAffectedByACompactionAndHoldsUpNoOtherRequest() {
     fill(200, 100_000);
-    var slow = new SlowList();
+    var channel = withSmallWindow();
+    var slow = new SlowList(channel);
     slow.begun.join();
     var delete = DeleteRangeRequest.newBuilder().setKey(utf8("k")).setRangeEnd(utf8("l"));
     assertThat(kv.range(ALL.toBuilder().setLimit(5).build()).getKvsCount()).isEqualTo(5);
@@ -251,16 +250,20 @@ final class LargeResponsesTest {
     assertThat(slow.response.join().getKvsList())
         .hasSize(200)
         .allMatch(one -> one.getValue().size() == 100_000);
+    channel.shutdownNow();
   }
 
   @Test
   void cancelledListsReturnTheirMemoryWhetherTheyWaitOrAreSent() {
     fill(60, 50_000);
-    var lists = Stream.generate(SlowList::new).limit(10).toList();
+    var channel = withSmallWindow();
+    var lists = Stream.generate(() -> new SlowList(channel)).limit(10).toList();
     await().until(() -> lists.stream().anyMatch(list -> list.begun.isDone()));
     await().until(() -> calls.waiting() > 0);
     assertThat(calls.backlog().delays()).hasSize(1);
     lists.forEach(list -> list.call.cancel("enough", null));
+    await().until(() -> calls.held() == 0 && calls.waiting() == 0);
+    channel.shutdownNow();
   }
 
   @Test
