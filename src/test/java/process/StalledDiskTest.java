@@ -57,6 +57,8 @@ final class StalledDiskTest {
     cluster.moveLeadership(stalled);
     try (Load load = Load.start(others, "stall")) {
       load.awaitMore(SOME_PUTS);
+      // The first load of cold members may have caused an election.
+      cluster.moveLeadership(stalled);
       long began = System.nanoTime();
       try (var _ = disk.stall()) {
         Awaitility.await("another member leads")
@@ -73,10 +75,12 @@ final class StalledDiskTest {
             .allSatisfy((_, value) -> assertThat(value).isPositive());
         assertThat(cluster.awaitLeader()).as("the leader that all members follow").isIn(others);
       }
-      load.stop().assertKeptBy(stalled, "stall");
+      var acknowledged = load.stop();
+      // Until then, the member may send a read away.
+      Awaitility.await("the end of the withdrawal").until(() -> get("/readyz").statusCode() == 200);
+      acknowledged.assertKeptBy(stalled, "stall");
     }
     assertThat(get("/livez/disk").statusCode()).isEqualTo(200);
-    Awaitility.await().until(() -> get("/readyz").statusCode() == 200);
     assertThat(stalled.log())
         .anyMatch(line -> line.contains("m1: the disk stalls"))
         .anyMatch(line -> line.contains("m1 withdraws") && line.contains("its disk stalls"))
