@@ -40,6 +40,8 @@ final class BrokenDiskTest {
   /// More than LevelDB allocates at a time.
   private static final ByteString VALUE = ByteString.copyFrom(new byte[100_000]);
 
+  private static final String TOO_LONG = ".* m1 stops: .* a write took more than 2000 ms";
+
   private Path logs = Path.of("");
   private @Nullable Member started;
 
@@ -84,8 +86,8 @@ final class BrokenDiskTest {
                     .as("%s", member.log())
                     .isInstanceOf(ConnectException.class);
               });
-      assertThat(member.log())
-          .anyMatch(line -> line.matches(".* m1 stops: .* a write took more than 2000 ms"));
+      Awaitility.await("the reason")
+          .untilAsserted(() -> assertThat(member.log()).anyMatch(line -> line.matches(TOO_LONG)));
     }
     assertThat(member.awaitExit()).isEqualTo(1);
   }
@@ -111,8 +113,12 @@ final class BrokenDiskTest {
     try (var _ = stalling.stall()) {
       put(member);
       awaitLine(member, "a write to the store is not complete");
-      assertThat(Scrape.of(member).values("sampo_disk_"))
-          .containsEntry("sampo_disk_stalled{}", 1.0);
+      // On a busy machine, that line may be one of the first run.
+      Awaitility.await("the metric")
+          .untilAsserted(
+              () ->
+                  assertThat(Scrape.of(member).values("sampo_disk_"))
+                      .containsEntry("sampo_disk_stalled{}", 1.0));
     }
     awaitLine(member, "the write to the store is complete");
   }
