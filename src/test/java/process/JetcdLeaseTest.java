@@ -27,7 +27,8 @@ import process.fixture.JetcdClient;
 @Tag("process")
 final class JetcdLeaseTest {
 
-  private static final long SHORT_TTL_SECONDS = 2;
+  /// Long enough for a put and a read, also if an election delays them.
+  private static final long SHORT_TTL_SECONDS = 6;
 
   @RegisterExtension static final Cluster cluster = Cluster.shared();
   @RegisterExtension static final JetcdClient jetcd = new JetcdClient(cluster);
