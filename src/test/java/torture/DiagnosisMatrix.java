@@ -38,6 +38,7 @@ final class DiagnosisMatrix {
   private static final int MEMBERS = 3;
   private static final int M3 = 2;
   private static final int MEGABYTE = 1 << 20;
+  private static final String LOST_QUORUM = "Most members are lost";
 
   private final Path directory;
   private final Disks disks;
@@ -108,9 +109,9 @@ final class DiagnosisMatrix {
     cause(row);
     var texts = new String[1];
     await(row, () -> texts[0] = check(row));
-    assertThat(texts[0].contains("Most members are lost"))
-        .as(texts[0])
-        .isEqualTo(row.hasLostQuorum());
+    if (!row.hasLostQuorum()) {
+      assertThat(texts[0]).doesNotContain(LOST_QUORUM);
+    }
     if (row == Situation.FIRST_START) {
       checkRulesForRareStates();
     }
@@ -144,10 +145,17 @@ final class DiagnosisMatrix {
           assertThat(put(1)).isTrue();
           operator.expectPage(member(0), List.of());
           healthy = scrape(Situation.FIRST_START);
-          assertThat(healthy.keySet())
-              .filteredOn(series -> series.startsWith("sampo_withdrawn{"))
-              .allMatch(series -> healthy.get(series) == 0);
+          expectHealthy("sampo_withdrawn", 0);
+          expectHealthy("sampo_disk_stalled", 0);
+          expectHealthy("etcd_server_has_leader", 1);
         });
+  }
+
+  /// The healthy scrape stands for minutes, so a brief state in it would fire an alert.
+  private void expectHealthy(String metric, double value) {
+    assertThat(healthy.keySet())
+        .filteredOn(series -> series.startsWith(metric + "{"))
+        .allMatch(series -> healthy.get(series) == value);
   }
 
   private static String id(Member member) {
@@ -347,6 +355,10 @@ final class DiagnosisMatrix {
       texts = operator.expectDoctor(at, row.findings());
     } finally {
       hidden.forEach(other -> route("del", other));
+    }
+    if (row.hasLostQuorum()) {
+      // The findings have their final ids before the last member has given up its leader.
+      assertThat(texts).contains(LOST_QUORUM);
     }
     if (at.isRunning()) {
       operator.expectPage(at, row.findings());
