@@ -64,20 +64,35 @@ final class SavedFiles {
             .flatMap(file -> file.getName().endsWith(".archive") ? files(file) : Stream.of(file));
   }
 
-  /// Notes the revision that a running member reports as archived.
-  void noteReports(Member member) throws IOException {
-    if (!Files.exists(directory)) {
-      return;
+  /// Notes the revision that a running member reports as archived. A member that has lagged reports
+  /// none while it restarts with the store of another one.
+  void noteReports(Member member) throws IOException, InterruptedException {
+    if (Files.exists(directory) && !Nemesis.await(Nemesis.TIMEOUT, () -> noteReport(member))) {
+      throw new IOException(member + " reports no archived revision: " + member.lastLogLines());
     }
-    var metrics = URI.create("http://" + member.endpoint() + "/metrics").toURL().openConnection();
-    metrics.setRequestProperty("Connection", "close");
-    metrics.setReadTimeout((int) Nemesis.TIMEOUT.toMillis());
-    try (var in = metrics.getInputStream()) {
-      var sample = ARCHIVED.matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-      if (!sample.find()) {
-        throw new IOException(member + " reports no archived revision");
+  }
+
+  /// @return whether the member has reported a revision
+  private boolean noteReport(Member member) {
+    var sample = ARCHIVED.matcher(metrics(member));
+    if (!sample.find()) {
+      return false;
+    }
+    reportedRevision = Math.max(reportedRevision, (long) Double.parseDouble(sample.group(1)));
+    return true;
+  }
+
+  /// Empty if the member does not serve them.
+  private static String metrics(Member member) {
+    try {
+      var metrics = URI.create("http://" + member.endpoint() + "/metrics").toURL().openConnection();
+      metrics.setRequestProperty("Connection", "close");
+      metrics.setReadTimeout((int) Nemesis.TIMEOUT.toMillis());
+      try (var in = metrics.getInputStream()) {
+        return new String(in.readAllBytes(), StandardCharsets.UTF_8);
       }
-      reportedRevision = Math.max(reportedRevision, (long) Double.parseDouble(sample.group(1)));
+    } catch (IOException restarting) {
+      return "";
     }
   }
 
