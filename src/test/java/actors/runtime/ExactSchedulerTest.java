@@ -48,8 +48,9 @@ final class ExactSchedulerTest {
 
   @Test
   void tasksRunInTheOrderOfTheirTimes() throws InterruptedException {
-    scheduler.scheduleOnce(Duration.ofMillis(60), () -> runs.add("later"), executor);
+    scheduler.scheduleOnce(NEVER, () -> runs.add("last"), executor);
     scheduler.scheduleOnce(Duration.ofMillis(20), () -> runs.add("sooner"), executor);
+    scheduler.scheduleOnce(Duration.ofMillis(60), () -> runs.add("later"), executor);
     assertThat(nextRun()).isEqualTo("sooner");
     assertThat(nextRun()).isEqualTo("later");
   }
