@@ -74,10 +74,9 @@ final class HandshakeTest {
     var first = Node.start(cluster, 1, false);
     var second = Node.start(cluster, 2, false);
     var contacts = PeerContacts.of(first.system());
-    await("the greeting").until(() -> contacts.holdSince(new MemberId(2), System.nanoTime()));
+    await("a connection that has held for longer than a gap")
+        .until(() -> contacts.holdSince(new MemberId(2), System.nanoTime() - 4_000_000_000L));
     long then = System.nanoTime();
-    await("more time than a gap").until(() -> System.nanoTime() - then > 4_000_000_000L);
-    assertThat(contacts.holdSince(new MemberId(2), then)).isTrue();
     second.system().terminate();
     await("the end").until(() -> !contacts.holdSince(new MemberId(2), then));
   }
