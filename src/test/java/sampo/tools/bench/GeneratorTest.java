@@ -40,6 +40,7 @@ final class GeneratorTest {
 
   @Test
   void everyClientHasOneRequestInFlight() throws InterruptedException {
+    store.firstBatch = 5;
     run(load(2, 5, NO_TIME, 300), Workload.put(KeySpace.of(500, 8, true), 16));
     assertThat(store.mostInFlight).hasValue(5);
   }
@@ -143,14 +144,20 @@ final class GeneratorTest {
     private final AtomicInteger mostInFlight = new AtomicInteger();
     private final Executor later =
         CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS, Runnable::run);
+    private final CompletableFuture<Boolean> hasFirstBatch = new CompletableFuture<>();
     private volatile Status error = Status.OK;
+
+    /// The number of puts that must arrive before any gets its response.
+    private volatile int firstBatch = 1;
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> client) {
       mostInFlight.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
-      puts.incrementAndGet();
+      if (puts.incrementAndGet() == firstBatch) {
+        hasFirstBatch.complete(true);
+      }
       keys.add(request.getKey().toStringUtf8());
-      later.execute(() -> respond(client));
+      var _ = hasFirstBatch.thenRunAsync(() -> respond(client), later);
     }
 
     private void respond(StreamObserver<PutResponse> client) {
