@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import process.fixture.Ports;
 import sampo.api.grpc.ClientPort;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -74,12 +75,6 @@ final class ProxyTest {
     return open(ProxyPort.open(any, maxConnections, service));
   }
 
-  private int freePort() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
   private KVGrpc.KVBlockingStub clientOf(ProxyPort proxy) {
     return stub(NettyChannelBuilder.forAddress("127.0.0.1", proxy.port()).usePlaintext().build());
   }
@@ -99,7 +94,7 @@ final class ProxyTest {
   @Test
   void aMemberThatCannotBeReachedIsLeftOutForAWhile() throws IOException {
     var member = open(new ClientPort());
-    var down = endpoint(freePort());
+    var down = endpoint(Ports.free());
     var up = endpoint(member.port());
     var pool = pool(down, up);
     putAndGet(clientOf(listen(10, new TcpProxy(pool))), "through the gateway");
@@ -111,7 +106,7 @@ final class ProxyTest {
 
   @Test
   void withoutAMemberTheConnectionIsClosed() throws IOException {
-    var client = clientOf(listen(10, new TcpProxy(pool(endpoint(freePort())))));
+    var client = clientOf(listen(10, new TcpProxy(pool(endpoint(Ports.free())))));
     assertThatThrownBy(() -> putAndGet(client, "lost"))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("UNAVAILABLE");
@@ -136,7 +131,7 @@ final class ProxyTest {
   @Test
   void theEndpointsCanBeReplaced() throws IOException {
     var member = open(new ClientPort());
-    var pool = pool(endpoint(freePort()));
+    var pool = pool(endpoint(Ports.free()));
     var client = clientOf(listen(10, new GrpcProxy(pool, null, TIMEOUT)));
     pool.replace(List.of());
     assertThat(pool.endpoints()).hasSize(1);
