@@ -192,10 +192,10 @@ final class GatewayTest {
   @Test
   void callsAreCountedAsThoseOfGrpc() throws Exception {
     http.post("/v3/kv/put", "{\"key\":\"YQ==\"}");
-    assertThat(port.scrape())
-        .contains(
-            "grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Put\","
-                + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 1");
+    var handled =
+        "grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Put\","
+            + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 1";
+    Awaitility.await().untilAsserted(() -> assertThat(port.scrape()).contains(handled));
   }
 
   /// curl sends the whole request first and then reads.
