@@ -209,6 +209,7 @@ final class StreamsTest {
   @Test
   void aClientThatDoesNotReadPausesTheService() throws Exception {
     post("/v3/maintenance/snapshot", "{}");
+    Awaitility.await().until(() -> gateway.chunksSent.get() > 0);
     var seen = new AtomicInteger(-1);
     Awaitility.await()
         .pollInterval(Duration.ofMillis(300))
