@@ -227,17 +227,16 @@ public final class ClientPort implements AutoCloseable {
   /// Shuts down gracefully, as a member does on SIGTERM.
   ///
   /// @param grace how long calls in flight may take
-  /// @return whether all connections were closed in time
-  boolean shutdown(Duration grace) throws InterruptedException {
+  void shutdown(Duration grace) throws InterruptedException {
     long deadline = System.nanoTime() + grace.toNanos();
     server.shutdown();
     http.shutdown();
     inFlight.closeStreams();
     inFlight.await(this::isClosed, deadline);
-    return isClosed();
   }
 
-  private boolean isClosed() {
+  /// Whether all connections are closed.
+  boolean isClosed() {
     return http.areClosed() && server.isTerminated();
   }
 

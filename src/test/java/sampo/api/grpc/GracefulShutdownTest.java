@@ -77,7 +77,7 @@ final class GracefulShutdownTest {
     var answer = json.get(10, TimeUnit.SECONDS);
     assertThat(answer.statusCode()).isEqualTo(200);
     assertThat(answer.headers().firstValue("connection")).contains("close");
-    assertThat(closed.get(10, TimeUnit.SECONDS)).isTrue();
+    awaitEnd(closed);
   }
 
   @Test
@@ -85,7 +85,8 @@ final class GracefulShutdownTest {
     port.member().fallSilent();
     var put = KVGrpc.newFutureStub(port.channel()).put(PUT);
     await().until(() -> port.scrape().contains(puts(1)));
-    assertThat(port.shutdown(Duration.ofMillis(200))).isFalse();
+    port.shutdown(Duration.ofMillis(200));
+    assertThat(port.isClosed()).isFalse();
     assertThat(put.isDone()).isFalse();
     port.close();
     assertThatThrownBy(() -> put.get(10, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
@@ -105,7 +106,7 @@ final class GracefulShutdownTest {
     await().until(() -> port.scrape().contains(watches(3)));
     await().until(() -> port.scrape().contains(started("Lock", "v3lockpb.Lock", "unary", 2)));
     long began = System.nanoTime();
-    assertThat(port.shutdown(LONG)).isTrue();
+    awaitEnd(shutdown(LONG));
     assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(10));
     assertStopped(watch.end());
     assertStopped(keepAlive.end());
@@ -136,7 +137,7 @@ final class GracefulShutdownTest {
       assertThat(text(idle)).contains("etcdserver");
       busy.getOutputStream().write(bytes(":\"aw==\"}"));
       assertThat(text(busy)).containsPattern("(?s)200 OK.*200 OK.*connection: close");
-      assertThat(closed.get(10, TimeUnit.SECONDS)).isTrue();
+      awaitEnd(closed);
     }
   }
 
@@ -161,7 +162,7 @@ final class GracefulShutdownTest {
     snapshot.resumeReading();
     Status end = snapshot.end();
     assertThat(end.getCode()).as("%s", end).isEqualTo(Status.Code.OK);
-    assertThat(closed.get(10, TimeUnit.SECONDS)).isTrue();
+    awaitEnd(closed);
   }
 
   private LockResponse lock() {
@@ -178,18 +179,25 @@ final class GracefulShutdownTest {
     return stream;
   }
 
-  private CompletableFuture<Boolean> shutdown(Duration grace) {
-    var closed = new CompletableFuture<Boolean>();
+  private CompletableFuture<Void> shutdown(Duration grace) {
+    var closed = new CompletableFuture<Void>();
     Thread.ofVirtual()
         .start(
             () -> {
               try {
-                closed.complete(port.shutdown(grace));
+                port.shutdown(grace);
+                closed.complete(null);
               } catch (InterruptedException interrupted) {
                 closed.completeExceptionally(interrupted);
               }
             });
     return closed;
+  }
+
+  /// A shutdown waits only a second for connections without calls, which may be closed later.
+  private void awaitEnd(CompletableFuture<Void> shutdown) throws Exception {
+    shutdown.get(10, TimeUnit.SECONDS);
+    await().atMost(Duration.ofSeconds(10)).until(port::isClosed);
   }
 
   private boolean isRefused() throws IOException {
