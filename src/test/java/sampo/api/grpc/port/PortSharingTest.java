@@ -18,7 +18,17 @@ import sampo.etcd.etcdserverpb.PutRequest;
 @Timeout(20)
 final class PortSharingTest {
 
-  private final ClientPort port = new ClientPort(Duration.ofMillis(300));
+  /// Enough for the first request of a client, also on a slow machine.
+  private static final Duration FOR_A_REQUEST = Duration.ofSeconds(2);
+
+  private static final Duration SHORT = Duration.ofMillis(300);
+
+  private ClientPort port = new ClientPort();
+
+  private void restartWith(Duration timeout) {
+    port.close();
+    port = new ClientPort(timeout);
+  }
 
   @AfterEach
   void close() {
@@ -64,22 +74,26 @@ final class PortSharingTest {
 
   @Test
   void silentConnectionsAreClosed() throws IOException {
+    restartWith(SHORT);
     assertThat(exchange(new byte[0])).isEmpty();
   }
 
   @Test
   void connectionsWithAnIncompleteRequestAreClosed() throws IOException {
+    restartWith(SHORT);
     assertThat(exchange(ascii("GET /version HTTP/1.1\r\nHost: x\r\n"))).isEmpty();
     assertThat(exchange(ascii("PR"))).isEmpty();
   }
 
   @Test
   void connectionsWithAnIncompleteHttp2PrefaceAreClosed() throws IOException {
+    restartWith(SHORT);
     assertThat(exchange(ascii("PRI * HTTP/2.0\r\n"))).doesNotContain("HTTP/1.1");
   }
 
   @Test
   void idleHttp1ConnectionsOutliveGrpcsHandshakeTimeout() throws IOException {
+    restartWith(FOR_A_REQUEST);
     try (var socket = new Socket("127.0.0.1", port.port())) {
       socket.getOutputStream().write(ascii("GET /version HTTP/1.1\r\nHost: x\r\n\r\n"));
       // Both exchanges together take longer than gRPC's timeout for the HTTP/2 handshake.
@@ -117,6 +131,7 @@ final class PortSharingTest {
 
   @Test
   void idleGrpcConnectionsStayOpen() throws IOException {
+    restartWith(FOR_A_REQUEST);
     var kv = KVGrpc.newBlockingStub(port.channel());
     kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build());
     // This takes as long as the timeout for the first bytes of a connection.
@@ -127,7 +142,7 @@ final class PortSharingTest {
 
   @Test
   void aPortWithoutHttpRefusesItWithAnErrorText() throws IOException {
-    try (var grpcOnly = ClientPort.withoutHttp(Duration.ofMillis(300), null);
+    try (var grpcOnly = ClientPort.withoutHttp(Duration.ofSeconds(10), null);
         var socket = new Socket("127.0.0.1", grpcOnly.port())) {
       socket.getOutputStream().write(ascii("GET /health HTTP/1.1\r\nHost: x\r\n\r\n"));
       assertThat(read(socket))
