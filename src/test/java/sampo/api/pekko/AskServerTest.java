@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import process.fixture.Member;
 import sampo.api.MemberServices;
 import sampo.api.ask.AskProtocol;
 import sampo.client.TinyCluster;
@@ -57,7 +58,7 @@ final class AskServerTest {
 
   private AskProtocol.Answer ask(AskProtocol.Kind kind, ByteString request) {
     keeper.tell(new AskProtocol.Ask(kind, request, asker.getRef()));
-    return asker.receiveMessage();
+    return asker.receiveMessage(Member.TIMEOUT);
   }
 
   private ByteString done(AskProtocol.Kind kind, MessageLite request) {
