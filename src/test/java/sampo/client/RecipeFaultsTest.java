@@ -149,6 +149,8 @@ final class RecipeFaultsTest {
     member.guard = ask -> ask.kind() != Kind.TXN;
     assertThat(failureOf(session.lock("strict", Duration.ofMillis(20))))
         .isInstanceOf(ClientException.NotFree.class);
+    // The transaction may still be on its way. The revocation follows it, so the guard drops it.
+    get(session.close());
   }
 
   @Test
