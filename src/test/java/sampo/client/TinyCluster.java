@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import process.fixture.Ports;
 import sampo.fixture.JvmCluster;
 import sampo.fixture.JvmMember;
 import sampo.memory.ClientMemory;
@@ -50,9 +51,9 @@ public final class TinyCluster implements AutoCloseable {
     hub = raft.first().hub();
   }
 
-  /// Starts a member with the next id.
+  /// Starts a member with the next id. Its port stays free after it is closed.
   public TinyMember start() {
-    var member = new TinyMember(this, lastId + 1, TinyMember.config("remote", 0));
+    var member = new TinyMember(this, lastId + 1, TinyMember.config("remote", Ports.free()));
     members.add(member);
     return member;
   }
@@ -104,7 +105,7 @@ public final class TinyCluster implements AutoCloseable {
         .forEach(CompletableFuture::join);
   }
 
-  private JvmMember member(long id) {
+  JvmMember member(long id) {
     return raft.member(new MemberId(id)).orElseThrow();
   }
 

@@ -17,6 +17,7 @@ import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.stream.javadsl.Source;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sampo.api.ask.AskProtocol;
@@ -37,6 +38,14 @@ final class WatchTest {
   private final ActorSystem<Void> application = Application.start("remote");
   private final TinyMember member = cluster.start();
   private final SampoClient client = client(Duration.ofSeconds(1));
+
+  /// On a busy machine the first connection takes longer than the requests of a watch may.
+  @BeforeEach
+  void connect() throws Exception {
+    try (var first = client(Duration.ofSeconds(1))) {
+      get(first.status());
+    }
+  }
 
   @AfterEach
   void stop() {
@@ -260,8 +269,9 @@ final class WatchTest {
     int port = member.port();
     member.close();
     try (var restored = new TinyCluster()) {
+      var fresh = PutRequest.newBuilder().setKey(bytes("a/new")).build();
+      get(restored.member(member.id).kv().put(fresh));
       restored.members.add(new TinyMember(restored, member.id, TinyMember.config("remote", port)));
-      put(restored.members.getFirst(), "a/new", 1);
       assertThat(GrpcClientRules.news(updates)).isEqualTo(new WatchUpdate.Compacted(1));
       var listed = (WatchUpdate.Listed) GrpcClientRules.news(updates);
       assertThat(keys(listed.pairs())).containsExactly("a/new");
