@@ -212,7 +212,9 @@ final class PekkoDocumentTest {
       var found = keySpace(client, system, new Gson(), cart, cache);
       assertThat(found.toCompletableFuture().join()).isPresent();
       await().until(() -> !cache.updates.isEmpty());
-      assertEquals(2, registry.get("sampo.requests").tag("operation", "PUT").timer().count());
+      var puts = registry.get("sampo.requests").tag("operation", "PUT").timer();
+      // The example does not wait for its put.
+      await().untilAsserted(() -> assertEquals(2, puts.count()));
     } finally {
       system.terminate();
     }
