@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -55,8 +56,12 @@ abstract class LeaseRules {
   }
 
   private SampoLease lease(String owner) {
+    return lease(owner, "60 s");
+  }
+
+  private SampoLease lease(String owner, String timeout) {
     var config =
-        ConfigFactory.parseString("lease-operation-timeout = 3 s")
+        ConfigFactory.parseString("lease-operation-timeout = " + timeout)
             .withFallback(
                 application.settings().config().getConfig("pekko.coordination.lease.sampo"))
             .withFallback(application.settings().config().getConfig("pekko.coordination.lease"));
@@ -115,8 +120,13 @@ abstract class LeaseRules {
   @Test
   void aLeaseThatIsReleasedWhileItIsAcquiredIsFree() {
     var lease = lease("one");
+    // The first response reaches the lease only after the release has begun.
+    var releasing = new CompletableFuture<Void>();
+    client.observe(_ -> _ -> releasing.join());
     var acquired = lease.acquire(noteLoss());
-    assertThat(get(lease.release())).isTrue();
+    var released = lease.release();
+    releasing.complete(null);
+    assertThat(get(released)).isTrue();
     assertThat(get(acquired)).isFalse();
     assertThat(lease.checkLease()).isFalse();
     assertThat(get(lease("two").acquire())).isTrue();
@@ -142,7 +152,8 @@ abstract class LeaseRules {
     silenceMembers();
     long began = System.nanoTime();
 
-    assertThatThrownBy(() -> get(lease("one").acquire())).hasCauseInstanceOf(LeaseException.class);
+    assertThatThrownBy(() -> get(lease("one", "3 s").acquire()))
+        .hasCauseInstanceOf(LeaseException.class);
     assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(20));
   }
 }
