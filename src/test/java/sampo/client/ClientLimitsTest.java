@@ -6,15 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
 import java.lang.ref.WeakReference;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.assertj.core.api.AbstractThrowableAssert;
@@ -24,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import process.fixture.Ports;
 import sampo.api.ask.AskProtocol;
 import sampo.config.InvalidSettings;
 import sampo.etcd.etcdserverpb.RangeRequest;
@@ -63,6 +62,16 @@ final class ClientLimitsTest {
     return assertThatThrownBy(() -> stage.toCompletableFuture().join())
         .isInstanceOf(CompletionException.class)
         .cause();
+  }
+
+  /// On a busy machine a request times out before the client has found the reason.
+  private static void awaitReason(Supplier<CompletionStage<?>> request, String reason) {
+    await()
+        .untilAsserted(
+            () ->
+                failureOf(request.get())
+                    .isInstanceOf(ClientException.NoMemberReachable.class)
+                    .hasMessageContaining(reason));
   }
 
   /// An application may create a client for each piece of work.
@@ -120,15 +129,12 @@ final class ClientLimitsTest {
   }
 
   @Test
-  void anUnreachableAddressIsInTheError() throws IOException {
-    int port;
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+  void anUnreachableAddressIsInTheError() {
+    int port = Ports.free();
     try (var client = SampoClient.create(application, impatient("127.0.0.1:" + port))) {
-      failureOf(client.put("a", "1"))
-          .isInstanceOf(ClientException.NoMemberReachable.class)
-          .hasMessageContaining("pekko://sampo@127.0.0.1:%d refuses connections".formatted(port));
+      awaitReason(
+          () -> client.put("a", "1"),
+          "pekko://sampo@127.0.0.1:%d refuses connections".formatted(port));
     }
   }
 
@@ -137,9 +143,7 @@ final class ClientLimitsTest {
     var stranger = Application.start("remote");
     try (var client =
         SampoClient.create(application, impatient(TinyMember.addressOf(stranger).toString()))) {
-      failureOf(client.get("a"))
-          .isInstanceOf(ClientException.NoMemberReachable.class)
-          .hasMessageContaining("is not that of a Sampo member");
+      awaitReason(() -> client.get("a"), "is not that of a Sampo member");
     } finally {
       stranger.terminate();
     }

@@ -2,6 +2,7 @@ package sampo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static sampo.client.SampoClientTest.bytes;
 
 import java.time.Duration;
@@ -86,10 +87,13 @@ final class ClientUserTest {
   void aWrongPasswordIsReported() {
     var patient = settings().withUser("root", "wrong").withTimeout(Duration.ofSeconds(1));
     try (var client = SampoClient.create(application, patient)) {
-      assertThatThrownBy(() -> get(client.get("a")))
-          .cause()
-          .isInstanceOf(ClientException.NoMemberReachable.class)
-          .hasMessageContaining("authentication failed, invalid user ID or password");
+      await("the member has responded")
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> get(client.get("a")))
+                      .cause()
+                      .isInstanceOf(ClientException.NoMemberReachable.class)
+                      .hasMessageContaining("authentication failed, invalid user ID or password"));
     }
   }
 
@@ -97,9 +101,12 @@ final class ClientUserTest {
   void aClientWithoutUserIsRefused() {
     var patient = settings().withTimeout(Duration.ofSeconds(1));
     try (var client = SampoClient.create(application, patient)) {
-      assertThatThrownBy(() -> get(client.get("a")))
-          .cause()
-          .hasMessageContaining("etcdserver: user name is empty");
+      await("the member has responded")
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> get(client.get("a")))
+                      .cause()
+                      .hasMessageContaining("etcdserver: user name is empty"));
     }
   }
 

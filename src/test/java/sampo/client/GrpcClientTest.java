@@ -167,11 +167,10 @@ final class GrpcClientTest extends GrpcClientRules {
   /// etcd would apply it twice.
   @Test
   void aWriteWithoutAnAnswerIsSentOnce() {
-    var patient = settings().withTimeout(Duration.ofSeconds(1));
-    try (var client = SampoClient.create(application, patient)) {
+    try (var client = SampoClient.create(application, settings())) {
       get(client.put("a", "1"));
       port.member().fallSilent();
-      assertThatThrownBy(() -> get(client.put("a", "2")))
+      assertThatThrownBy(() -> get(client.withTimeout(Duration.ofSeconds(1)).put("a", "2")))
           .hasCauseInstanceOf(ClientException.OutcomeUnknown.class);
       assertThat(port.scrape().lines().filter(line -> line.contains("\"Put\"")))
           .anyMatch(line -> line.startsWith("grpc_server_started_total") && line.endsWith(" 2"));

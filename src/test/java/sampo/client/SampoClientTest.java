@@ -299,7 +299,11 @@ public final class SampoClientTest {
 
   @Test
   void aClientThatTheMembersHaveForgottenRegistersAgain() {
-    try (var client = client(one)) {
+    // The write waits until the follower has applied the registrations. It must not be sent twice.
+    var wait = Duration.ofSeconds(50);
+    var settings =
+        new ClientSettings(List.of(one.address()), wait, wait, wait, Duration.ofMillis(20), 50);
+    try (var client = SampoClient.create(application, settings)) {
       get(client.put("a", "1"));
       cluster.forgetWriters();
       assertThat(get(client.put("a", "2")).getHeader().getRevision()).isEqualTo(3);
@@ -329,6 +333,7 @@ public final class SampoClientTest {
   @Test
   void aWriteThatTimesOutInTheMemberHasAnUnknownOutcome() {
     try (var client = once(one)) {
+      await().ignoreExceptions().until(() -> get(client.delete("nothing")).getDeleted() == 0);
       one.guard = ask -> ask.kind() != AskProtocol.Kind.PUT || refuse(ask, EtcdError.TIMEOUT);
       failureOf(client.put("a", "1"))
           .isInstanceOf(ClientException.OutcomeUnknown.class)
