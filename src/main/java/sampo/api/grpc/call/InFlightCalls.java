@@ -58,10 +58,11 @@ public final class InFlightCalls {
   /// @param deadline when to stop waiting in any case, in [System#nanoTime] units
   public void await(BooleanSupplier closed, long deadline) throws InterruptedException {
     long lastBusy = System.nanoTime();
-    for (long now = lastBusy;
-        !closed.getAsBoolean() && now - deadline < 0 && now - lastBusy < QUIET_NANOS;
-        now = System.nanoTime()) {
+    long now = lastBusy;
+    while (!closed.getAsBoolean() && now - deadline < 0 && now - lastBusy < QUIET_NANOS) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      // The calls are counted after the time is read, so a pause of the member is not quiet time.
+      now = System.nanoTime();
       lastBusy = finite.sum() > 0 ? now : lastBusy;
     }
   }
