@@ -89,8 +89,10 @@ final class DiscoveryTest {
     var before =
         client.get("pekko/services/shop/east:80").toCompletableFuture().join().getKvs(0).getLease();
     client.revokeLease(before).toCompletableFuture().join();
-    assertThat(found("shop")).isEmpty();
     await().untilAsserted(() -> assertThat(found("shop")).containsExactly("east:80"));
+    assertThat(client.get("pekko/services/shop/east:80").toCompletableFuture().join().getKvsList())
+        .singleElement()
+        .matches(key -> key.getLease() != 0 && key.getLease() != before);
   }
 
   @Test
