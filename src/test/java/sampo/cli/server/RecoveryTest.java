@@ -36,11 +36,14 @@ import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import sampo.SampoNode;
+import sampo.backup.archive.Archive;
+import sampo.backup.destination.Location;
 import sampo.cli.transfer.SnapshotCommand;
 import sampo.config.flags.Configuration;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
+import sampo.fixture.Nodes;
 
 /// Members that keep one set of flags come back after each kind of loss, or wait and say why. Only
 /// this class finds a recovery that restores stale data, or bootstraps an empty cluster.
@@ -189,6 +192,23 @@ final class RecoveryTest {
     return revision;
   }
 
+  /// As [#archive], for several members. Their leader hands over when it stops, and after an
+  /// election no member archives anything before the next proposal.
+  ///
+  /// @return the cluster id
+  private long archiveBeforeStop(String value) throws Exception {
+    long revision = archive(value);
+    long cluster = allHave(value);
+    await(
+        "revision " + revision + " in the archive",
+        () -> {
+          try (var files = new Location.Directory(backups()).open()) {
+            return Archive.open(files, cluster, directory).newestRevision() >= revision;
+          }
+        });
+    return cluster;
+  }
+
   private static int status(String url) throws IOException {
     return ((HttpURLConnection) URI.create(url).toURL().openConnection()).getResponseCode();
   }
@@ -198,8 +218,7 @@ final class RecoveryTest {
     cluster("a", "b");
     restoreAutomatically();
     start("a", "b");
-    archive("first");
-    long first = allHave("first");
+    long first = archiveBeforeStop("first");
 
     lose("a");
     stop("b");
@@ -212,7 +231,7 @@ final class RecoveryTest {
     lose("b");
     start("b");
     long second = allHave("first");
-    archive("second");
+    archiveBeforeStop("second");
 
     lose("a", "b");
     start("a", "b");
@@ -303,6 +322,8 @@ final class RecoveryTest {
     cluster("a", "b", "c");
     start("a", "b", "c");
     put("c", "kept");
+    // Until a member has published itself, the others take it for a new one, and send it their log.
+    Nodes.awaitReady(node("a"));
     long lost = allHave("kept");
     lose("a", "b");
     start("a");
