@@ -57,7 +57,7 @@ final class DirectoryDestinationTest implements DestinationContract {
     var mount = List.of("mount", "-t", "tmpfs", "-o", "size=1m", "none", point.toString());
     var unmount = List.of("umount", point.toString());
     var backups = Location.parse(point + "/backups").open();
-    assumeTrue(Processes.run(Map.of(), "", mount).exitCode() == 0, "this user may not mount");
+    assumeTrue(Processes.run(Map.of(), "", mount).exitCode() == 0, "only root may mount");
     try {
       backups.write("file", new byte[1]);
       Processes.run(Map.of(), "", unmount);
