@@ -42,6 +42,8 @@ final class DiskCompactionTest {
       fill(store);
       compaction.tick();
       assertThat(files.size()).isGreaterThan(REVISIONS * VALUE_BYTES);
+      // A compaction that began after the deletions would count them as data that it cannot free.
+      Awaitility.await().until(() -> !compaction.isUnderWay());
       compactRevisions(store);
       Awaitility.await()
           .until(
