@@ -266,7 +266,7 @@ public final class Applier extends ExtensibleBehavior<Message> {
 
   private void apply(Batch batch, Entry entry) {
     switch (entry.kind()) {
-      case NO_OP -> batch.recordEntry(entry.index(), entry.term(), Proposal.getDefaultInstance());
+      case NO_OP -> batch.recordNoOp(entry.index(), entry.term());
       case PROPOSAL -> applyTimed(batch, entry);
       case MEMBERSHIP -> {
         machine.applyMembership(batch, entry);

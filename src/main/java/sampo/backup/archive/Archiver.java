@@ -147,7 +147,7 @@ public final class Archiver {
       confirmedMillis = now.toEpochMilli();
       isConfirmed = true;
     }
-    writeAll();
+    writeAll(false);
     hasFailed = false;
     return true;
   }
@@ -155,23 +155,29 @@ public final class Archiver {
   /// Writes all that the store has applied, and until when it has not changed since.
   public void flush() throws IOException, InterruptedException {
     isIdle = false;
-    writeAll();
+    writeAll(true);
   }
 
   /// Does nothing before the first confirmation.
-  private void writeAll() throws IOException, InterruptedException {
+  ///
+  /// @param isLast whether the member stops, and so cannot wait for the next epoch
+  private void writeAll(boolean isLast) throws IOException, InterruptedException {
     if (isConfirmed && !hasListed) {
       resume();
     }
     for (boolean isDone = !isConfirmed; !isDone; ) {
       try (Cut cut = store.tail().next()) {
         Lineage lineage = store.lineage();
-        // Between an election and the next proposal, no epoch names the newest entry.
-        if (lineage.epochs().isEmpty()
-            || lineage.epochs().getLast().lastIndex() < cut.position().index()) {
+        if (lineage.epochs().isEmpty()) {
           return;
         }
-        append(cut, lineage);
+        // Between an election and the next proposal, no epoch names the newest entry. If only no-op
+        // entries follow the last epoch, the cut also has the state at its end.
+        long named = Math.min(lineage.epochs().getLast().lastIndex(), cut.position().index());
+        if (named < cut.position().index() && (!isLast || store.lastProposalIndex() > named)) {
+          return;
+        }
+        append(cut, new Position(named, cut.position().revision()), lineage);
         store.tail().released(cut.position());
         isDone = cut.isNewest();
       }
@@ -193,43 +199,42 @@ public final class Archiver {
     hasListed = true;
   }
 
-  private void append(Cut cut, Lineage lineage) throws IOException {
+  private void append(Cut cut, Position to, Lineage lineage) throws IOException {
     Progress before = progress;
-    if (before != null && cut.position().index() < before.last.to().index()) {
+    if (before != null && to.index() < before.last.to().index()) {
       return;
     }
     if (before == null) {
-      write(null, cut, cut.isNewest() ? confirmedMillis : 0, lineage);
+      write(null, cut, to, cut.isNewest() ? confirmedMillis : 0, lineage);
     } else if (cut.hasRowsFrom(before.revision() + 1)) {
-      extend(before, cut, lineage);
+      extend(before, cut, to, lineage);
     } else {
-      write(null, cut, cut.isNewest() ? confirmedMillis : 0, lineage);
+      write(null, cut, to, cut.isNewest() ? confirmedMillis : 0, lineage);
       LOGGER.error(
           "the archive in {} has a gap from revision {} to {}, because a compaction came before"
               + " they could be archived. A new backup closes it",
           destination,
           before.revision() + 1,
-          cut.position().revision());
+          to.revision());
     }
   }
 
-  private void extend(Progress before, Cut cut, Lineage lineage) throws IOException {
+  private void extend(Progress before, Cut cut, Position to, Lineage lineage) throws IOException {
     // A pinned state is older than the confirmation, so it proves nothing about later times.
     long until = cut.isNewest() ? confirmedMillis : before.millis;
-    boolean isUnchanged = cut.position().equals(before.last.to());
+    boolean isUnchanged = to.equals(before.last.to());
     long quiet = Math.abs(until - before.last.until());
     if (isUnchanged && (quiet == 0 || (isIdle && quiet < IDLE_INTERVAL.toMillis()))) {
       progress = new Progress(before.last, before.chain, until);
     } else {
-      write(before.last, cut, until, lineage);
+      write(before.last, cut, to, until, lineage);
       isIdle = isUnchanged;
     }
   }
 
   /// @param before null to begin a chain
-  private void write(@Nullable Segment before, Cut cut, long until, Lineage lineage)
+  private void write(@Nullable Segment before, Cut cut, Position to, long until, Lineage lineage)
       throws IOException {
-    Position to = cut.position();
     Position from = before == null ? to : before.to();
     List<TimeMark> marks = marks(from.revision(), to.revision());
     var times = new LongSummaryStatistics();

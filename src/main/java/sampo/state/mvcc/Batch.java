@@ -283,6 +283,12 @@ public final class Batch {
   /// Adds an entry to the [Lineage], before its proposal is applied.
   public void recordEntry(long index, long term, Proposal proposal) {
     lineage = lineage.after(index, term, proposal, revision());
+    store.noteProposal(index);
+  }
+
+  /// Adds the first entry of a leader to the [Lineage]. It changes no key and no table.
+  public void recordNoOp(long index, long term) {
+    lineage = lineage.after(index, term, Proposal.getDefaultInstance(), revision());
   }
 
   private int deletionsAfter(long revision) {

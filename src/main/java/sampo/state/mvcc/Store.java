@@ -39,6 +39,7 @@ public final class Store implements AutoCloseable {
 
   private volatile View view;
   private volatile Lineage lineage;
+  private volatile long lastProposalIndex;
 
   private final AtomicLong removedRevisions = new AtomicLong();
   private final AtomicLong removedBytes = new AtomicLong();
@@ -58,6 +59,7 @@ public final class Store implements AutoCloseable {
     this.events = new EventLog(limits.eventLogBytes(), view.revision());
     this.tail = new StoreTail(backend, recovery.head());
     this.lineage = readLineage();
+    this.lastProposalIndex = recovery.head().appliedIndex();
     this.times = new RevisionTimes(backend, () -> view.revision());
   }
 
@@ -186,6 +188,16 @@ public final class Store implements AutoCloseable {
   /// lineage even if the write fails.
   void publish(Lineage next) {
     lineage = next;
+  }
+
+  /// The index after which any state that was read before has only no-op entries. Thread-safe.
+  public long lastProposalIndex() {
+    return lastProposalIndex;
+  }
+
+  /// To be called before the batch of the entry is written.
+  void noteProposal(long index) {
+    lastProposalIndex = index;
   }
 
   private Lineage readLineage() {

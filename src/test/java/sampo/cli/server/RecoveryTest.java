@@ -192,8 +192,8 @@ final class RecoveryTest {
     return revision;
   }
 
-  /// As [#archive], for several members. Their leader hands over when it stops, and after an
-  /// election no member archives anything before the next proposal.
+  /// As [#archive], for several members. The write is not left to their last segments, for which a
+  /// member that stops waits only briefly.
   ///
   /// @return the cluster id
   private long archiveBeforeStop(String value) throws Exception {

@@ -169,9 +169,11 @@ final class ArchivedMember {
     var batch = store.begin();
     for (var entry : entries) {
       boolean isNoOp = entry.proposal().getRequestCase() == Proposal.RequestCase.REQUEST_NOT_SET;
-      if (++index > log.unrecorded) {
-        batch.recordEntry(
-            index, entry.term(), isNoOp ? Proposal.getDefaultInstance() : entry.proposal());
+      boolean isRecorded = ++index > log.unrecorded;
+      if (isRecorded && isNoOp) {
+        batch.recordNoOp(index, entry.term());
+      } else if (isRecorded) {
+        batch.recordEntry(index, entry.term(), entry.proposal());
       }
       if (!isNoOp) {
         var _ = machine.apply(batch, entry.proposal());

@@ -84,6 +84,26 @@ final class BackupHealthTest {
     }
   }
 
+  /// Each leader that stops hands over, so the last member of a cluster has seen some elections.
+  @ParameterizedTest
+  @CsvSource({"0", "1", "2"})
+  void aMemberThatStopsAfterElectionsArchivesItsLastWrite(int elections) throws Exception {
+    var member = start("--backup-continuous");
+    pass(3, TICK, true);
+    member.log.put("last", "v");
+    for (int i = 0; i < elections; i++) {
+      member.log.elect();
+    }
+    member.apply(Integer.MAX_VALUE);
+    member.archive().flush();
+    assertThat(restorable(Encryption.NONE)).isEqualTo(member.log.revision());
+
+    member.restart();
+    pass(3, TICK, true);
+    assertThat(restorable(Encryption.NONE)).isEqualTo(member.log.revision());
+    assertThat(files(".db")).as("a gap would need another backup").hasSize(1);
+  }
+
   /// The days and hours of January that have a backup after 23 days with one every 6 hours.
   @ParameterizedTest
   @CsvSource(
