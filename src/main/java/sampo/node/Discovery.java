@@ -30,8 +30,8 @@ import sampo.raft.Membership;
 ///    `--leave-on-scale-in` all pods of its StatefulSet, until one of them lists the peer URL of
 ///    this member. `--initial-cluster` may have another order, and members that were removed.
 /// 2. As long as none does, this member has not been added yet, or the names of the others are not
-///    in the DNS yet. It says what it waits for. A member that joins by itself (`auto`) asks one
-///    that responds to add it.
+///    in the DNS yet. It says what it waits for. A member that joins automatically asks one that
+///    responds to add it.
 /// 3. An initial member (`auto`) bootstraps the cluster only if **all** others have said in one
 ///    round that they have no data, and none of them would bootstrap another cluster. Silence
 ///    proves nothing: the silent one may have the data.

@@ -20,7 +20,7 @@ import sampo.storage.IoFailure;
 /// A member with the log of another one could vote twice in a term; one with another store would
 /// serve other data than its peers.
 ///
-/// 1. [#claim] locks the folder ([DirectoryLock]) and finds out whose it is ([DirectoryOwner]).
+/// 1. [#claim] locks the directory ([DirectoryLock]) and finds out whose it is ([DirectoryOwner]).
 ///    Nothing is opened before. If another member has sent its store, that one replaces the store
 ///    here. Damaged parts are replaced too, if the other members have the data ([DirectoryRepair]).
 /// 2. [#settings] also names the ids of the member, and the snapshot that the cluster began with.

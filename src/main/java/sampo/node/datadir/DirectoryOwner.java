@@ -81,7 +81,7 @@ record DirectoryOwner(
   /// Lets a member that was removed join the cluster anew. Its data stay until the others have
   /// added it, because there may be no others.
   ///
-  /// @throws InvalidSettings if the settings do not say that the member joins by itself
+  /// @throws InvalidSettings if the settings do not say that the member joins automatically
   private static Settings joinAgain(
       Path folder, Settings settings, DirectoryManifest removed, Joining joining)
       throws IOException {
