@@ -102,7 +102,8 @@ final class ImportRulesTest {
               "sampo.fairness",
               "sampo.util",
               "sampo.util.text",
-              "sampo.util.threads"));
+              "sampo.util.threads"),
+          List.of("sampo.util.time"));
 
   /// The messages of etcd's API and of the log. Every package may import them.
   private static final List<String> GENERATED =

@@ -460,7 +460,8 @@ final class SimulatedMember implements SimulatedActor.Pace {
           ClientMemory.unlimited(),
           Insight.off(),
           new WithdrawalStatus(),
-          false);
+          false,
+          new SimulatedTime(SimulatedMember.this::ownTime, SimulatedMember.this));
     }
 
     /// The requests of different processes have the same numbers, so that only their identity keeps

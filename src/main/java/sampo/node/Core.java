@@ -33,6 +33,7 @@ import sampo.service.request.LeaderHistory;
 import sampo.storage.BackendException;
 import sampo.storage.IoFailure;
 import sampo.util.threads.Threads;
+import sampo.util.time.Time;
 
 /// The store and the actors of one member: everything below its services.
 public final class Core {
@@ -99,7 +100,7 @@ public final class Core {
       var contacts = new CompletableFuture<PeerContacts>();
       LeaderHistory.Connections connections =
           (peer, since) -> contacts.join().holdSince(peer, since);
-      var parts = MemberComponents.open(config, disk, connections, background, store);
+      var parts = MemberComponents.open(config, Time.SYSTEM, disk, connections, background, store);
       var named = parts.state().members().membership();
       folder.requireOwn(
           given,

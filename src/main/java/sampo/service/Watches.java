@@ -2,7 +2,6 @@ package sampo.service;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
@@ -19,6 +18,7 @@ import sampo.state.watch.Hub;
 import sampo.state.watch.ResponseSink;
 import sampo.state.watch.WatchStream;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// etcd's Watch service (https://etcd.io/docs/latest/learning/api/#watch-api) without a transport.
 ///
@@ -89,7 +89,7 @@ public final class Watches implements AutoCloseable {
     return poll.answer()
         .whenComplete(
             (_, _) -> {
-              end.cancel(false);
+              end.cancel();
               member.memory().endCall(true, 0);
             });
   }
@@ -114,7 +114,7 @@ public final class Watches implements AutoCloseable {
     private final ResponseStream<WatchResponse> client;
     private final WatchStream stream;
     private final Caller caller;
-    private final Future<?> ticks;
+    private final Time.Timer ticks;
     private boolean owesPull;
     private boolean gone;
 
@@ -165,7 +165,7 @@ public final class Watches implements AutoCloseable {
     @Override
     public void gone() {
       gone = true;
-      ticks.cancel(false);
+      ticks.cancel();
       stream.close();
     }
 
@@ -188,7 +188,7 @@ public final class Watches implements AutoCloseable {
 
     @Override
     public void fail(RuntimeException why) {
-      ticks.cancel(false);
+      ticks.cancel();
       client.fail(why);
     }
   }

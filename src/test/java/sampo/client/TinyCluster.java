@@ -8,6 +8,7 @@ import java.util.stream.LongStream;
 import process.fixture.Ports;
 import sampo.fixture.JvmCluster;
 import sampo.fixture.JvmMember;
+import sampo.fixture.ManualTime;
 import sampo.memory.ClientMemory;
 import sampo.raft.MemberId;
 import sampo.raft.proposal.wire.Proposal;
@@ -46,7 +47,9 @@ public final class TinyCluster implements AutoCloseable {
 
   private TinyCluster(long id, ClientMemory memory) {
     this.memory = memory;
-    raft = new JvmCluster(new JvmCluster.Options(id, new MemberId(1), memory, () -> 0));
+    raft =
+        new JvmCluster(
+            new JvmCluster.Options(id, new MemberId(1), memory, () -> 0, new ManualTime()));
     store = raft.first().store();
     hub = raft.first().hub();
   }

@@ -26,6 +26,7 @@ import sampo.node.components.MemberComponents;
 import sampo.node.components.NodeConfig;
 import sampo.node.datadir.DataDirectory;
 import sampo.node.tasks.CorruptionChecks;
+import sampo.util.time.Time;
 
 /// The Raft actor may fail, for example on a damaged journal, while the start of the member still
 /// creates other actors. Only a start that gets to its end can repair the damage.
@@ -45,7 +46,7 @@ final class EarlyFailureTest {
         var open = new CloseStack()) {
       var config = new NodeConfig(folder.settings());
       var disk = open.add(DiskSpace.open(config));
-      var parts = MemberComponents.open(config, disk, (_, _) -> true, open, open);
+      var parts = MemberComponents.open(config, Time.SYSTEM, disk, (_, _) -> true, open, open);
       var assembled = new CompletableFuture<Void>();
       var actors = MemberActors.start(parts, folder, assembled);
       try {

@@ -110,7 +110,8 @@ final class SimpleTokenTest {
             real.memory(),
             real.insight(),
             real.withdrawal(),
-            real.servesAsLearner());
+            real.servesAsLearner(),
+            real.time());
     var requests = new RaftRequests(racing, member.pending(), _ -> {});
 
     assertThat(requests.admit(caller, AccessCheck::requireRoot, CompletableFuture::completedFuture))

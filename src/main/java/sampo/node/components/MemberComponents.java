@@ -21,6 +21,7 @@ import sampo.service.request.LeaderHistory;
 import sampo.service.request.MemberContext;
 import sampo.service.request.Quota;
 import sampo.storage.IoFailure;
+import sampo.util.time.Time;
 
 /// The parts of a member that exist before its actors start. Actors and services share them.
 ///
@@ -30,6 +31,7 @@ import sampo.storage.IoFailure;
 /// @param replies the requests that wait for their proposal to be applied
 /// @param insight the load by kind, prefix and client
 /// @param withdrawal whether the member sends its clients to other members
+/// @param time the clocks and the scheduler of the member
 public record MemberComponents(
     Settings settings,
     NodeConfig config,
@@ -43,7 +45,8 @@ public record MemberComponents(
     LeaderHistory leaderHistory,
     PendingReplies replies,
     Insight insight,
-    WithdrawalStatus withdrawal) {
+    WithdrawalStatus withdrawal,
+    Time time) {
 
   /// Opens the store and creates the other parts.
   ///
@@ -52,6 +55,7 @@ public record MemberComponents(
   /// @param store gets the store, which stays open longer than the actors
   public static MemberComponents open(
       NodeConfig config,
+      Time time,
       DiskSpace disk,
       LeaderHistory.Connections connections,
       CloseStack open,
@@ -74,7 +78,7 @@ public record MemberComponents(
             state.store()::appliedIndex);
     count(status, instruments.registry());
     var timeout = config.limits().electionTimeout();
-    var leaderHistory = new LeaderHistory(status::status, connections, timeout, System::nanoTime);
+    var leaderHistory = new LeaderHistory(status::status, connections, timeout, time::nanoTime);
     return new MemberComponents(
         settings,
         config,
@@ -86,19 +90,20 @@ public record MemberComponents(
         peers,
         status,
         leaderHistory,
-        replies(config, leaderHistory),
+        replies(config, leaderHistory, time),
         insight(config, status, audit),
-        new WithdrawalStatus());
+        new WithdrawalStatus(),
+        time);
   }
 
-  private static PendingReplies replies(NodeConfig config, LeaderHistory leaderHistory) {
+  private static PendingReplies replies(NodeConfig config, LeaderHistory leaderHistory, Time time) {
     return new PendingReplies(
         new RequestIds(config.settings().memberId().value(), new SecureRandom().nextLong()),
         // The queue decides who is rejected, so those that arrive need a place first.
         config.limits().maxPending() + 1024,
         config.limits().requestTimeout(),
         leaderHistory,
-        System::nanoTime);
+        time::nanoTime);
   }
 
   private static Insight insight(NodeConfig config, MemberStatus status, AuditLog audit) {
@@ -156,7 +161,8 @@ public record MemberComponents(
         config.clientMemory(this::indexBytes),
         insight,
         withdrawal,
-        settings.service().membership().role().servesAsLearner());
+        settings.service().membership().role().servesAsLearner(),
+        time);
   }
 
   /// The memory of the keys, their revisions and the leases.
@@ -182,6 +188,6 @@ public record MemberComponents(
         disk.guard()::admits,
         new Quota.Alarms(state.alarms()::raised, state.alarms()::foundByMembers),
         id -> leaderHistory.isConnected(new MemberId(id)),
-        System::nanoTime);
+        time::nanoTime);
   }
 }

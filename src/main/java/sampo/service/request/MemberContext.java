@@ -7,6 +7,7 @@ import sampo.memory.ClientMemory;
 import sampo.monitoring.insight.Insight;
 import sampo.raft.impairment.WithdrawalStatus;
 import sampo.state.mvcc.View;
+import sampo.util.time.Time;
 
 /// The member as its services see it.
 ///
@@ -21,6 +22,7 @@ import sampo.state.mvcc.View;
 /// @param insight observes the requests of clients
 /// @param withdrawal whether the member sends its clients to other members
 /// @param servesAsLearner whether it serves all requests while it is a learner
+/// @param time the clocks and the scheduler of the member
 public record MemberContext(
     long clusterId,
     long memberId,
@@ -32,7 +34,8 @@ public record MemberContext(
     ClientMemory memory,
     Insight insight,
     WithdrawalStatus withdrawal,
-    boolean servesAsLearner) {
+    boolean servesAsLearner,
+    Time time) {
 
   /// Whether this member knows a leader.
   public boolean hasLeader() {

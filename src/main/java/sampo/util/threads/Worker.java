@@ -1,15 +1,13 @@
 package sampo.util.threads;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.util.time.Time;
 
 /// One thread for tasks of a member that run in the background, again and again or once.
 ///
@@ -27,60 +25,49 @@ public final class Worker implements Executor, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Worker.class);
 
   private final ScheduledThreadPoolExecutor thread;
+  private final Time time;
 
-  private Worker(ScheduledThreadPoolExecutor thread) {
+  private Worker(ScheduledThreadPoolExecutor thread, Time time) {
     this.thread = thread;
+    this.time = time;
+  }
+
+  /// Starts a worker on [Time#SYSTEM].
+  public static Worker start(String name) {
+    return start(name, Time.SYSTEM);
   }
 
   /// Starts a worker.
   ///
   /// @param name the name of the thread
-  public static Worker start(String name) {
+  public static Worker start(String name, Time time) {
     var thread = new ScheduledThreadPoolExecutor(1, Threads.named(name));
     thread.setRemoveOnCancelPolicy(true);
-    return new Worker(thread);
+    return new Worker(thread, time);
   }
 
-  /// Runs a task again and again. After [#close] it does nothing.
+  /// Runs a task periodically. After [#close] it does nothing.
   ///
   /// @param what names the task in the log
   /// @param first the time until the first run
-  /// @param pause the time between the end of a run and the next one
-  /// @return cancels the task
-  public Future<?> every(String what, Duration first, Duration pause, Task task) {
-    try {
-      return thread.scheduleWithFixedDelay(
-          new Guarded(what, task), first.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException closed) {
-      return CompletableFuture.completedFuture(null);
-    }
+  /// @param interval the time between the end of a run and the next one
+  /// @return cancels all later runs
+  public Time.Timer every(String what, Duration first, Duration interval, Task task) {
+    var periodic = new Periodic(new Guarded(what, task), () -> interval);
+    periodic.schedule(first);
+    return periodic;
   }
 
-  /// Runs a task again and again, for the first time after one pause.
-  public Future<?> every(String what, Duration pause, Task task) {
-    return every(what, pause, pause, task);
+  /// Runs a task periodically, for the first time after one interval.
+  public Time.Timer every(String what, Duration interval, Task task) {
+    return every(what, interval, interval, task);
   }
 
-  /// Runs a task again and again, with pauses that may change. After [#close] it does nothing.
+  /// Runs a task periodically, with intervals that may change. After [#close] it does nothing.
   ///
-  /// @param pause the time until the next run, asked after each run
-  public void every(String what, Supplier<Duration> pause, Task task) {
-    repeat(new Guarded(what, task), pause);
-  }
-
-  private void repeat(Runnable task, Supplier<Duration> pause) {
-    try {
-      var unused =
-          thread.schedule(
-              () -> {
-                task.run();
-                repeat(task, pause);
-              },
-              pause.get().toNanos(),
-              TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException closed) {
-      LOGGER.debug("a task ends, because its thread has ended");
-    }
+  /// @param interval the time until the next run, asked after each run
+  public void every(String what, Supplier<Duration> interval, Task task) {
+    new Periodic(new Guarded(what, task), interval).schedule(interval.get());
   }
 
   /// A task that logs its failures as the tasks of [#every] do, for a caller that runs several
@@ -103,6 +90,36 @@ public final class Worker implements Executor, AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
+  }
+
+  private final class Periodic implements Runnable, Time.Timer {
+    private final Runnable task;
+    private final Supplier<Duration> interval;
+    private Time.Timer next = () -> {};
+    private boolean isCanceled;
+
+    Periodic(Runnable task, Supplier<Duration> interval) {
+      this.task = task;
+      this.interval = interval;
+    }
+
+    synchronized void schedule(Duration delay) {
+      if (!isCanceled) {
+        next = time.schedule(delay, thread, this);
+      }
+    }
+
+    @Override
+    public void run() {
+      task.run();
+      schedule(interval.get());
+    }
+
+    @Override
+    public synchronized void cancel() {
+      isCanceled = true;
+      next.cancel();
+    }
   }
 
   private final class Guarded implements Runnable {
