@@ -206,7 +206,7 @@ final class Follower extends Role {
   /// Every message of the leader restarts the election timeout.
   private void hear(MemberId from) {
     state.cancel(ElectionTimer.ELECTION_TIMEOUT);
-    state.start(FollowerTimer.LEADER_SILENT, state.settings().electionTimeout());
+    state.start(FollowerTimer.LEADER_SILENT, state.settings().leaderTimeout());
     if (from.equals(leader)) {
       return;
     }

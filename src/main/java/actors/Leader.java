@@ -59,7 +59,7 @@ final class Leader extends Role {
   static Leader lead(RaftState state) {
     state.cancelAllTimers();
     state.startPeriodic(LeaderTimer.HEARTBEAT_TICK, state.settings().heartbeatInterval());
-    state.startPeriodic(LeaderTimer.QUORUM_TIMEOUT, state.settings().electionTimeout());
+    state.startPeriodic(LeaderTimer.QUORUM_TIMEOUT, state.settings().leaderTimeout());
     var leader = new Leader(state);
     state.announce(leader.name(), "elected");
     leader.proposals.appendFirstOfTerm();

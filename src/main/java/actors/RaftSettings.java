@@ -2,12 +2,16 @@ package actors;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /// The times and limits of the Raft roles.
 ///
 /// @param heartbeatInterval how often a leader says that it leads
 /// @param electionTimeout the least time without a leader before an election; the real one is drawn
 ///   between once and twice of it (paper §5.2)
+/// @param leaderTimeout the time for which a follower keeps a silent leader, and between two checks
+///   of a leader's quorum. It is the election timeout unless `min-leader-timeout` is longer.
 /// @param firstElection when a member that starts stands for election, if it hears no leader
 /// @param readRetryInterval how long a follower waits for a read index before it asks again
 /// @param maxHoldBack how long entries that do not fill a message may wait for a peer to
@@ -26,6 +30,7 @@ import java.time.Duration;
 public record RaftSettings(
     Duration heartbeatInterval,
     Duration electionTimeout,
+    Duration leaderTimeout,
     FirstElection firstElection,
     Duration readRetryInterval,
     Duration maxHoldBack,
@@ -64,6 +69,7 @@ public record RaftSettings(
     return new RaftSettings(
         heartbeatInterval,
         electionTimeout,
+        Collections.max(List.of(electionTimeout, raft.getDuration("min-leader-timeout"))),
         firstElection,
         raft.getDuration("read-retry-interval"),
         raft.getDuration("max-hold-back"),
@@ -107,6 +113,7 @@ public record RaftSettings(
     return new RaftSettings(
         heartbeatInterval,
         electionTimeout,
+        leaderTimeout,
         firstElection,
         readRetryInterval,
         maxHoldBack,

@@ -20,7 +20,7 @@ final class RaftSettingsTest {
             ConfigFactory.parseString(
                 """
                 sampo.raft {
-                  read-retry-interval = 1 s, max-hold-back = 0 s
+                  read-retry-interval = 1 s, max-hold-back = 0 s, min-leader-timeout = 0 s
                   max-append-bytes = 1, max-forward-bytes = 1, max-uncommitted-bytes = 1
                   max-unapplied-bytes = 1, log-memory = 1, store-sync-bytes = 1
                 }

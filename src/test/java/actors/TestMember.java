@@ -42,6 +42,7 @@ final class TestMember {
       new RaftSettings(
           Duration.ofMillis(100),
           ELECTION_TIMEOUT,
+          ELECTION_TIMEOUT,
           FirstElection.EARLY,
           Duration.ofMillis(500),
           Duration.ZERO,
@@ -150,6 +151,7 @@ final class TestMember {
     return new RaftSettings(
         SETTINGS.heartbeatInterval(),
         SETTINGS.electionTimeout(),
+        SETTINGS.leaderTimeout(),
         firstElection,
         SETTINGS.readRetryInterval(),
         maxHoldBack,

@@ -160,6 +160,7 @@ record Weather(
     return new RaftSettings(
         settings.heartbeatInterval(),
         settings.electionTimeout(),
+        settings.leaderTimeout(),
         settings.firstElection(),
         settings.readRetryInterval(),
         settings.maxHoldBack(),
@@ -229,6 +230,7 @@ record Weather(
     return new RaftSettings(
         heartbeat,
         election,
+        election,
         random.nextBoolean() ? FirstElection.EARLY : FirstElection.LATE,
         heartbeat.multipliedBy(pick(random, 1, 3)),
         heartbeat.multipliedBy(pick(random, 0, 1, 1, 5)).dividedBy(20),
@@ -249,6 +251,7 @@ record Weather(
         members,
         new RaftSettings(
             Duration.ofMillis(100),
+            Duration.ofSeconds(1),
             Duration.ofSeconds(1),
             FirstElection.EARLY,
             Duration.ofMillis(300),

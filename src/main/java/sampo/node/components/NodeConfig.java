@@ -263,7 +263,11 @@ public final class NodeConfig {
   public RequestLimits limits() {
     var requests = settings.service().requests();
     return RequestLimits.of(
-        file, requests.maxBytes(), requests.maxTxnOps(), settings.electionTimeout());
+        file,
+        requests.maxBytes(),
+        requests.maxTxnOps(),
+        settings.electionTimeout(),
+        raft().leaderTimeout());
   }
 
   public WatchLimits watch() {
@@ -275,7 +279,7 @@ public final class NodeConfig {
     return new LessorState.Limits(
         new LeaseTimes(
             settings.electionTimeout(), checkpointInterval(), lease.getInt("max-expiring")),
-        RequestLimits.requestTimeout(settings.electionTimeout()),
+        limits().requestTimeout(),
         lease.getDuration("retry-interval"),
         lease.getInt("max-waiting"));
   }

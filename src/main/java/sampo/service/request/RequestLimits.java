@@ -24,8 +24,13 @@ public record RequestLimits(
     Duration electionTimeout) {
 
   /// @param config the configuration of the whole application, of which this reads `sampo.limits`
+  /// @param leaderTimeout the time until a silent leader is replaced, which a request must outlast
   public static RequestLimits of(
-      Config config, int maxRequestBytes, int maxTxnOps, Duration electionTimeout) {
+      Config config,
+      int maxRequestBytes,
+      int maxTxnOps,
+      Duration electionTimeout,
+      Duration leaderTimeout) {
     Config limits = config.getConfig("sampo.limits");
     return new RequestLimits(
         maxRequestBytes,
@@ -34,7 +39,7 @@ public record RequestLimits(
         Math.max(limits.getBytes("max-queued-bytes"), maxRequestBytes),
         limits.getBytes("min-proposal-window"),
         limits.getInt("inline-read-keys"),
-        requestTimeout(electionTimeout),
+        requestTimeout(leaderTimeout),
         electionTimeout);
   }
 
