@@ -40,7 +40,7 @@ final class DataDirectoryTest {
 
   private static final String DIGITS = "balance 1234567890";
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3);
+  @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections();
 
   private static Path folder(Member member, String... names) {
     return Path.of(member.flags().dataDir().resolve("member").toString(), names);

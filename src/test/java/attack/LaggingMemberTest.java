@@ -33,7 +33,9 @@ final class LaggingMemberTest {
 
   @RegisterExtension
   static final Cluster cluster =
-      Cluster.of(3).with("-Dsampo.raft.log-memory=2MiB", "-Dsampo.raft.remoting-thread-cpus=1");
+      Cluster.of(3)
+          .withElections()
+          .with("-Dsampo.raft.log-memory=2MiB", "-Dsampo.raft.remoting-thread-cpus=1");
 
   private static PutRequest put(int i) {
     var random = new Random(i);

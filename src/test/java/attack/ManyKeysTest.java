@@ -34,7 +34,8 @@ final class ManyKeysTest {
   private static final int TXN_PUTS = 5_000;
 
   @RegisterExtension
-  static final Cluster cluster = Cluster.of(1).with("-Xmx" + HEAP, "--max-txn-ops=" + TXN_PUTS);
+  static final Cluster cluster =
+      Cluster.of(1).withElections().with("-Xmx" + HEAP, "--max-txn-ops=" + TXN_PUTS);
 
   private static ByteString key(int number) {
     return Bytes.of(String.format(Locale.ROOT, "many/%059d", number));

@@ -33,7 +33,9 @@ final class MemoryTest {
   /// On a busy machine the members need long for so many bytes, and must not elect leaders instead.
   @RegisterExtension
   static final Cluster cluster =
-      Cluster.of(3).with("-Xmx192m", "--heartbeat-interval=500", "--election-timeout=5000");
+      Cluster.of(3)
+          .withElections()
+          .with("-Xmx192m", "--heartbeat-interval=500", "--election-timeout=5000");
 
   private static PutRequest put(String key, int bytes) {
     return PutRequest.newBuilder()

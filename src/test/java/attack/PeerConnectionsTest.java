@@ -33,7 +33,7 @@ final class PeerConnectionsTest {
 
   @RegisterExtension
   static final Cluster cluster =
-      Cluster.of(3).with("-Dsampo.limits.max-peer-connections=" + MAX, "-Xmx128m");
+      Cluster.of(3).withElections().with("-Dsampo.limits.max-peer-connections=" + MAX, "-Xmx128m");
 
   private static byte[] beginOfFrame(int length, int sent) {
     return ByteBuffer.allocate(9 + sent)

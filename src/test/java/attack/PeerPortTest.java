@@ -52,7 +52,8 @@ import sampo.raft.MemberId;
 @Timeout(300)
 final class PeerPortTest {
 
-  @RegisterExtension static final process.fixture.Cluster cluster = process.fixture.Cluster.of(3);
+  @RegisterExtension
+  static final process.fixture.Cluster cluster = process.fixture.Cluster.of(3).withElections();
 
   private static final MemberId NOBODY = new MemberId(0xbad);
 

@@ -48,7 +48,7 @@ final class PeerSecretTest {
       secret(SharedSecret.ofApplications(SECRET).getFirst());
 
   @RegisterExtension
-  static final Cluster cluster = Cluster.of(3).with("--peer-secret-file=" + SECRET);
+  static final Cluster cluster = Cluster.of(3).withElections().with("--peer-secret-file=" + SECRET);
 
   private static Path secret(String text) {
     try {

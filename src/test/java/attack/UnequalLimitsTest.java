@@ -26,7 +26,8 @@ final class UnequalLimitsTest {
   private static final int LARGE = 5_000_000;
 
   @RegisterExtension
-  static final Cluster cluster = Cluster.of(3).withOne("m1", "--max-request-bytes=" + (8 << 20));
+  static final Cluster cluster =
+      Cluster.of(3).withElections().withOne("m1", "--max-request-bytes=" + (8 << 20));
 
   private static Member generous() {
     return cluster.member(0);

@@ -203,6 +203,7 @@ final class ReleasedTestsTest {
     words.addAll(
         List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
     words.add("-Djava.io.tmpdir=" + directory.resolve("target/surefire"));
+    words.add("-Dprocess.elections=true");
     System.getProperties().stringPropertyNames().stream()
         .filter(name -> name.startsWith("process."))
         .forEach(name -> words.add("-D" + name + "=" + System.getProperty(name)));

@@ -18,6 +18,7 @@ import sampo.etcd.EtcdError;
 /// `-Ddifferential.seed` repeats a run, `-Ddifferential.requests` sets the number of requests.
 /// After 3,000 each kind of request has had each of its errors. [AllServicesTest] sends many more.
 @Tag("process")
+@Tag("smoke")
 final class DifferentialTest {
 
   private static final int REQUESTS = Integer.getInteger("differential.requests", 3_000);

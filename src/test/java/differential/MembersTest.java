@@ -19,7 +19,7 @@ final class MembersTest {
   private static final int CHANGES = Integer.getInteger("differential.member-changes", 20);
 
   @RegisterExtension static final Cluster etcd = EtcdCluster.newest(3).inMemory();
-  @RegisterExtension static final Cluster sampo = Cluster.of(3).inMemory();
+  @RegisterExtension static final Cluster sampo = Cluster.of(3).withElections().inMemory();
 
   @Test
   void aClusterChangesItsMembersAsEtcdDoes() {

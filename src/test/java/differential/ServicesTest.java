@@ -21,7 +21,7 @@ import process.fixture.EtcdCluster;
 /// `-Ddifferential.seed` repeats the scripts, `-Ddifferential.steps` sets their length, and
 /// `-Ddifferential.services` selects services.
 @Tag("process")
-@Tag("slow")
+@Tag("smoke")
 final class ServicesTest {
 
   private static final int STEPS = Integer.getInteger("differential.steps", 300);

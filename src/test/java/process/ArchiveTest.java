@@ -43,7 +43,8 @@ final class ArchiveTest {
   private static final Path SAVED = backupDirectory();
 
   @RegisterExtension
-  static final Cluster cluster = Cluster.of(3).with("--backup-dir=" + SAVED, "--backup-continuous");
+  static final Cluster cluster =
+      Cluster.of(3).withElections().with("--backup-dir=" + SAVED, "--backup-continuous");
 
   private static Path backupDirectory() {
     try {

@@ -21,7 +21,7 @@ import process.fixture.Program;
 final class CorruptionTest {
 
   @RegisterExtension
-  static final Cluster cluster = Cluster.of(3).with("--compact-hash-check-time=1s");
+  static final Cluster cluster = Cluster.of(3).withElections().with("--compact-hash-check-time=1s");
 
   private final DamagedMembers damaged = new DamagedMembers(cluster);
 

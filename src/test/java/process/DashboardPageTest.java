@@ -57,6 +57,7 @@ final class DashboardPageTest {
   @RegisterExtension
   static final Cluster cluster =
       Cluster.of(3)
+          .withElections()
           .inMemory()
           .with(
               "-Dsampo.dashboard.edit-without-auth=true",

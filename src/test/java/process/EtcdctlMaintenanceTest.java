@@ -26,7 +26,7 @@ import sampo.backup.file.BackupFile;
 @Tag("slow")
 final class EtcdctlMaintenanceTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.shared();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
 
   @TempDir private Path folder;
 

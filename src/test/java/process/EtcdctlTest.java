@@ -20,6 +20,7 @@ import process.fixture.Processes;
 
 /// The unmodified etcdctl prints with Sampo the output that it prints with etcd.
 @Tag("process")
+@Tag("smoke")
 final class EtcdctlTest {
 
   @RegisterExtension static final Cluster cluster = Cluster.shared();

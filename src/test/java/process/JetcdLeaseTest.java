@@ -30,7 +30,7 @@ final class JetcdLeaseTest {
   /// Long enough for a put and a read, also if an election delays them.
   private static final long SHORT_TTL_SECONDS = 6;
 
-  @RegisterExtension static final Cluster cluster = Cluster.shared();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
   @RegisterExtension static final JetcdClient jetcd = new JetcdClient(cluster);
 
   private static Lease leases() {

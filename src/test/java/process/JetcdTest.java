@@ -27,6 +27,7 @@ import process.fixture.JetcdClient;
 
 /// The KV service with jetcd, the client that JVM applications use with etcd.
 @Tag("process")
+@Tag("smoke")
 final class JetcdTest {
 
   @RegisterExtension static final Cluster cluster = Cluster.shared();

@@ -30,7 +30,7 @@ import process.fixture.Member;
 @Tag("process")
 final class JetcdWatchTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.shared();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
   @RegisterExtension static final JetcdClient jetcd = new JetcdClient(cluster);
 
   private final BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();

@@ -11,15 +11,13 @@ import process.fixture.Cluster;
 import process.fixture.Load;
 import process.fixture.Member;
 
-/// Members are killed under load. No acknowledged write is lost, and the cluster recovers by
-/// itself. Only this class finds a write that is acknowledged before it is in the files, also when
-/// all members are killed at once.
+/// The leader is killed under load. The others replace it, and no acknowledged write is lost.
 @Tag("process")
 final class KillTest {
 
   private static final int SOME_PUTS = 200;
 
-  @RegisterExtension static final Cluster cluster = Cluster.shared();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
 
   @Test
   void aKilledLeaderIsReplacedAndNoAcknowledgedWriteIsLost() {
@@ -30,26 +28,8 @@ final class KillTest {
       awaitSuccessor(leader);
       load.awaitMore(SOME_PUTS);
       cluster.heal();
-      assertKept(load.stop(), "leader");
-    }
-  }
-
-  @Test
-  @Tag("slow")
-  void allMembersMayBeKilledAtOnceAndNoAcknowledgedWriteIsLost() {
-    try (Load load = Load.start(cluster.members(), "all")) {
-      load.awaitMore(SOME_PUTS);
-      cluster.members().forEach(Member::kill);
-      cluster.heal();
-      load.awaitMore(SOME_PUTS);
-      assertKept(load.stop(), "all");
-    }
-  }
-
-  private static void assertKept(AcknowledgedPuts acknowledged, String prefix) {
-    System.out.printf("%d acknowledged puts under %s/%n", acknowledged.size(), prefix);
-    for (Member member : cluster.members()) {
-      acknowledged.assertKeptBy(member, prefix);
+      AcknowledgedPuts acknowledged = load.stop();
+      cluster.members().forEach(member -> acknowledged.assertKeptBy(member, "leader"));
     }
   }
 

@@ -30,7 +30,8 @@ final class LeaderPriorityTest {
   @Nested
   final class OfThisBuild {
     @RegisterExtension
-    static final Cluster cluster = Cluster.of(3).withOne("m1", "--leader-priority=2");
+    static final Cluster cluster =
+        Cluster.of(3).withElections().withOne("m1", "--leader-priority=2");
 
     @Test
     void thePreferredMemberLeadsAgainAndNoRequestFails() throws Exception {

@@ -29,7 +29,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Tag("slow")
 final class LeaseTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.shared();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
 
   private static Etcdctl ctl() {
     return new Etcdctl(cluster.endpoints());

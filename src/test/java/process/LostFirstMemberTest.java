@@ -26,7 +26,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Tag("long")
 final class LostFirstMemberTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(1);
+  @RegisterExtension static final Cluster cluster = Cluster.of(1).withElections();
 
   private final List<Member> started = new ArrayList<>();
 

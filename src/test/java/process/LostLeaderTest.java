@@ -20,7 +20,7 @@ final class LostLeaderTest {
 
   private static final ByteString KEY = Bytes.of("lost-leader");
 
-  @RegisterExtension static final Cluster cluster = Cluster.shared();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
 
   /// A member that did not propose the put again would fail it after the timeout of requests.
   @Test

@@ -27,7 +27,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Tag("process")
 final class MembershipTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(1);
+  @RegisterExtension static final Cluster cluster = Cluster.of(1).withElections();
 
   private final List<Member> added = new ArrayList<>();
   private int written;

@@ -20,7 +20,7 @@ final class PauseTest {
 
   private static final Duration PAUSE = Duration.ofSeconds(3);
 
-  @RegisterExtension static final Cluster cluster = Cluster.shared();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
 
   /// Clients read from all members, the suspended leader included, while others write through the
   /// other members. A read that begins after a write was acknowledged must return that write.

@@ -19,7 +19,7 @@ final class PeerFailureMetricsTest {
 
   private static final String FAILURES = "etcd_network_peer_sent_failures_total";
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3);
+  @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections();
 
   @Test
   void onlySendsToAMemberThatIsDownAreCountedAsFailed() throws Exception {

@@ -21,7 +21,9 @@ final class PeriodicCheckTest {
 
   @RegisterExtension
   static final Cluster cluster =
-      Cluster.of(3).with("--corrupt-check-time=200ms", "--compact-hash-check-time=200ms");
+      Cluster.of(3)
+          .withElections()
+          .with("--corrupt-check-time=200ms", "--compact-hash-check-time=200ms");
 
   private final DamagedMembers damaged = new DamagedMembers(cluster);
 

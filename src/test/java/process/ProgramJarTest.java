@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /// The JVM's AOT cache takes all classes of the program. Otherwise a member starts slower, and
 /// nothing says why.
 @Tag("process")
+@Tag("smoke")
 final class ProgramJarTest {
 
   private static final int JAVA_6 = 50;

@@ -24,7 +24,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Tag("long")
 final class RestoredClusterTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3);
+  @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections();
 
   private static void put(String key) {
     var put = PutRequest.newBuilder().setKey(Bytes.of(key)).setValue(Bytes.of("1")).build();

@@ -26,7 +26,7 @@ final class SiteRolesTest {
 
   @RegisterExtension
   static final Cluster cluster =
-      Cluster.of(2).with("--leader-priority=m1=0,m3=9", "--serve-as-learner");
+      Cluster.of(2).withElections().with("--leader-priority=m1=0,m3=9", "--serve-as-learner");
 
   private static ConditionFactory await(String what) {
     return Awaitility.await(what).ignoreExceptions();

@@ -28,7 +28,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Tag("slow")
 final class SnapshotTest {
 
-  @RegisterExtension static final Cluster cluster = ShortLogs.of(Cluster.of(3));
+  @RegisterExtension static final Cluster cluster = ShortLogs.of(Cluster.of(3).withElections());
 
   @Test
   void aMemberThatLacksMoreThanTheLogHasTakesTheStoreOfTheLeader() throws IOException {

@@ -59,7 +59,7 @@ import sampo.etcd.v3lockpb.LockGrpc;
 @Timeout(300)
 final class StaleResponsesTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3);
+  @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections();
 
   private static final String OK = "OK";
   private static final String IS_OLD = "compare { key: 'k' target: VALUE value: 'old' } ";

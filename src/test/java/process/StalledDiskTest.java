@@ -42,6 +42,7 @@ final class StalledDiskTest {
   @RegisterExtension
   static final Cluster cluster =
       Cluster.of(3)
+          .withElections()
           .withOne(
               "m1",
               "--data-dir=" + disk.folder().resolve("data"),

@@ -37,7 +37,7 @@ final class TerminateTest {
   /// Longer than a member without calls in flight takes to stop.
   private static final Duration LONGER_THAN_A_STOP = Duration.ofMillis(1500);
 
-  @RegisterExtension static final Cluster cluster = Cluster.shared();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
 
   /// On a busy machine, an election may come before the handover. Then the next leader is stopped.
   @Test

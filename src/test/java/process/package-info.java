@@ -1,14 +1,14 @@
 /// Tests of members as processes, with real ports and a real disk, used through etcdctl, jetcd,
 /// HTTP and gRPC.
 ///
-/// All classes are tagged `process` and run in `ops/test`. Those tagged `slow` run in `ops/test
-/// --all` only, and those tagged `long` in `ops/test --release`. One class is run by its name: `mvn
-/// -Dfast -Dtest=KillTest test`.
+/// All classes are tagged `process` and run in `ops/test --all`. Those tagged `smoke` run in
+/// `ops/test` too, and those tagged `long` only in `ops/test --release`. One class is run by its
+/// name: `mvn -Dfast -Dtest=KillTest test`.
 ///
 /// Where a thing is found:
 /// - start, flags and errors at the start: [StartTest], [LostDataTest], [TlsTest], [UserFlagTest]
-/// - members that are killed, stopped or suspended under load: [KillTest], [TerminateTest],
-///   [PauseTest], [LostLeaderTest], [PeerFailureMetricsTest]
+/// - members that are killed, stopped or suspended under load: [KillTest], [KillAllTest],
+///   [TerminateTest], [PauseTest], [LostLeaderTest], [PeerFailureMetricsTest]
 /// - members of the last release and of this build in one cluster: [UpgradeTest]
 /// - damaged stores; disks that stall or fail: [CorruptionTest], [PeriodicCheckTest],
 ///   [StalledDiskTest], [BrokenDiskTest]

@@ -23,10 +23,10 @@ public final class Commands {
         _ -> {
           throw new AssertionError("no member is to be started");
         },
-        Map.of());
+        RunInJvm.LONG_TIMEOUTS);
   }
 
-  /// Runs a command other than `sampo server`, without environment variables.
+  /// Runs a command other than `sampo server`, with long timeouts.
   ///
   /// @return what it has printed
   /// @throws AssertionError if it fails

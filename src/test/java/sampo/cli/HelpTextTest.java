@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -100,6 +101,7 @@ final class HelpTextTest {
 
   /// groff is the checker of the syntax.
   @Test
+  @Tag("process")
   void eachCommandHasAManPageWithItsOptions(@TempDir Path directory) throws Exception {
     ManPages.main(new String[] {directory.toString()});
     var groff = new ArrayList<>(List.of("groff", "-man", "-ww", "-Tascii", "-P-cbou", "-rLL=500n"));

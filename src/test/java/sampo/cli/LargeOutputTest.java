@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import sampo.SampoNode;
@@ -34,10 +35,12 @@ import sampo.cli.text.RawText;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fixture.LongTimeouts;
 import sampo.junit.Sampo;
 import sampo.tools.client.Connection;
 
 /// `get` prints a range of any size in chunks, which together are the response to one request.
+@ExtendWith(LongTimeouts.class)
 @Sampo
 final class LargeOutputTest {
 
@@ -61,7 +64,9 @@ final class LargeOutputTest {
 
   private Connection connect() {
     var options = new ClientOptions();
-    var _ = new CommandLine(options).parseArgs("--endpoints", endpoint, "--command-timeout=1m");
+    var _ =
+        new CommandLine(options)
+            .parseArgs("--endpoints", endpoint, "--dial-timeout=1m", "--command-timeout=1m");
     return options.connect();
   }
 

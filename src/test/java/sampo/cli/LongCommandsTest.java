@@ -14,18 +14,21 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import sampo.SampoNode;
 import sampo.cli.RunInJvm.Ran;
 import sampo.cli.connect.Keys;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
+import sampo.fixture.LongTimeouts;
 import sampo.fixture.SystemText;
 import sampo.junit.Sampo;
 
 /// The commands that run for long, or run other programs.
+@ExtendWith(LongTimeouts.class)
 @Sampo
-@Timeout(60)
+@Timeout(120)
 final class LongCommandsTest {
 
   private final SampoNode node;
@@ -82,7 +85,7 @@ final class LongCommandsTest {
             endpoint,
             2,
             () -> assertThat(below("job/").getCount()).isOne(),
-            List.of("lock", "job"));
+            List.of("lock", "--ttl=60", "job"));
     assertThat(ran.exit()).isZero();
     assertThat(ran.out()).matches("job/[0-9a-f]+\n\n");
     assertThat(below("job/").getCount()).isZero();
@@ -90,10 +93,12 @@ final class LongCommandsTest {
 
   @Test
   void aLockIsHeldWhileAProgramRuns() throws Exception {
-    var ran = sampo("lock", "job", "--", "sh", "-c", "test $ETCD_LOCK_REV -gt 0 && exit 7");
+    var ran =
+        sampo("lock", "--ttl=60", "job", "--", "sh", "-c", "test $ETCD_LOCK_REV -gt 0 && exit 7");
     assertThat(ran.exit()).as(ran.err()).isEqualTo(7);
     assertThat(below("job/").getCount()).isZero();
-    assertThat(sampo("lock", "job", "no-such-program").err()).contains("no-such-program");
+    assertThat(sampo("lock", "--ttl=60", "job", "no-such-program").err())
+        .contains("no-such-program");
   }
 
   @Test

@@ -64,7 +64,7 @@ final class MainTest {
         "fly                            | 128 | 'fly'",
       })
   void wrongArgumentsGiveOneLineAndACode(String arguments, int code, String why) {
-    assertThat(run(Map.of(), arguments)).isEqualTo(code);
+    assertThat(run(RunInJvm.LONG_TIMEOUTS, arguments)).isEqualTo(code);
     assertThat(err.toString().lines()).hasSize(1).first().asString().contains(why);
     assertThat(out.toString()).isEmpty();
   }

@@ -14,15 +14,19 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import process.fixture.Processes;
 import sampo.cli.RunInJvm.Ran;
+import sampo.fixture.LongTimeouts;
 import sampo.junit.Sampo;
 
 /// `sampo member` in the forms of etcdctl and in its own.
+@ExtendWith(LongTimeouts.class)
 @Sampo
 @Timeout(120)
 final class MemberCommandTest {
@@ -78,6 +82,7 @@ final class MemberCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-w=simple", "-w=json --hex"})
+  @Tag("process")
   void printsWhatEtcdctlPrints(String format) throws Exception {
     assumeTrue(
         !ETCDCTL.isEmpty() && Files.isExecutable(Path.of(ETCDCTL)),

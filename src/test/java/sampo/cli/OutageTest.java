@@ -107,7 +107,7 @@ final class OutageTest {
   static void start() throws Exception {
     http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     secrets(OLD, OLD, OLD);
-    cluster = new UndoCluster(3, "--peer-secret-file=" + directory.resolve("MEMBER"));
+    cluster = UndoCluster.withElections(3, "--peer-secret-file=" + directory.resolve("MEMBER"));
     prepare(
         "user add root:pw",
         "user grant-role root root",

@@ -44,7 +44,8 @@ final class RandomUndoTest {
     for (int seed = 1; seed <= Integer.getInteger("undo.seeds", 1); seed++) {
       history.clear();
       keys.clear();
-      try (var cluster = new UndoCluster(3, "--backup-dir=DIR/backups", "--backup-continuous")) {
+      try (var cluster =
+          UndoCluster.withElections(3, "--backup-dir=DIR/backups", "--backup-continuous")) {
         run(cluster, new Random(seed));
       }
     }

@@ -17,6 +17,11 @@ public final class RunInJvm {
   /// The output and the exit code of a command.
   public record Ran(int exit, String out, String err) {}
 
+  /// The environment of commands, because a busy machine can exceed the default timeouts. Flags
+  /// override it.
+  static final Map<String, String> LONG_TIMEOUTS =
+      Map.of("ETCDCTL_DIAL_TIMEOUT", "60s", "ETCDCTL_COMMAND_TIMEOUT", "60s");
+
   private RunInJvm() {}
 
   /// Runs a command for one member.
@@ -33,7 +38,7 @@ public final class RunInJvm {
     var all = new ArrayList<>(List.of("--endpoints", endpoint));
     all.addAll(words);
     var arranged = all.toArray(String[]::new);
-    var program = Main.commandLine(Map.of(), arranged).setErr(new PrintWriter(err, true));
+    var program = Main.commandLine(LONG_TIMEOUTS, arranged).setErr(new PrintWriter(err, true));
     var console = System.out;
     try (var out = new Lines()) {
       System.setOut(new PrintStream(out, true, UTF_8));

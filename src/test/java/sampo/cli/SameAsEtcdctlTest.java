@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,8 +34,8 @@ import sampo.junit.Sampo;
 /// Revisions are compared by their distance from the one at the beginning, and lease ids by the
 /// order in which they appear.
 ///
-/// `-Dprocess.newest-etcdctl` names the etcdctl; `ops/test --all` builds it. Without it, only the
-/// tests of `sampo` alone run.
+/// `-Dprocess.newest-etcdctl` names the etcdctl; `ops/test --all` builds it.
+@Tag("process")
 @Sampo
 @Timeout(60)
 final class SameAsEtcdctlTest {

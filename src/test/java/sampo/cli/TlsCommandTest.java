@@ -7,7 +7,6 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import process.fixture.Member;
 import sampo.api.grpc.ClientPort;
 import sampo.config.InvalidSettings;
 import sampo.tls.CertificateSource;
@@ -52,7 +52,7 @@ final class TlsCommandTest {
             folder,
             List.of(),
             new LiveTls.Options(Duration.ofSeconds(5), 1));
-    port = new ClientPort(Duration.ofSeconds(10), tls);
+    port = new ClientPort(Member.TIMEOUT, tls);
   }
 
   @AfterEach
@@ -106,7 +106,7 @@ final class TlsCommandTest {
             _ -> {
               throw new InvalidSettings("not in this test");
             },
-            Map.of());
+            RunInJvm.LONG_TIMEOUTS);
     sampo.setErr(new PrintWriter(err, true));
     return sampo.execute(
         Stream.of(

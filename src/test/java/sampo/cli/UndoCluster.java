@@ -28,14 +28,27 @@ final class UndoCluster extends Nodes {
 
   /// See [#startCluster].
   UndoCluster(int size, String... more) throws IOException, InterruptedException {
+    this(false, size, more);
+  }
+
+  private UndoCluster(boolean hasElections, int size, String... more)
+      throws IOException, InterruptedException {
+    if (hasElections) {
+      allowElections();
+    }
     startCluster(size, more);
     IntStream.range(0, size).mapToObj(this::clientUrl).forEach(endpoints::add);
   }
 
+  /// A cluster for a test that stops members. See [#allowElections].
+  static UndoCluster withElections(int size, String... more)
+      throws IOException, InterruptedException {
+    return new UndoCluster(true, size, more);
+  }
+
   /// Runs a command whose words are separated by spaces.
   Ran run(String line) throws Exception {
-    return RunInJvm.run(
-        String.join(",", endpoints), 0, List.of((line + " --command-timeout=60s").split(" ")));
+    return RunInJvm.run(String.join(",", endpoints), 0, List.of(line.split(" ")));
   }
 
   /// Runs commands that must succeed, and returns the output of the last one.

@@ -32,7 +32,7 @@ import sampo.etcd.mvccpb.KeyValue;
 @Tag("slow")
 final class FailoverTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3);
+  @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections();
 
   private final ActorSystem<Void> application = Application.start("remote");
 

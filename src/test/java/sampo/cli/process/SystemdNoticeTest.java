@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import process.fixture.Member;
 
 /// systemd gets one datagram for each state of a member.
 final class SystemdNoticeTest {
@@ -65,8 +66,8 @@ final class SystemdNoticeTest {
       var notice = SystemdNotice.of(Map.of("NOTIFY_SOCKET", named));
       notice.send(SystemdNotice.READY);
       notice.send(SystemdNotice.STOPPING);
-      assertThat(heard.poll(10, TimeUnit.SECONDS)).isEqualTo("READY=1");
-      assertThat(heard.poll(10, TimeUnit.SECONDS)).isEqualTo("STOPPING=1");
+      assertThat(heard.poll(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("READY=1");
+      assertThat(heard.poll(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("STOPPING=1");
     } finally {
       systemd.channel().close();
       loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);

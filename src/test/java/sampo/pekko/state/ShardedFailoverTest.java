@@ -10,7 +10,7 @@ import process.fixture.Cluster;
 @Tag("long")
 final class ShardedFailoverTest extends ShardedStateRules {
 
-  @RegisterExtension static final Cluster members = Cluster.of(3);
+  @RegisterExtension static final Cluster members = Cluster.of(3).withElections();
 
   ShardedFailoverTest() {
     super(members, 3);

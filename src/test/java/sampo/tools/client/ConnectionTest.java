@@ -2,6 +2,7 @@ package sampo.tools.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static process.fixture.Member.TIMEOUT;
 
 import io.grpc.Server;
 import io.grpc.Status;
@@ -10,7 +11,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -96,8 +96,7 @@ final class ConnectionTest {
   }
 
   private static Connection connect(String... endpoints) {
-    return new Connection(
-        List.of(endpoints), new Dial(null, null), Duration.ofSeconds(10), Duration.ofSeconds(30));
+    return new Connection(List.of(endpoints), new Dial(null, null), TIMEOUT, TIMEOUT);
   }
 
   /// A KV service that gives the same result for every request.

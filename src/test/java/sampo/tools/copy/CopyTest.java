@@ -186,10 +186,10 @@ final class CopyTest extends ImportFixture {
     try (var client = new ClusterClient("the source", new Traffic().to(source.endpoint));
         var copy = begin(false)) {
       copy.copy();
-      source.grant(1, 12);
+      source.grant(1, 30);
       source.put("renewed", "1", 1);
       followUntil(copy, () -> client.renew(1) && target.keys().containsKey("renewed"));
-      source.grant(2, 13);
+      source.grant(2, 31);
       source.put("abandoned", "1", 2);
       report.afterPage = _ -> fail("a key was lost, and is copied again");
       followUntil(copy, () -> client.renew(1) && !source.leaseIds().contains(2L));

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import process.fixture.Member;
 
 /// Gives each test an empty source and an empty target, which are members of Sampo in this JVM.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -69,12 +70,12 @@ abstract class ImportFixture {
     assertThat(target.state()).isEqualTo(source.state());
   }
 
-  /// Follows until a condition holds. Fails if that takes a minute.
+  /// Follows until a condition holds. Fails if that takes too long.
   static void followUntil(Copy copy, BooleanSupplier condition) {
     long start = System.nanoTime();
     copy.follow(
         () -> {
-          assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMinutes(1));
+          assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Member.TIMEOUT);
           return condition.getAsBoolean();
         });
   }

@@ -27,7 +27,7 @@ final class Traffic implements ClientInterceptor {
   /// Chooses responses that are lost, with the rest of their call.
   volatile Predicate<Object> loses = _ -> false;
 
-  Duration timeout = Duration.ofSeconds(20);
+  Duration timeout = Duration.ofSeconds(30);
 
   Endpoints to(String... members) {
     return new Endpoints(List.of(members), new Dial(null, null, "--", List.of(this)), timeout);

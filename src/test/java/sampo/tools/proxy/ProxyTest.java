@@ -3,6 +3,7 @@ package sampo.tools.proxy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static process.fixture.Member.TIMEOUT;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -42,7 +43,6 @@ import sampo.tools.client.Endpoint;
 /// Clients that are connected to a proxy, over real sockets.
 final class ProxyTest {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
@@ -93,7 +93,7 @@ final class ProxyTest {
 
   @Test
   void aMemberThatCannotBeReachedIsLeftOutForAWhile() throws IOException {
-    var member = open(new ClientPort());
+    var member = open(new ClientPort(TIMEOUT));
     var down = endpoint(Ports.free());
     var up = endpoint(member.port());
     var pool = pool(down, up);
@@ -114,7 +114,7 @@ final class ProxyTest {
 
   @Test
   void connectionsAboveTheLimitWaitUntilOthersAreClosed() throws IOException {
-    var member = open(new ClientPort());
+    var member = open(new ClientPort(TIMEOUT));
     var proxy = listen(1, new GrpcProxy(pool(endpoint(member.port())), null, TIMEOUT));
     var first = open(new Socket("127.0.0.1", proxy.port()));
     try (var second = new Socket("127.0.0.1", proxy.port())) {
@@ -130,7 +130,7 @@ final class ProxyTest {
 
   @Test
   void theEndpointsCanBeReplaced() throws IOException {
-    var member = open(new ClientPort());
+    var member = open(new ClientPort(TIMEOUT));
     var pool = pool(endpoint(Ports.free()));
     var client = clientOf(listen(10, new GrpcProxy(pool, null, TIMEOUT)));
     pool.replace(List.of());
@@ -141,7 +141,7 @@ final class ProxyTest {
 
   @Test
   void httpAndGrpcAreForwardedAndOnlyTheHealthOfTheProxyIsItsOwn() throws IOException {
-    var member = new ClientPort();
+    var member = new ClientPort(TIMEOUT);
     var proxy = listen(10, new GrpcProxy(pool(endpoint(member.port())), null, TIMEOUT));
     putAndGet(clientOf(proxy), "through the proxy");
     assertThat(get(proxy, "/version")).contains("200 OK").contains("etcdserver");
