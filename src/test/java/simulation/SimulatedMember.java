@@ -449,19 +449,20 @@ final class SimulatedMember implements SimulatedActor.Pace {
     }
 
     private MemberContext context(RequestLimits limits) {
-      return new MemberContext(
+var time = new SimulatedTime(SimulatedMember.this::ownTime, SimulatedMember.this);
+ return new MemberContext(
           1,
           id.value(),
           () -> status,
           store::view,
-          new BulkReads(Runnable::run, 1),
+          new BulkReads(Runnable::run, 1, time),
           limits,
           Permissions.open(),
           ClientMemory.unlimited(),
           Insight.off(),
           new WithdrawalStatus(),
           false,
-          new SimulatedTime(SimulatedMember.this::ownTime, SimulatedMember.this));
+          time);
     }
 
     /// The requests of different processes have the same numbers, so that only their identity keeps

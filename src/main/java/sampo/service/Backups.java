@@ -178,7 +178,7 @@ final class Backups {
 
   private final class Messages implements Pump.Source<SnapshotResponse> {
     private final Stream stream;
-    private final long began = System.nanoTime();
+    private final long began = member.time().nanoTime();
     private final Runnable permitted;
     private final EtcdBackup source = Backups.this.source.backups.get();
 
@@ -226,7 +226,7 @@ final class Backups {
     @Override
     public void close() {
       source.close();
-      Backups.this.source.ended.accept(System.nanoTime() - began);
+      Backups.this.source.ended.accept(member.time().nanoTime() - began);
       inFlight.remove(stream);
       permits.release();
     }

@@ -1,5 +1,7 @@
 package sampo.service;
 
+import java.util.Optional;
+import sampo.util.time.Time;
 import actors.exchange.HashExchange;
 import java.time.Duration;
 import java.util.HashMap;
@@ -37,7 +39,7 @@ public final class Comparison {
       MemberId self,
       Set<MemberId> others,
       StoreHashes hashes,
-      Consumer<? super HashExchange.Ask> exchange) {
+      Consumer<? super HashExchange.Ask> exchange, Time time) {
 
     public Context {
       others = Set.copyOf(others);
@@ -75,23 +77,25 @@ public final class Comparison {
   Agreement.Verdict of(KeyHash own, Duration timeout, Predicate<Agreement.Verdict> enough)
       throws InterruptedException {
     StoreReport before = context.hashes().now(own);
-    BlockingQueue<Response> responses = new LinkedBlockingQueue<>();
+    BlockingQueue<Optional<Response>> responses = new LinkedBlockingQueue<>();
     Set<CompletableFuture<StoreReport>> asked = new HashSet<>();
     context.others().forEach(other -> asked.add(ask(other, before, own, responses)));
+    var timer = context.time().schedule(timeout, Runnable::run, () -> responses.add(Optional.empty()));
     try {
-      return await(responses, new Settings(own, before, timeout, enough));
+      return await(responses, new Settings(own, before, enough));
     } finally {
+ timer.cancel();
       asked.forEach(answer -> answer.cancel(false));
     }
   }
 
   private record Settings(
-      KeyHash own, StoreReport before, Duration timeout, Predicate<Agreement.Verdict> enough) {}
+      KeyHash own, StoreReport before, Predicate<Agreement.Verdict> enough) {}
 
   private CompletableFuture<StoreReport> ask(
-      MemberId other, StoreReport before, KeyHash own, BlockingQueue<Response> responses) {
+      MemberId other, StoreReport before, KeyHash own, BlockingQueue<Optional<Response>> responses) {
     var answer = new CompletableFuture<StoreReport>();
-    var _ = answer.thenAccept(report -> responses.add(new Response(other, report)));
+    var _ = answer.thenAccept(report -> responses.add(Optional.of(new Response(other, report))));
     context
         .exchange()
         .accept(
@@ -100,13 +104,13 @@ public final class Comparison {
     return answer;
   }
 
-  private Agreement.Verdict await(BlockingQueue<Response> responses, Settings settings)
+  /// @param responses an empty element marks the timeout
+  private Agreement.Verdict await(BlockingQueue<Optional<Response>> responses, Settings settings)
       throws InterruptedException {
-    long deadline = System.nanoTime() + settings.timeout.toNanos();
     Map<MemberId, StoreReport> reports = new HashMap<>();
     Agreement.Verdict verdict = judge(settings, reports);
     while (reports.size() < context.others().size() && !settings.enough.test(verdict)) {
-      Response next = responses.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      Response next = responses.take().orElse(null);
       if (next == null) {
         break;
       }

@@ -215,7 +215,7 @@ public final class Kv {
   ///
   /// The permissions are checked before and after the state of the store is chosen.
   private <R> CompletableFuture<R> read(Read<R> read, boolean serializable, Caller caller) {
-    long received = System.nanoTime();
+    long received = member.time().nanoTime();
     boolean now = serializable && !permissions.isAhead(caller, member.views());
     var deferred =
         new DeferredRead<>(
@@ -230,7 +230,7 @@ public final class Kv {
 
   @SuppressWarnings("unchecked") // the postponed read is the one that has called this method
   private <R> R readSmall(Read<R> read, Caller caller, long received) {
-    long began = System.nanoTime();
+    long began = member.time().nanoTime();
     int maxBytes = member.memory().unclaimedBytes(LargeRead.CHUNK_BYTES);
     var response =
         read.mayBeSmall
@@ -256,7 +256,7 @@ public final class Kv {
   }
 
   private <R> R finish(Read<R> read, R response, long received, long began) {
-    long now = System.nanoTime();
+    long now = member.time().nanoTime();
     if (read.isRange) {
       times.range((now - began) / 1e9);
     }

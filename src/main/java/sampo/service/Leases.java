@@ -225,9 +225,8 @@ public final class Leases {
   /// That must happen long before its lease expires.
   private <T> CompletableFuture<T> failingFastIfImpaired(CompletableFuture<T> response) {
     if (member.withdrawal().isImpaired()) {
-      long nanos = member.limits().electionTimeout().toNanos();
-      CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
-          .execute(() -> response.completeExceptionally(EtcdError.TIMEOUT.exception()));
+      Runnable fail = () -> response.completeExceptionally(EtcdError.TIMEOUT.exception());
+      member.time().schedule(member.limits().electionTimeout(), Runnable::run, fail);
     }
     return response;
   }

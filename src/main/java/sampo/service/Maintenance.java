@@ -226,11 +226,11 @@ public final class Maintenance {
   }
 
   private <R> R timed(Work work, Supplier<R> hash) {
-    long begun = System.nanoTime();
+    long begun = member.time().nanoTime();
     try {
       return hash.get();
     } finally {
-      maintenanceContext.times.worked(work, System.nanoTime() - begun);
+      maintenanceContext.times.worked(work, member.time().nanoTime() - begun);
     }
   }
 

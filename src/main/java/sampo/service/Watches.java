@@ -52,7 +52,7 @@ public final class Watches implements AutoCloseable {
     this.hub = hub;
     this.headers = new Headers(member);
     this.progressInterval = progressInterval;
-    this.timer = Worker.start("watch-progress");
+    this.timer = Worker.start("watch-progress", member.time());
     member.permissions().onChange(hub::permissionsChanged);
   }
 

@@ -49,7 +49,7 @@ public final class TinyCluster implements AutoCloseable {
     this.memory = memory;
     raft =
         new JvmCluster(
-            new JvmCluster.Options(id, new MemberId(1), memory, () -> 0, new ManualTime()));
+            new JvmCluster.Options(id, new MemberId(1), memory, new ManualTime()));
     store = raft.first().store();
     hub = raft.first().hub();
   }

@@ -1,5 +1,6 @@
 package sampo.service;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -148,10 +149,12 @@ final class KvTest {
           }
         };
     var timed = new Kv(member.context(), member.raftRequests(), CompletableFuture::new, times);
-    timed.range(get("a")).join();
-    timed.txn(TxnRequest.newBuilder().addSuccess(op(get("a"))).build()).join();
-    timed.put(put("a", "1")).join();
-    assertThat(answered).hasSize(2).allSatisfy(nanos -> assertThat(nanos).isPositive());
+    member.fallSilent();
+    var calls = List.of(timed.range(get("a")), timed.txn(TxnRequest.newBuilder().addSuccess(op(get("a"))).build()), timed.put(put("a", "1")));
+    member.time().advance(Duration.ofNanos(7));
+    member.goOn();
+    calls.forEach(CompletableFuture::join);
+    assertThat(answered).containsExactly(7L, 7L);
   }
 
   @Test
@@ -222,17 +225,12 @@ final class KvTest {
 
   @Test
   void requestsTimeOut() {
-    var now = new AtomicLong();
-    var timeout = member.context().limits().requestTimeout();
-    var pending =
-        new PendingReplies(new RequestIds(1, 1), 16, timeout, TimeoutCause.UNKNOWN, now::get);
-    var lost = new RaftRequests(member.context(), pending, _ -> {});
-    var slow = new Kv(member.context(), lost, member::swept);
-    var calls = List.of(slow.put(put("a", "2")), slow.range(get("a")));
-    lost.sweep();
+    member.fallSilent();
+    var calls = List.of(kv.put(put("a", "2")), kv.range(get("a")));
+    member.time().jump(member.context().limits().requestTimeout().minusMillis(1));
     assertThat(calls).noneMatch(CompletableFuture::isDone);
-    now.addAndGet(timeout.toNanos() + 1);
-    lost.sweep();
+    member.time().advance(Duration.ofMillis(100));
+    assertThat(calls).allMatch(CompletableFuture::isDone);
     calls.forEach(call -> assertFails(call, EtcdError.TIMEOUT));
   }
 

@@ -1,5 +1,6 @@
 package sampo.service;
 
+import sampo.raft.MemberId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -171,9 +172,9 @@ final class LeasesTest {
     grant(5, 60);
     put("b", 5);
     put("a", 5);
+    member.time().advance(Duration.ofSeconds(10));
     LeaseTimeToLiveResponse live = timeToLive(5, false);
-    // The TTL can be one second longer than granted, because this leader has just been elected.
-    assertThat(live.getTTL()).isBetween(55L, 61L);
+    assertThat(live.getTTL()).isEqualTo(50);
     assertThat(live.getGrantedTTL()).isEqualTo(60);
     assertThat(live.getKeysList()).isEmpty();
     assertThat(live.getHeader().getRevision()).isEqualTo(3);
@@ -214,13 +215,27 @@ final class LeasesTest {
 
   @Test
   void aLeaseExpiresAndNotTooEarly() {
-    long began = System.nanoTime();
     grant(5, 2);
     put("a", 5);
-    Awaitility.await().pollInterval(Duration.ofMillis(10)).until(() -> count("a", "b") == 0);
-    assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(2));
+    member.time().advance(Duration.ofMillis(1999));
+    assertThat(count("a", "b")).isOne();
+    member.time().advance(Duration.ofMillis(201));
+    assertThat(count("a", "b")).isZero();
     assertThat(timeToLive(5, false).getTTL()).isEqualTo(-1);
     assertThat(list()).isEmpty();
+  }
+
+  @Test
+  void aRenewalAtAFollowerDefersTheExpiryOnAllMembers() {
+    var follower = member.cluster().add(new MemberId(2));
+    grant(5, 2);
+    put("a", 5);
+    member.time().advance(Duration.ofSeconds(1));
+    join(follower.leases().keepAliveOnce(LeaseKeepAliveRequest.newBuilder().setID(5).build(), CALLER));
+    member.time().advance(Duration.ofMillis(1999));
+    assertThat(follower.store().view().revision()).isEqualTo(2);
+    member.time().advance(Duration.ofMillis(201));
+    assertThat(follower.store().view().revision()).isEqualTo(3);
   }
 
   @Test
@@ -242,7 +257,9 @@ final class LeasesTest {
     var client = new UserActs.Listener<LeaseKeepAliveResponse>(_ -> true);
     try (var connection = Executors.newSingleThreadExecutor()) {
       var stream = leases.keepAlive(client, Caller.inside(connection));
-      connection.execute(() -> stream.next(LeaseKeepAliveRequest.newBuilder().setID(5).build()));
+      var renewal = LeaseKeepAliveRequest.newBuilder().setID(5).build();
+      join(CompletableFuture.runAsync(() -> stream.next(renewal), connection));
+      member.time().advance(member.context().limits().electionTimeout());
       assertThatThrownBy(() -> join(client.end)).satisfies(refusedWith(EtcdError.TIMEOUT));
     }
   }

@@ -30,7 +30,7 @@ final class ManyLeasesTest {
 
   @Test
   void putsContinueWhileThousandsOfLeasesExpire() throws Exception {
-    try (var member = JvmMember.start()) {
+    try (var member = JvmMember.startInRealTime()) {
       long began = System.nanoTime();
       grantAll(member);
       System.out.printf("figure: %,d leases with a key each granted in %s%n", LEASES, since(began));

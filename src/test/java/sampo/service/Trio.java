@@ -1,5 +1,6 @@
 package sampo.service;
 
+import sampo.util.time.Time;
 import actors.exchange.HashExchange;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -110,13 +111,13 @@ final class Trio {
     all().forEach(one -> one.hashes.keep());
   }
 
-  /// Creates the comparison of one member with the others.
+  /// Creates the comparison of one member with the others. They respond before its timeout begins, or never.
   Comparison comparison(One member) {
     Set<MemberId> others = new HashSet<>(all.keySet());
     others.remove(member.id);
     return new Comparison(
         new Comparison.Context(
-            member.id, others, member.hashes, ask -> one(ask.member()).answer(ask)));
+            member.id, others, member.hashes, ask -> one(ask.member()).answer(ask), Time.SYSTEM));
   }
 
   private One one(MemberId id) {

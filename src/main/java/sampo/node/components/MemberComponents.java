@@ -155,7 +155,7 @@ public record MemberComponents(
         settings.memberId().value(),
         status::status,
         state.store()::view,
-        new BulkReads(bulkReads, config.file().getInt("sampo.limits.max-waiting-bulk-reads")),
+        new BulkReads(bulkReads, config.file().getInt("sampo.limits.max-waiting-bulk-reads"), time),
         config.limits(),
         auth.permissions(),
         config.clientMemory(this::indexBytes),

@@ -1,5 +1,6 @@
 package sampo.service.request;
 
+import sampo.util.time.Time;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -23,6 +24,7 @@ public final class BulkReads implements Executor {
 
   private final Executor threads;
   private final int maxRequests;
+  private final Time time;
   private final FairQueue<Runnable> tasks = new FairQueue<>(_ -> {});
   private final Runnable runNext = this::runNext;
   private final Map<Flow, Integer> requestsByFlow = new HashMap<>();
@@ -31,9 +33,10 @@ public final class BulkReads implements Executor {
 
   /// @param threads runs tasks; its queue must be unbounded
   /// @param maxRequests the number of requests above which those of the heaviest flows are rejected
-  public BulkReads(Executor threads, int maxRequests) {
+  public BulkReads(Executor threads, int maxRequests, Time time) {
     this.threads = threads;
     this.maxRequests = maxRequests;
+    this.time = time;
   }
 
   /// Runs a short task of the member itself.
@@ -53,7 +56,7 @@ public final class BulkReads implements Executor {
   public void execute(Runnable task, Flow flow, Priority priority) {
     FairQueue.Waiting<Runnable> waiting;
     synchronized (this) {
-      long now = System.nanoTime();
+      long now = time.nanoTime();
       waiting = tasks.add(task, flow, priority, TASK_NANOS, now, FairQueue.NO_TIMEOUT);
     }
     try {
@@ -68,7 +71,7 @@ public final class BulkReads implements Executor {
   }
 
   private void runNext() {
-    long began = System.nanoTime();
+    long began = time.nanoTime();
     FairQueue.Waiting<Runnable> next;
     synchronized (this) {
       next = tasks.poll(began);
@@ -80,7 +83,7 @@ public final class BulkReads implements Executor {
       next.item().run();
     } finally {
       synchronized (this) {
-        tasks.charge(next.flow(), next.priority(), System.nanoTime() - began);
+        tasks.charge(next.flow(), next.priority(), time.nanoTime() - began);
       }
     }
   }
@@ -123,7 +126,7 @@ public final class BulkReads implements Executor {
 
   /// The tasks that wait for a thread.
   public synchronized Backlog backlog() {
-    var all = tasks.backlog(System.nanoTime());
+    var all = tasks.backlog(time.nanoTime());
     return new Backlog(all.delays(), all.served(), all.waitedNanos(), rejected);
   }
 }

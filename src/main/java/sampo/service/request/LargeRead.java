@@ -1,5 +1,6 @@
 package sampo.service.request;
 
+import sampo.util.time.Time;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -41,6 +42,7 @@ public final class LargeRead<R> {
   /// A read of at most so many bytes has precedence over bulk work.
   public static final long MODEST_BYTES = 2L << 20;
 
+  private final Time time;
   private final BulkReads threads;
   private final MemoryBudget memory;
   private final Caller.Completion completion;
@@ -69,6 +71,7 @@ public final class LargeRead<R> {
       @Nullable Supplier<StoreRead<R>> open,
       UnaryOperator<R> finish,
       CompletableFuture<R> result) {
+    this.time = member.time();
     this.threads = member.bulkReads();
     this.memory = member.memory().calls();
     this.completion = caller.completion();
@@ -135,7 +138,7 @@ public final class LargeRead<R> {
       claim.release();
     }
     claimedBytes = bytes;
-    waitsSince = System.nanoTime();
+    waitsSince = time.nanoTime();
     claim = memory.claim(bytes, flow, this::schedule);
     if (!claim.isImmediate() && open != null && read != null) {
       // An old index would keep all nodes that writes replace during the wait.
@@ -147,14 +150,14 @@ public final class LargeRead<R> {
 
   private void endSlice() {
     synchronized (this) {
-      waitsSince = System.nanoTime();
+      waitsSince = time.nanoTime();
     }
     schedule();
   }
 
   private synchronized void endWait() {
     if (waitsSince != 0 && result instanceof Delayed<R> observed) {
-      observed.addDelay(System.nanoTime() - waitsSince);
+      observed.addDelay(time.nanoTime() - waitsSince);
     }
     waitsSince = 0;
   }

@@ -1,5 +1,6 @@
 package sampo.service.request;
 
+import sampo.util.time.Time;
 import actors.Raft;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -286,5 +287,9 @@ public final class RaftRequests {
 
   private ReadBatch takeReads() {
     return reads.take();
+  }
+
+  Time time() {
+    return member.time();
   }
 }

@@ -1,5 +1,6 @@
 package sampo.service.request;
 
+import sampo.util.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,12 +18,14 @@ public final class RequestTimeouts implements AutoCloseable {
   /// How much longer the pauses are after that. A wake-up costs an idle member more than the tasks.
   private static final int LATER = 3;
 
-  private final Worker worker = Worker.start("request-timeouts");
+  private final Worker worker;
   private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
 
   private int runs;
 
-  private RequestTimeouts() {}
+  private RequestTimeouts(Time time) {
+ worker = Worker.start("request-timeouts", time);
+}
 
   /// Starts the thread.
   ///
@@ -31,7 +34,7 @@ public final class RequestTimeouts implements AutoCloseable {
   public static RequestTimeouts start(
       RaftRequests raftRequests, LeaderHistory leaderHistory, Duration pause) {
     var timeouts =
-        new RequestTimeouts()
+        new RequestTimeouts(raftRequests.time())
             .with("the record of leaders", leaderHistory::observe)
             .with("the check for timeouts", raftRequests::sweep);
     Duration later = pause.multipliedBy(LATER);

@@ -1,5 +1,6 @@
 package sampo.api.grpc;
 
+import sampo.service.Watches;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -174,6 +175,8 @@ final class JetcdTest {
   @Test
   void progressNotificationsArrive() {
     try (var _ = watch("a", WatchOption.builder().withProgressNotify(true).build())) {
+await().until(() -> port.member().hub().watchers() == 1);
+port.member().time().advance(Watches.MIN_PROGRESS_INTERVAL.multipliedBy(2));
       await().until(() -> watched.stream().anyMatch(WatchResponse::isProgressNotify));
     }
   }

@@ -1,5 +1,6 @@
 package sampo.service.request;
 
+import sampo.fixture.ManualTime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,7 @@ final class BulkReadsTest {
   private static final Flow MODEST = new Flow("", "modest");
 
   private final ArrayDeque<Runnable> thread = new ArrayDeque<>();
-  private final BulkReads reads = new BulkReads(thread::add, 50);
+  private final BulkReads reads = new BulkReads(thread::add, 50, new ManualTime());
   private final List<Flow> served = new ArrayList<>();
 
   private void request(Flow flow) {

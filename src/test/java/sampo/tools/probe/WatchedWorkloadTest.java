@@ -1,5 +1,6 @@
 package sampo.tools.probe;
 
+import sampo.fixture.JvmMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -154,7 +155,7 @@ final class WatchedWorkloadTest {
   }
 
   private static Run run(Responses responses) throws InterruptedException, IOException {
-    try (ClientPort port = new ClientPort()) {
+    try (ClientPort port = new ClientPort(JvmMember.startInRealTime())) {
       var interceptors = new ArrayList<ClientInterceptor>(responses.tampering);
       if (responses.sideCounts.permissionClients() > 0) {
         RootUser.enableAuth(port.channel());
