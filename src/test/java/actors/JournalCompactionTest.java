@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.raft.Entry;
@@ -233,8 +234,9 @@ class JournalCompactionTest {
   }
 
   // A large journal takes long, and Pekko refuses all writes after a call of the plugin has timed
-  // out.
+  // out. Slow, because each write must beat the real timer of that circuit breaker.
   @Test
+  @Tag("slow")
   void writesGoOnHoweverLongADeletionTakes() {
     var settings = new HashMap<String, Object>(settings());
     settings.put("pekko.persistence.journal.leveldb.circuit-breaker.call-timeout", "2 s");

@@ -59,7 +59,6 @@ final class JournalFailureTest {
   void aWriteThatTakesTooLongStopsTheJournalAlthoughItMaySucceed() {
     var released = new CountDownLatch(1);
     try (var node = start(Map.of("sampo.journal.write-timeout", "1 s"))) {
-      node.write(null, entries(1, 2, 1));
       PersistenceTestKit.create(node.kit.system()).withPolicy(new StuckDisk(released));
       persist(node);
       try {

@@ -30,8 +30,6 @@ import sampo.raft.journal.JournalSettings;
 /// actor and for [Journal].
 public final class JournalNode implements AutoCloseable {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
   final ActorTestKit kit;
   final JournalSettings settings;
   final TestProbe<Raft.Message> raft;
@@ -95,12 +93,12 @@ public final class JournalNode implements AutoCloseable {
     this.failure = kit.createTestProbe();
     var started = kit.<ActorRef<JournalStore.Message>>createTestProbe();
     this.guardian = kit.spawn(guardian(applied, started.getRef()));
-    this.store = started.receiveMessage(TIMEOUT);
+    this.store = started.receiveMessage();
   }
 
   /// Starts the journal again, in the same actor system and so with the same plugin.
   JournalNode restart(long lastApplied) {
-    kit.stop(guardian, TIMEOUT);
+    kit.stop(guardian);
     return new JournalNode(kit, settings, notBySnapshot(lastApplied));
   }
 
@@ -128,12 +126,12 @@ public final class JournalNode implements AutoCloseable {
   }
 
   public Raft.Recovered recovered() {
-    return raft.expectMessageClass(Raft.Recovered.class, TIMEOUT);
+    return raft.expectMessageClass(Raft.Recovered.class);
   }
 
   public void write(@Nullable HardState hardState, List<Entry> entries) {
     store.tell(new JournalStore.Persist(hardState, entries, journal.getRef()));
-    journal.expectMessageClass(Journal.Stored.class, TIMEOUT);
+    journal.expectMessageClass(Journal.Stored.class);
   }
 
   /// Compacts the log. The events are deleted later, see [#awaitDeletion].
@@ -141,7 +139,7 @@ public final class JournalNode implements AutoCloseable {
   /// @return the new base
   EntryId compact(long upTo) {
     store.tell(new JournalStore.Compact(upTo));
-    base = raft.expectMessageClass(Raft.LogCompacted.class, TIMEOUT).base();
+    base = raft.expectMessageClass(Raft.LogCompacted.class).base();
     return base;
   }
 
@@ -160,7 +158,7 @@ public final class JournalNode implements AutoCloseable {
 
   List<Entry> read(long fromIndex, int maxBytes) {
     store.tell(new JournalStore.Read(fromIndex, maxBytes, journal.getRef()));
-    return journal.expectMessageClass(Journal.EntriesFound.class, TIMEOUT).entries();
+    return journal.expectMessageClass(Journal.EntriesFound.class).entries();
   }
 
   /// Reads the log from `fromIndex` to `lastIndex` with several reads.
@@ -177,7 +175,7 @@ public final class JournalNode implements AutoCloseable {
   ///
   /// @return the reason, in one line
   public String whyStopped() {
-    String line = failure.receiveMessage(TIMEOUT);
+    String line = failure.receiveMessage();
     raft.expectNoMessage(Duration.ZERO);
     journal.expectNoMessage(Duration.ZERO);
     return line;

@@ -449,8 +449,8 @@ final class SimulatedMember implements SimulatedActor.Pace {
     }
 
     private MemberContext context(RequestLimits limits) {
-var time = new SimulatedTime(SimulatedMember.this::ownTime, SimulatedMember.this);
- return new MemberContext(
+      var time = new SimulatedTime(SimulatedMember.this::ownTime, SimulatedMember.this);
+      return new MemberContext(
           1,
           id.value(),
           () -> status,

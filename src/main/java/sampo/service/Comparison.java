@@ -1,17 +1,15 @@
 package sampo.service;
 
-import java.util.Optional;
-import sampo.util.time.Time;
 import actors.exchange.HashExchange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +18,7 @@ import sampo.state.integrity.Agreement;
 import sampo.state.integrity.StoreHashes;
 import sampo.state.integrity.StoreReport;
 import sampo.state.mvcc.KeyHash;
+import sampo.util.time.Time;
 
 /// Compares the store of this member with the stores of its peers:
 ///
@@ -39,7 +38,8 @@ public final class Comparison {
       MemberId self,
       Set<MemberId> others,
       StoreHashes hashes,
-      Consumer<? super HashExchange.Ask> exchange, Time time) {
+      Consumer<? super HashExchange.Ask> exchange,
+      Time time) {
 
     public Context {
       others = Set.copyOf(others);
@@ -80,20 +80,23 @@ public final class Comparison {
     BlockingQueue<Optional<Response>> responses = new LinkedBlockingQueue<>();
     Set<CompletableFuture<StoreReport>> asked = new HashSet<>();
     context.others().forEach(other -> asked.add(ask(other, before, own, responses)));
-    var timer = context.time().schedule(timeout, Runnable::run, () -> responses.add(Optional.empty()));
+    var timer =
+        context.time().schedule(timeout, Runnable::run, () -> responses.add(Optional.empty()));
     try {
       return await(responses, new Settings(own, before, enough));
     } finally {
- timer.cancel();
+      timer.cancel();
       asked.forEach(answer -> answer.cancel(false));
     }
   }
 
-  private record Settings(
-      KeyHash own, StoreReport before, Predicate<Agreement.Verdict> enough) {}
+  private record Settings(KeyHash own, StoreReport before, Predicate<Agreement.Verdict> enough) {}
 
   private CompletableFuture<StoreReport> ask(
-      MemberId other, StoreReport before, KeyHash own, BlockingQueue<Optional<Response>> responses) {
+      MemberId other,
+      StoreReport before,
+      KeyHash own,
+      BlockingQueue<Optional<Response>> responses) {
     var answer = new CompletableFuture<StoreReport>();
     var _ = answer.thenAccept(report -> responses.add(Optional.of(new Response(other, report))));
     context

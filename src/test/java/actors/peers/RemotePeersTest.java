@@ -161,10 +161,7 @@ final class RemotePeersTest {
   }
 
   private static ConditionFactory await(String what) {
-    return Awaitility.await(what)
-        .atMost(Duration.ofSeconds(30))
-        .pollDelay(Duration.ZERO)
-        .pollInterval(POLL);
+    return Awaitility.await(what).pollDelay(Duration.ZERO).pollInterval(POLL);
   }
 
   private Node start(long id) {

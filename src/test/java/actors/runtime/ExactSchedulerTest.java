@@ -17,6 +17,7 @@ import org.apache.pekko.event.NoLogging;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import process.fixture.Member;
 import scala.concurrent.ExecutionContext;
 import scala.runtime.BoxedUnit;
 
@@ -43,7 +44,7 @@ final class ExactSchedulerTest {
   }
 
   private String nextRun() throws InterruptedException {
-    return String.valueOf(runs.poll(10, TimeUnit.SECONDS));
+    return String.valueOf(runs.poll(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
   }
 
   @Test
@@ -122,7 +123,7 @@ final class ExactSchedulerTest {
     scheduler.scheduleOnce(NEVER, () -> runs.add("other"), executor);
     scheduler.close();
     assertThat(runs).containsExactly("marked");
-    threads.getFirst().join(10_000);
+    threads.getFirst().join(Member.TIMEOUT);
     assertThat(threads.getFirst().isAlive()).isFalse();
     assertThatThrownBy(() -> scheduler.scheduleOnce(SOON, marked, executor))
         .isInstanceOf(IllegalStateException.class)

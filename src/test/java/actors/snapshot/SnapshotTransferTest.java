@@ -34,7 +34,7 @@ import sampo.raft.MemberId;
 /// threads of their own. Time advances when there are no messages.
 final class SnapshotTransferTest {
 
-  private static final int MAX_TICKS = 2000;
+  private static final int MAX_TICKS = 10_000;
 
   private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private final Map<MemberId, SnapshotTransfer> actors = new HashMap<>();

@@ -47,9 +47,7 @@ public final class TinyCluster implements AutoCloseable {
 
   private TinyCluster(long id, ClientMemory memory) {
     this.memory = memory;
-    raft =
-        new JvmCluster(
-            new JvmCluster.Options(id, new MemberId(1), memory, new ManualTime()));
+    raft = new JvmCluster(new JvmCluster.Options(id, new MemberId(1), memory, new ManualTime()));
     store = raft.first().store();
     hub = raft.first().hub();
   }

@@ -1,16 +1,15 @@
 package sampo.service;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdError;
@@ -25,11 +24,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.fixture.JvmCluster;
 import sampo.fixture.JvmMember;
-import sampo.raft.proposal.PendingReplies;
-import sampo.raft.proposal.RequestIds;
-import sampo.raft.proposal.TimeoutCause;
 import sampo.service.request.Caller;
-import sampo.service.request.RaftRequests;
 
 /// Tests the KV service of a single member.
 final class KvTest {
@@ -150,7 +145,11 @@ final class KvTest {
         };
     var timed = new Kv(member.context(), member.raftRequests(), CompletableFuture::new, times);
     member.fallSilent();
-    var calls = List.of(timed.range(get("a")), timed.txn(TxnRequest.newBuilder().addSuccess(op(get("a"))).build()), timed.put(put("a", "1")));
+    var calls =
+        List.of(
+            timed.range(get("a")),
+            timed.txn(TxnRequest.newBuilder().addSuccess(op(get("a"))).build()),
+            timed.put(put("a", "1")));
     member.time().advance(Duration.ofNanos(7));
     member.goOn();
     calls.forEach(CompletableFuture::join);

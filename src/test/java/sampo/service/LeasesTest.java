@@ -1,6 +1,5 @@
 package sampo.service;
 
-import sampo.raft.MemberId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +33,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.fixture.JvmCluster;
 import sampo.fixture.JvmMember;
+import sampo.raft.MemberId;
 import sampo.raft.impairment.Impairment;
 import sampo.raft.impairment.Withdrawal;
 import sampo.service.request.Caller;
@@ -231,7 +230,10 @@ final class LeasesTest {
     grant(5, 2);
     put("a", 5);
     member.time().advance(Duration.ofSeconds(1));
-    join(follower.leases().keepAliveOnce(LeaseKeepAliveRequest.newBuilder().setID(5).build(), CALLER));
+    join(
+        follower
+            .leases()
+            .keepAliveOnce(LeaseKeepAliveRequest.newBuilder().setID(5).build(), CALLER));
     member.time().advance(Duration.ofMillis(1999));
     assertThat(follower.store().view().revision()).isEqualTo(2);
     member.time().advance(Duration.ofMillis(201));

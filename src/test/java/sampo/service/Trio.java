@@ -1,6 +1,5 @@
 package sampo.service;
 
-import sampo.util.time.Time;
 import actors.exchange.HashExchange;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.MemoryBackend;
+import sampo.util.time.Time;
 
 /// Three members that apply the same log, each as far as the test decides, and that respond to
 /// requests for their hashes.
@@ -111,7 +111,8 @@ final class Trio {
     all().forEach(one -> one.hashes.keep());
   }
 
-  /// Creates the comparison of one member with the others. They respond before its timeout begins, or never.
+  /// Creates the comparison of one member with the others. They respond before its timeout begins,
+  /// or never.
   Comparison comparison(One member) {
     Set<MemberId> others = new HashSet<>(all.keySet());
     others.remove(member.id);

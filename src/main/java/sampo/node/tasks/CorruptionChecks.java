@@ -95,7 +95,8 @@ public final class CorruptionChecks implements AutoCloseable {
 
   private Comparison comparison(StoreHashes by) {
     return new Comparison(
-        new Comparison.Context(parts.settings().memberId(), peers(parts), by, exchange::tell, parts.time()));
+        new Comparison.Context(
+            parts.settings().memberId(), peers(parts), by, exchange::tell, parts.time()));
   }
 
   /// Compares the data that this member starts with.

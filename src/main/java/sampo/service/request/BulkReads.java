@@ -1,6 +1,5 @@
 package sampo.service.request;
 
-import sampo.util.time.Time;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -10,6 +9,7 @@ import sampo.fairness.Backlog;
 import sampo.fairness.FairQueue;
 import sampo.fairness.Flow;
 import sampo.fairness.Priority;
+import sampo.util.time.Time;
 
 /// The threads for work that takes too long for the event loop of a connection: the slices of large
 /// reads, the chunks of responses and streams, old events for watchers, and hashes.

@@ -1,6 +1,5 @@
 package sampo.service.request;
 
-import sampo.util.time.Time;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -15,6 +14,7 @@ import sampo.raft.proposal.Delayed;
 import sampo.state.mvcc.read.Effort;
 import sampo.state.mvcc.read.StoreRead;
 import sampo.util.LimitExceeded;
+import sampo.util.time.Time;
 
 /// A read that is too large for the thread of a connection. It runs in slices on the threads for
 /// bulk reads, and no thread waits for it.

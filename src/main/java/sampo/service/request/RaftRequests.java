@@ -1,6 +1,5 @@
 package sampo.service.request;
 
-import sampo.util.time.Time;
 import actors.Raft;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -29,6 +28,7 @@ import sampo.state.auth.AccessCheck;
 import sampo.state.auth.LeaseKeys;
 import sampo.state.auth.Principal;
 import sampo.state.auth.RequestRules;
+import sampo.util.time.Time;
 
 /// The way of client requests into Raft: the queues of proposals and linearizable reads, which the
 /// Raft actor empties. Thread-safe; all services of a member share one.

@@ -1,10 +1,10 @@
 package sampo.service.request;
 
-import sampo.util.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// Fails requests that have timed out. One thread checks all requests several times a second, so
 /// that no request needs a timer of its own. Other tasks that must run equally often run with it,
@@ -24,8 +24,8 @@ public final class RequestTimeouts implements AutoCloseable {
   private int runs;
 
   private RequestTimeouts(Time time) {
- worker = Worker.start("request-timeouts", time);
-}
+    worker = Worker.start("request-timeouts", time);
+  }
 
   /// Starts the thread.
   ///

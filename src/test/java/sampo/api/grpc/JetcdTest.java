@@ -1,6 +1,5 @@
 package sampo.api.grpc;
 
-import sampo.service.Watches;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import sampo.service.Watches;
 
 /// The Java client of etcd, jetcd, works with Sampo.
 final class JetcdTest {
@@ -175,8 +175,8 @@ final class JetcdTest {
   @Test
   void progressNotificationsArrive() {
     try (var _ = watch("a", WatchOption.builder().withProgressNotify(true).build())) {
-await().until(() -> port.member().hub().watchers() == 1);
-port.member().time().advance(Watches.MIN_PROGRESS_INTERVAL.multipliedBy(2));
+      await().until(() -> port.member().hub().watchers() == 1);
+      port.member().time().advance(Watches.MIN_PROGRESS_INTERVAL.multipliedBy(2));
       await().until(() -> watched.stream().anyMatch(WatchResponse::isProgressNotify));
     }
   }

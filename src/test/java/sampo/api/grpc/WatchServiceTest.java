@@ -1,6 +1,5 @@
 package sampo.api.grpc;
 
-import sampo.service.Watches;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static sampo.state.watch.Requests.cancel;
@@ -24,6 +23,7 @@ import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.fixture.JvmCluster;
+import sampo.service.Watches;
 
 /// The Watch service over a real socket.
 final class WatchServiceTest {
@@ -116,7 +116,7 @@ final class WatchServiceTest {
     stream.send(watch("a", create -> create.setProgressNotify(true)));
     assertThat(stream.next().getCreated()).isTrue();
     for (int i = 0; i < 3; i++) {
-port.member().time().advance(Watches.MIN_PROGRESS_INTERVAL.multipliedBy(2));
+      port.member().time().advance(Watches.MIN_PROGRESS_INTERVAL.multipliedBy(2));
       var progress = stream.next();
       assertThat(progress.getWatchId()).isEqualTo(0);
       assertThat(progress.getHeader().getRevision()).isEqualTo(1);

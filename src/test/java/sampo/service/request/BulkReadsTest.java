@@ -1,6 +1,5 @@
 package sampo.service.request;
 
-import sampo.fixture.ManualTime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdError;
 import sampo.fairness.Flow;
+import sampo.fixture.ManualTime;
 
 final class BulkReadsTest {
 

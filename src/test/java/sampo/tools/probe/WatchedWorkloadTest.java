@@ -1,6 +1,5 @@
 package sampo.tools.probe;
 
-import sampo.fixture.JvmMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -35,6 +34,7 @@ import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveResponse;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.fixture.JvmMember;
 import sampo.tools.client.Login;
 import sampo.tools.verify.Guarantee;
 import sampo.tools.verify.Outcome;
