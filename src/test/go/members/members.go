@@ -194,6 +194,8 @@ func (m *Member) AwaitServing(t *testing.T) {
 		if ctx.Err() != nil {
 			t.Fatalf("%s does not serve: %v", m.Name, err)
 		}
+		// gRPC's growing backoff would add up to 60 % to a slow startup.
+		client.ActiveConnection().ResetConnectBackoff()
 	}
 }
 
