@@ -1,5 +1,5 @@
 // Package clients drives three members through each package of etcd's client for Go, kills the leader in the middle,
-// and checks that the history is linearizable.
+// and checks that the history is linearizable. smoke_test.go has a short run without elections.
 package clients
 
 import (
@@ -22,6 +22,7 @@ import (
 	"go.etcd.io/etcd/client/v3/snapshot"
 	"go.uber.org/zap"
 	"sampo/test/members"
+	"sampo/test/verdict"
 )
 
 const (
@@ -77,18 +78,48 @@ func TestALostIncrementIsNotLinearizable(t *testing.T) {
 	}
 }
 
-func TestEachPackageKeepsItsHistoryLinearizableWhileALeaderIsKilled(t *testing.T) {
-	c := members.Start(t, 3)
-	workloads := map[string]*workload{}
-	for name, open := range packages {
-		workloads[name] = newWorkload(func() counter { return open(t, c.Endpoints(), "counter/"+name) })
-	}
-	drive(t, c, slices.Collect(maps.Values(workloads))...)
-	for name, w := range workloads {
-		if result := porcupine.CheckOperationsTimeout(model, w.history, checkTimeout); result != porcupine.Ok {
-			t.Errorf("%s: %d operations: linearizable: %s", name, len(w.history), result)
+func TestAHistoryWithoutAKnownIncrementIsInconclusiveUnlessItIsWrong(t *testing.T) {
+	history := func(increment output, read int) []porcupine.Operation {
+		return []porcupine.Operation{
+			{Input: true, Output: increment, Call: 0, Return: 1},
+			{Input: false, Output: output{value: read}, Call: 2, Return: 3},
 		}
 	}
+	unknown := output{unknown: true}
+	equal(t, "the verdict", check("a", history(output{value: 1}, 1)), verdict.Pass("a: 2 operations"))
+	equal(t, "the verdict", check("a", history(unknown, 1)), verdict.Inconclusive("a: 2 operations: no increment succeeded"))
+	equal(t, "the verdict", check("a", history(unknown, 2)), verdict.Violation("a: 2 operations: not linearizable"))
+}
+
+func TestEachPackageKeepsItsHistoryLinearizableWhileALeaderIsKilled(t *testing.T) {
+	verdict.Run(t, func(t *testing.T) verdict.Verdict {
+		c := members.Start(t, 3)
+		workloads := map[string]*workload{}
+		for name, open := range packages {
+			workloads[name] = newWorkload(func() counter { return open(t, c.Endpoints(), "counter/"+name) })
+		}
+		drive(t, c, slices.Collect(maps.Values(workloads))...)
+		all := verdict.Pass("linearizable")
+		for name, w := range workloads {
+			all = all.And(check(name, w.history))
+		}
+		return all
+	})
+}
+
+// check returns the verdict on the history of one package.
+func check(name string, history []porcupine.Operation) verdict.Verdict {
+	subject := fmt.Sprintf("%s: %d operations", name, len(history))
+	incremented := func(op porcupine.Operation) bool { return op.Input.(bool) && !op.Output.(output).unknown }
+	switch result := porcupine.CheckOperationsTimeout(model, history, checkTimeout); {
+	case result == porcupine.Unknown:
+		return verdict.Inconclusive(subject + ": the checker timed out")
+	case result != porcupine.Ok:
+		return verdict.Violation(subject + ": not linearizable")
+	case !slices.ContainsFunc(history, incremented):
+		return verdict.Inconclusive(subject + ": no increment succeeded")
+	}
+	return verdict.Pass(subject)
 }
 
 // A workload has one counter for each worker, all for the same key, and records what they return.

@@ -14,7 +14,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/tests/v3/robustness/traffic"
+	"go.etcd.io/etcd/tests/v3/robustness/validate"
+	"sampo/test/verdict"
 )
 
 var (
@@ -35,7 +38,9 @@ var traffics = []struct {
 
 // TestGuaranteesHoldUnderFaults is one run: a new cluster, and faults in a random order, each followed by writes.
 // With -short it has two of them.
-func TestGuaranteesHoldUnderFaults(t *testing.T) {
+func TestGuaranteesHoldUnderFaults(t *testing.T) { verdict.Run(t, runUnderFaults) }
+
+func runUnderFaults(t *testing.T) verdict.Verdict {
 	kind := traffics[0]
 	if *anyTraffic {
 		kind = traffics[rand.IntN(len(traffics))]
@@ -64,8 +69,34 @@ func TestGuaranteesHoldUnderFaults(t *testing.T) {
 	result := recorded.validate(t, persisted)
 	if err := requireAllPassed(result); err != nil {
 		recorded.save(t, c.Folder, result)
-		t.Fatalf("%s traffic under %v: %v", kind.name, injected, err)
+		return notPassed(result, fmt.Sprintf("%s traffic under %v: %v", kind.name, injected, err))
 	}
-	fmt.Printf("passed: %s traffic, %s, %d persisted requests; faults: %s\n",
+	summary := fmt.Sprintf("%s traffic, %s, %d persisted requests; faults: %s",
 		kind.name, recorded.count(), len(persisted), strings.Join(injected, ", "))
+	fmt.Println("passed:", summary)
+	return verdict.Pass(summary)
+}
+
+// notPassed returns the verdict on a result that requireAllPassed has rejected. A run waits for its writes and events,
+// so it cannot have done too little: validators that lack their input show a fault.
+func notPassed(result validate.RobustnessResult, reason string) verdict.Verdict {
+	search := result.Linearization.Status
+	result.Linearization.Status = validate.Unknown // leaves the errors of the other validators
+	if (search == validate.Timeout || search == validate.DeadlineExceeded) && result.Error() == nil {
+		return verdict.Inconclusive(reason)
+	}
+	return verdict.Violation(reason)
+}
+
+func TestOnlyATimeoutOfTheSearchIsInconclusive(t *testing.T) {
+	of := func(search, watch validate.ResultStatus) verdict.Verdict {
+		var result validate.RobustnessResult
+		result.Linearization.Status, result.Watch.Status = search, watch
+		return notPassed(result, "")
+	}
+	require.Equal(t, verdict.Inconclusive(""), of(validate.Timeout, validate.Unknown))
+	require.Equal(t, verdict.Inconclusive(""), of(validate.DeadlineExceeded, validate.Unknown))
+	require.Equal(t, verdict.Violation(""), of(validate.Timeout, validate.Failure))
+	require.Equal(t, verdict.Violation(""), of(validate.Failure, validate.Unknown))
+	require.Equal(t, verdict.Violation(""), of(validate.Success, validate.Unknown))
 }

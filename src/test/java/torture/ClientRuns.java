@@ -67,8 +67,8 @@ final class ClientRuns implements Nemesis.Clients {
     this.nemesis = new Nemesis(processes, network, new DiskFaults(processes, disks, cuts), this);
   }
 
-  /// @return whether all guarantees hold
-  boolean run() throws InterruptedException {
+  /// Each application must make progress, so a slow run does as much as a fast one.
+  RunVerdict run() throws InterruptedException {
     network.limitations().forEach(System.out::println);
     // The durable state store warns of each fault.
     ((Logger) LoggerFactory.getLogger("sampo.pekko.state")).setLevel(Level.ERROR);
@@ -90,7 +90,7 @@ final class ClientRuns implements Nemesis.Clients {
           recoveries.get(recoveries.size() / 2).toMillis(), recoveries.getLast().toMillis());
     }
     nemesis.errors().forEach(error -> System.out.println("NO: " + error));
-    return holds();
+    return RunVerdict.of(nemesis.errors()).needs(!ownFaults.isEmpty(), "a fault");
   }
 
   private boolean holds() {

@@ -14,12 +14,11 @@ import org.junit.jupiter.api.Timeout;
 final class ClientRunsTest {
 
   @Test
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  @Timeout(value = 20 * Attempts.MAX, unit = TimeUnit.MINUTES)
   void applicationsStaySafeAndRecover() {
     var output = new ArrayList<String>();
-    int code = Torture.run(output::add, "--clients=3", "--seed=5", "--within=240");
-    output.forEach(System.out::println);
-    assertThat(code).as("output: %s", output).isZero();
+    Attempts.of("ClientRunsTest")
+        .requirePass(() -> Torture.run(output, "--clients=3", "--seed=5", "--within=240"));
     assertThat(String.join("\n", output)).contains("Pause=1", "Restore=1");
   }
 }

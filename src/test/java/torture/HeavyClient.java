@@ -135,6 +135,11 @@ final class HeavyClient {
     return List.copyOf(violations);
   }
 
+  /// Whether a list was checked; valid after [#stop].
+  boolean hasListed() {
+    return lists > 0;
+  }
+
   /// The counts, for the summary after [#stop].
   String counts() {
     return String.format(Locale.ROOT, "%,d writes in bursts, %,d with a list", writes, lists);

@@ -144,6 +144,10 @@ final class LockCallers {
     return List.copyOf(violations);
   }
 
+  boolean hasHadTurn() {
+    return turns.get() > 0;
+  }
+
   /// The counts, for the summary.
   String counts() {
     return String.format(

@@ -54,11 +54,12 @@ final class PowerCutRun {
     this.random = new Random(options.seed);
   }
 
-  /// @return whether all cuts have happened without a violation
-  boolean run() throws IOException, InterruptedException {
+  /// Each recovery waits for a write, so only `--minutes` can make a run do too little.
+  RunVerdict run() throws IOException, InterruptedException {
     if (!disks.abilities().contains(Disks.Ability.FAIL)) {
-      return false;
+      return RunVerdict.violation("the run cannot start without loop devices");
     }
+    int made;
     try (var processes =
         new MemberProcesses(
             network,
@@ -91,9 +92,10 @@ final class PowerCutRun {
       ledger.stop(errors.isEmpty() && nemesis.errors().isEmpty()).forEach(System.out::println);
       faults.summary().forEach(System.out::println);
       errors.addAll(nemesis.errors());
+      made = cuts.times().count();
     }
     errors.forEach(error -> System.out.println("NO: " + error));
-    return errors.isEmpty();
+    return RunVerdict.of(errors).needs(made >= options.cuts, "some of its power cuts");
   }
 
   private List<String> flags(int host) {

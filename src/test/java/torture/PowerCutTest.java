@@ -7,30 +7,37 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
 /// Runs `ops/torture --cuts` for a few cuts. Only this class finds a write that is acknowledged
 /// before it is on the disk, or files that a member cannot use after a power cut.
 @Tag("torture")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Timeout(value = 10 * Attempts.MAX, unit = TimeUnit.MINUTES)
 final class PowerCutTest {
 
   private static final String KEPT = "data and logs stay in ";
 
   private final List<String> output = new ArrayList<>();
 
-  /// @return the exit code
-  private int torture(String... flags) {
-    int code = Torture.run(output::add, flags);
-    output.forEach(System.out::println);
+  private Attempts attempts;
+
+  @BeforeEach
+  void nameTheRun(TestInfo test) {
+    attempts = Attempts.of("PowerCutTest." + test.getTestMethod().orElseThrow().getName());
+  }
+
+  private RunVerdict torture(String... flags) {
+    RunVerdict verdict = Torture.run(output, flags);
     var noDisks = output.stream().filter(line -> line.startsWith(Disks.NONE)).toList();
     if (!noDisks.isEmpty()) {
       deleteKeptFiles();
     }
     assumeTrue(noDisks.isEmpty(), noDisks::toString);
-    return code;
+    return verdict;
   }
 
   private void deleteKeptFiles() {
@@ -42,7 +49,7 @@ final class PowerCutTest {
   /// The first startup is cut, and then one member, a majority and all.
   @Test
   void aClusterLosesNothing() {
-    assertThat(torture("--cuts=5", "--seed=1")).as("output: %s", output).isZero();
+    attempts.requirePass(() -> torture("--cuts=5", "--seed=1"));
     assertThat(String.join("\n", output)).contains("ONE=", "MAJORITY=", "ALL=");
   }
 
@@ -51,7 +58,7 @@ final class PowerCutTest {
   @Test
   @Tag("long")
   void aClusterLosesNothingInAnyPhase() {
-    assertThat(torture("--cuts=9", "--seed=1")).as("output: %s", output).isZero();
+    attempts.requirePass(() -> torture("--cuts=9", "--seed=1"));
     assertThat(String.join("\n", output)).contains("ONE=", "MAJORITY=", "ALL=", "verified 1 times");
   }
 
@@ -59,16 +66,21 @@ final class PowerCutTest {
   @Test
   @Tag("long")
   void aSingleMemberWithLevelDbInJavaLosesNothing() {
-    int code = torture("--cuts=3", "--seed=1", "--members=1", "--java-leveldb");
-    assertThat(code).as("output: %s", output).isZero();
+    attempts.requirePass(() -> torture("--cuts=3", "--seed=1", "--members=1", "--java-leveldb"));
   }
 
+  /// This run passes if it finds the planted violation.
   @Test
   void aMemberThatDoesNotSyncLosesAcknowledgedWrites() {
-    int code = torture("--cuts=20", "--seed=1", "--members=1", "--flag=--unsafe-no-fsync");
-    deleteKeptFiles();
-    assertThat(code).as("output: %s", output).isOne();
-    assertThat(output)
-        .anyMatch(line -> line.matches("NO: (acknowledged writes are lost|m1 ended by itself).*"));
+    attempts.requirePass(
+        () -> {
+          var found = torture("--cuts=20", "--seed=1", "--members=1", "--flag=--unsafe-no-fsync");
+          deleteKeptFiles();
+          assertThat(found.kind()).as("output: %s", output).isEqualTo(RunVerdict.Kind.VIOLATION);
+          assertThat(output)
+              .anyMatch(
+                  line -> line.matches("NO: (acknowledged writes are lost|m1 ended by itself).*"));
+          return new RunVerdict(RunVerdict.Kind.PASS, "the planted violation was found");
+        });
   }
 }

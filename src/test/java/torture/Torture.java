@@ -35,6 +35,7 @@ final class Torture implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private final Consumer<String> out;
+  private RunVerdict verdict = RunVerdict.violation("the command failed; see its output");
 
   private Torture(Consumer<String> out) {
     this.out = out;
@@ -42,13 +43,18 @@ final class Torture implements Callable<Integer> {
 
   /// Runs the command with the flags of `ops/torture`.
   public static void main(String[] args) {
-    System.exit(run(System.out::println, args));
+    System.exit(new CommandLine(new Torture(System.out::println)).execute(args));
   }
 
-  /// @param out accepts the output, line by line
-  /// @return 0 if no guarantee is broken
-  static int run(Consumer<String> out, String... args) {
-    return new CommandLine(new Torture(out)).execute(args);
+  /// Runs the command once, for a test.
+  ///
+  /// @param output is replaced by the lines of this run, which are printed too
+  static RunVerdict run(List<String> output, String... args) {
+    output.clear();
+    Consumer<String> print = System.out::println;
+    var torture = new Torture(print.andThen(output::add));
+    var _ = new CommandLine(torture).execute(args);
+    return torture.verdict;
   }
 
   @Override
@@ -64,11 +70,13 @@ final class Torture implements Callable<Integer> {
     printOutput(process);
     int code = process.waitFor();
     Runtime.getRuntime().removeShutdownHook(end);
+    RunVerdict ofRun = RunVerdict.read(folder, code);
     if (code == 0) {
       delete(folder);
     } else {
       out.accept("data and logs stay in " + folder);
     }
+    verdict = ofRun;
     return code;
   }
 

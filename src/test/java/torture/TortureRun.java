@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -63,22 +64,35 @@ record TortureRun(Path folder, TortureOptions options, Network network, Disks di
                 List.of(
                     "skipped: partitions, loss and delay: no network namespaces, or no iproute2"));
     if (options.clients > 0) {
-      System.exit(new ClientRuns(folder, options, network, disks).run() ? 0 : 1);
+      new Result(new ClientRuns(folder, options, network, disks).run()).exit(folder);
     }
     disks.limitations().forEach(System.out::println);
-    boolean holds = false;
+    Result result = null;
     try {
-      holds =
+      result =
           options.cuts > 0
-              ? new PowerCutRun(folder, options, network, disks).run()
+              ? new Result(new PowerCutRun(folder, options, network, disks).run())
               : new TortureRun(folder, options, network, disks).run();
     } finally {
-      disks.unmount(!holds);
+      disks.unmount(result == null || !result.holds());
     }
-    System.exit(holds ? 0 : 1);
+    result.exit(folder);
   }
 
-  private boolean run() throws InterruptedException {
+  /// @param holds whether the exit code is 0. An inconclusive run has 1 if it has not shown
+  ///   linearizability, and 0 if it only lacks some kind of work, as short runs do.
+  private record Result(RunVerdict verdict, boolean holds) {
+    Result(RunVerdict verdict) {
+      this(verdict, verdict.kind() != RunVerdict.Kind.VIOLATION);
+    }
+
+    void exit(Path directory) throws IOException {
+      verdict.write(directory);
+      System.exit(holds ? 0 : 1);
+    }
+  }
+
+  private Result run() throws InterruptedException {
     boolean auth = options.auth;
     List<ClientInterceptor> interceptors =
         auth ? List.of(new Login(RootUser.NAME, RootUser.NAME)) : List.of();
@@ -98,7 +112,7 @@ record TortureRun(Path folder, TortureOptions options, Network network, Disks di
       if (!processes.awaitAll()) {
         System.out.println("the members do not come up");
         processes.members().forEach(m -> System.out.println(m + " said last: " + m.lastLogLines()));
-        return false;
+        return new Result(RunVerdict.violation("the members do not come up"));
       }
       if (auth) {
         RootUser.enableAuth(processes.members().getFirst().channel());
@@ -124,7 +138,7 @@ record TortureRun(Path folder, TortureOptions options, Network network, Disks di
         probe.recorder()::now);
   }
 
-  private boolean torture(
+  private Result torture(
       MemberProcesses processes,
       Probe probe,
       CompactionsAndPermissions extension,
@@ -170,7 +184,27 @@ record TortureRun(Path folder, TortureOptions options, Network network, Disks di
       System.out.println("everything that watchers received is in " + transcript);
     }
     errors.forEach(error -> System.out.println("NO: " + error));
-    return findings.holds() && errors.isEmpty();
+    RunVerdict verdict =
+        RunVerdict.of(errors)
+            .and(verdict(findings))
+            .needs(askClients.areAllServed(), "a put, a lock or an event of the Java client")
+            .needs(lockCallers == null || lockCallers.hasHadTurn(), "a turn at the lock service")
+            .needs(heavy.hasListed(), "a list of the heavy client")
+            .needs(extension.hasCompactedAndRead(), "a compaction with reads on both sides of it");
+    return new Result(verdict, findings.holds() && errors.isEmpty());
+  }
+
+  /// A short run may kill members only while no watcher is connected to them, so a watcher that
+  /// resumes after a compaction counts too.
+  private static RunVerdict verdict(Findings findings) {
+    RunVerdict verdict = RunVerdict.of(findings, Set.of());
+    if (!(findings.sideFindings() instanceof SideFindings.Judged(var watches, var leases, _, _))) {
+      return verdict.needs(false, "watchers");
+    }
+    return verdict
+        .needs(watches.broken() + watches.compacted() > 0, "a watcher that resumed")
+        .needs(leases.renewals() > 0 && leases.revoked() > 0, "a granted or a revoked lease")
+        .needs(leases.keys() > 0 && leases.others() > 0, "a put with or without a lease");
   }
 
   /// @return the errors so far

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `ops/torture` for a minute. The system properties `torture.minutes` and `torture.seed`
 /// change the duration and the seed. Only this class finds a guarantee that breaks when faults of
-/// real processes, networks and disks coincide.
+/// real processes, networks and disks coincide. [TortureRun] names the work without which a run is
+/// inconclusive.
 @Tag("torture")
 final class TortureTest {
 
@@ -27,32 +28,18 @@ final class TortureTest {
       "(\\d+ clients|durable|linearizable|watches|leases|past|promises|ask|faults|snapshots|no"
           + " writes).*";
 
-  private static int code;
-
   /// The timeout is longer than the run, because starts and recoveries take long on a busy machine.
   @BeforeAll
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  static void torture() {
-    code =
-        Torture.run(
-            TortureTest::addLine,
-            "--minutes=" + System.getProperty("torture.minutes", "1"),
-            "--seed=" + System.getProperty("torture.seed", "1"));
+  @Timeout(value = 10 * Attempts.MAX, unit = TimeUnit.MINUTES)
+  static void noFaultMakesMembersBreakAGuarantee() {
+    String minutes = "--minutes=" + System.getProperty("torture.minutes", "1");
+    String seed = "--seed=" + System.getProperty("torture.seed", "1");
+    Attempts.of("TortureTest").requirePass(() -> Torture.run(OUTPUT, minutes, seed));
     output(FIGURES).forEach(line -> System.out.println("figure: torture: " + line));
-  }
-
-  private static void addLine(String line) {
-    System.out.println(line);
-    OUTPUT.add(line);
   }
 
   private static Stream<String> output(String pattern) {
     return OUTPUT.stream().filter(line -> line.matches(pattern));
-  }
-
-  @Test
-  void noFaultMakesMembersBreakAPromise() {
-    assertThat(code).as("output: %s", OUTPUT).isZero();
   }
 
   /// A slow machine has time for a few faults only.
@@ -66,43 +53,6 @@ final class TortureTest {
   void theNetworkHasFaults(String fault, String ability) {
     isSupportedOnThisMachine(ability);
     assertThat(output("faults.*")).singleElement().asString().contains(fault);
-  }
-
-  /// A short run may kill members only while no watcher is connected to them.
-  @Test
-  void watchersResumeAfterBrokenStreamsOrCompactions() {
-    assertThat(output("watches .*"))
-        .singleElement()
-        .asString()
-        .contains(" broke, ")
-        .doesNotContain(" 0 broke, 0 were overtaken");
-  }
-
-  /// A short run may have no lost session and no compaction that overtakes a client.
-  @ParameterizedTest
-  @ValueSource(strings = {"ask puts", "ask locks", "ask watches"})
-  void applicationsAreServedByTheAskProtocol(String kind) {
-    assertThat(output(kind + ".*")).singleElement().asString().doesNotContainPattern("^\\D+ 0 ");
-  }
-
-  @Test
-  void clientsOfTheLockServiceGetTheirTurns() {
-    assertThat(output("lock service .*")).singleElement().asString().doesNotContain(" 0 ");
-  }
-
-  @Test
-  void theHeavyClientIsServed() {
-    assertThat(output("heavy client .*")).singleElement().asString().doesNotContain(" 0 ");
-  }
-
-  @Test
-  void leasesAreUsed() {
-    assertThat(output("leases .*")).singleElement().asString().doesNotContain(" 0 ");
-  }
-
-  @Test
-  void oldRevisionsAreCompactedAndRead() {
-    assertThat(output("past .*")).singleElement().asString().doesNotContain(" 0 ");
   }
 
   /// Reports network faults that this machine does not support as skipped. The run is too short to

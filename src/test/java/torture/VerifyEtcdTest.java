@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,6 +21,7 @@ import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.tools.verify.Guarantee;
 
 /// `sampo verify` finds no fault in a real etcd, except for a known bug of versions before 3.6:
 /// under load they send progress notifications before the events (guarantee "bookmarkable"). Only
@@ -44,13 +46,11 @@ final class VerifyEtcdTest {
               var _ = kv.put(PutRequest.newBuilder().setKey(OTHER_KEY).setValue(OTHER_KEY).build());
             } while (!isStopped.get());
           });
-      String report = verify("--endpoints=" + cluster.endpoints(), "--seconds=3", "--rate=50");
-      isStopped.set(true);
-      assertThat(report)
-          .contains("durable       yes", "linearizable  yes", "cleaned up    yes")
-          .containsPattern("promises      (yes|NO)");
-      assertThat(report.lines().filter(line -> line.startsWith("  ")))
-          .allMatch(violation -> violation.startsWith("  bookmarkable: "));
+      try {
+        Attempts.of("VerifyEtcdTest").requirePass(VerifyEtcdTest::attempt);
+      } finally {
+        isStopped.set(true);
+      }
     }
     RangeRequest everything =
         RangeRequest.newBuilder().setKey(EVERYTHING).setRangeEnd(EVERYTHING).build();
@@ -59,13 +59,26 @@ final class VerifyEtcdTest {
         .containsExactly(OTHER_KEY);
   }
 
+  private static RunVerdict attempt() {
+    var command = new Verify();
+    String report = run(command, "--endpoints=" + cluster.endpoints(), "--seconds=3", "--rate=50");
+    assertThat(report).contains("cleaned up    yes");
+    var verdict = RunVerdict.of(command.findings().orElseThrow(), Set.of(Guarantee.BOOKMARKABLE));
+    if (verdict.kind() == RunVerdict.Kind.PASS) {
+      assertThat(report)
+          .contains("durable       yes", "linearizable  yes")
+          .containsPattern("promises      (yes|NO)");
+    }
+    return verdict;
+  }
+
   /// Runs the command and returns its output, which is printed too.
-  private static String verify(String... arguments) {
+  private static String run(Verify command, String... arguments) {
     PrintStream console = System.out;
     var output = new ByteArrayOutputStream();
     System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
     try {
-      new CommandLine(new Verify()).execute(arguments);
+      new CommandLine(command).execute(arguments);
     } finally {
       System.setOut(console);
     }

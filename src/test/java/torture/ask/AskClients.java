@@ -202,6 +202,11 @@ public final class AskClients implements AutoCloseable {
         String.join("\n", puts(), locks(), watches(longestDelay)), List.copyOf(violations));
   }
 
+  /// Whether a put succeeded, an owner had the lock, and a watch delivered an event.
+  public boolean areAllServed() {
+    return attempts(PutAttempt.Once.class) > 0 && !turns.isEmpty() && events() > 0;
+  }
+
   private Stream<PutAttempt> attempts() {
     return putClients.stream().flatMap(client -> client.attempts().stream());
   }
@@ -238,16 +243,17 @@ public final class AskClients implements AutoCloseable {
     return updates().filter(kind::isInstance).count();
   }
 
+  private long events() {
+    return updates()
+        .mapToLong(update -> update instanceof WatchUpdate.Events(_, var some) ? some.size() : 0)
+        .sum();
+  }
+
   private String watches(Duration longestDelay) {
-    long events =
-        updates()
-            .mapToLong(
-                update -> update instanceof WatchUpdate.Events(_, var some) ? some.size() : 0)
-            .sum();
     return line(
         "ask watches   %,d events to %d clients, at most %,d ms late; %,d compactions, %,d"
             + " interruptions",
-        events,
+        events(),
         watchClients.size(),
         longestDelay.toMillis(),
         updates(WatchUpdate.Compacted.class),

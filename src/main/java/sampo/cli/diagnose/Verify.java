@@ -1,6 +1,7 @@
 package sampo.cli.diagnose;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -85,6 +86,14 @@ public final class Verify implements Callable<Integer> {
   @Option(names = "--seed", paramLabel = "N", description = "Random seed.")
   private @Nullable Long seed;
 
+  private Optional<Findings> result = Optional.empty();
+
+  /// Returns the findings, once the command has run. Its exit code does not tell a violation from a
+  /// check without a result.
+  public Optional<Findings> findings() {
+    return result;
+  }
+
   @Override
   public Integer call() throws InterruptedException {
     var dial = options.dial();
@@ -101,6 +110,7 @@ public final class Verify implements Callable<Integer> {
       }
       probe.stop();
       Findings findings = probe.judge();
+      result = Optional.of(findings);
       boolean clean = probe.cleanUp();
       Runtime.getRuntime().removeShutdownHook(undo);
       FindingsReport report = new FindingsReport(findings);

@@ -31,8 +31,12 @@ public record Findings(
     return verdict instanceof Verdict.Linearizable
         && !(durability instanceof Durability.Lost)
         && sideFindings.holds()
-        && hasWritten()
-        && hasRead();
+        && isServed();
+  }
+
+  /// Returns whether both a write and a linearizable read succeeded.
+  public boolean isServed() {
+    return hasWritten() && hasRead();
   }
 
   /// Returns whether a write succeeded. Otherwise nothing is known about durability.

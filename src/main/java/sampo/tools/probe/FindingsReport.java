@@ -73,7 +73,7 @@ public final class FindingsReport {
         "{\"holds\":%b,\"served\":%b,\"linearizable\":\"%s\",\"durable\":\"%s\","
             + "\"watches_and_leases\":\"%s\",\"seed\":%d,\"calls\":%s}",
         findings.holds(),
-        findings.hasWritten() && findings.hasRead(),
+        findings.isServed(),
         linearizable(),
         durable(),
         sideFindings(),

@@ -230,6 +230,13 @@ public final class CompactionsAndPermissions implements Extension {
     return permissions().decisions().stream().filter(made -> made.isCreated() == isCreated).count();
   }
 
+  /// Whether a compaction succeeded, and both kept and compacted revisions were read.
+  public boolean hasCompactedAndRead() {
+    return count(CompactionRequest.class, Outcome.Answered.class) > 0
+        && count(RangeRequest.class, Outcome.Answered.class) > 0
+        && count(RangeRequest.class, Outcome.Refused.class) > 0;
+  }
+
   @Override
   public List<SideFindings.Subject> subjects() {
     var subjects = new ArrayList<SideFindings.Subject>();
