@@ -3,109 +3,133 @@ package sampo.util.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import process.fixture.Member;
+import sampo.fixture.ManualTime;
 
 final class WorkerTest {
 
-  private static final Duration SOON = Duration.ofMillis(1);
+  private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private static void await(CountDownLatch latch) throws InterruptedException {
-    assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
+  private final ManualTime time = new ManualTime();
+  private final Worker worker = Worker.start("test", time);
+
+  /// The second of each run.
+  private final List<Long> runs = new CopyOnWriteArrayList<>();
+
+  @AfterEach
+  void close() {
+    worker.close();
+  }
+
+  private void run() {
+    runs.add(Duration.between(ManualTime.START, time.instant()).toSeconds());
+  }
+
+  private void runAndFail() {
+    run();
+    throw new IllegalStateException("planted");
   }
 
   @Test
-  void aTaskThatFailsRunsAgain() throws InterruptedException {
-    var runs = new CountDownLatch(3);
-    try (var worker = Worker.start("test")) {
-      var _ =
-          worker.every(
-              "a task",
-              SOON,
-              () -> {
-                runs.countDown();
-                throw new IllegalStateException("planted");
-              });
-      await(runs);
-    }
+  void aTaskThatFailsRunsAgain() {
+    worker.every("a task", SECOND, this::runAndFail);
+    time.advance(Duration.ofSeconds(3));
+    assertThat(runs).containsExactly(1L, 2L, 3L);
   }
 
   @Test
-  void aTaskWhosePausesMayChangeRunsAgainToo() throws InterruptedException {
-    var runs = new CountDownLatch(3);
-    try (var worker = Worker.start("test")) {
-      worker.every(
-          "a task",
-          () -> SOON,
-          () -> {
-            runs.countDown();
-            throw new IllegalStateException("planted");
-          });
-      await(runs);
-    }
+  void aTaskWhoseIntervalChangesRunsAgainToo() {
+    worker.every("a task", () -> Duration.ofSeconds(runs.size() + 1), this::runAndFail);
+    time.advance(Duration.ofSeconds(6));
+    assertThat(runs).containsExactly(1L, 3L, 6L);
   }
 
   @Test
-  void anErrorDoesNotEndATaskEither() throws InterruptedException {
-    var runs = new CountDownLatch(3);
-    try (var worker = Worker.start("test")) {
-      var _ =
-          worker.every(
-              "a task",
-              SOON,
-              () -> {
-                runs.countDown();
-                throw new StackOverflowError("planted");
-              });
-      await(runs);
-    }
+  void anErrorDoesNotEndATaskEither() {
+    worker.every(
+        "a task",
+        SECOND,
+        () -> {
+          run();
+          throw new StackOverflowError("planted");
+        });
+    time.advance(Duration.ofSeconds(3));
+    assertThat(runs).hasSize(3);
   }
 
   @Test
-  void aFailureOfOneTaskDoesNotConcernTheOthers() throws InterruptedException {
-    var others = new CountDownLatch(2);
-    try (var worker = Worker.start("test")) {
-      worker.execute(
-          () -> {
-            throw new IllegalStateException("planted");
-          });
-      worker.execute(others::countDown);
-      var _ = worker.every("another task", SOON, others::countDown);
-      await(others);
-    }
+  void aFailureOfOneTaskDoesNotConcernTheOthers() {
+    worker.execute(this::runAndFail);
+    worker.execute(this::run);
+    worker.every("another task", SECOND, this::run);
+    time.advance(SECOND);
+    assertThat(runs).hasSize(3);
+  }
+
+  @Test
+  void theIntervalBeginsAtTheEndOfARun() {
+    worker.every(
+        "a task",
+        Duration.ZERO,
+        SECOND,
+        () -> {
+          run();
+          time.sleep(Duration.ofSeconds(2));
+        });
+    time.advance(Duration.ofSeconds(6));
+    assertThat(runs).containsExactly(0L, 3L, 6L);
+  }
+
+  @Test
+  void aTaskIsCanceledBetweenTwoRunsOrDuringOne() {
+    var waiting = worker.every("a task", SECOND, this::run);
+    var running =
+        worker.every(
+            "another task",
+            SECOND,
+            () -> {
+              run();
+              time.sleep(SECOND);
+            });
+    time.advance(SECOND);
+    waiting.cancel();
+    running.cancel();
+    time.advance(Duration.ofMinutes(1));
+    assertThat(runs).containsExactly(1L, 1L);
   }
 
   @Test
   void tasksAfterTheEndAreDropped() {
-    var runs = new AtomicInteger();
-    var worker = Worker.start("test");
+    worker.every("an earlier task", SECOND, this::run);
     worker.close();
-    worker.execute(runs::incrementAndGet);
-    assertThat(runs).hasValue(0);
+    worker.execute(this::run);
+    worker.every("a later task", SECOND, this::run);
+    time.advance(SECOND);
+    assertThat(runs).isEmpty();
+    assertThat(time.timers()).isZero();
   }
 
   @Test
-  void closingInterruptsATaskThatWaits() throws InterruptedException {
-    var waits = new CountDownLatch(1);
-    var interrupted = new CountDownLatch(1);
-    var worker = Worker.start("test");
-    var _ =
-        worker.every(
-            "a task",
-            SOON,
-            () -> {
-              waits.countDown();
-              try {
-                new CountDownLatch(1).await();
-              } catch (InterruptedException closing) {
-                interrupted.countDown();
-                throw closing;
-              }
-            });
-    await(waits);
+  void closingInterruptsATaskThatWaits() {
+    var interrupted = new CompletableFuture<InterruptedException>();
+    worker.every(
+        "a task",
+        SECOND,
+        () -> {
+          try {
+            time.sleep(SECOND);
+          } catch (InterruptedException closing) {
+            interrupted.complete(closing);
+            throw closing;
+          }
+        });
+    time.advance(SECOND);
     worker.close();
-    await(interrupted);
+    assertThat(interrupted).succeedsWithin(Member.TIMEOUT);
   }
 }
