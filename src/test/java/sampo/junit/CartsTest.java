@@ -3,10 +3,13 @@ package sampo.junit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sampo.client.SampoClient;
 
-/// The example of a test in `docs/guides/embedding.md`.
+/// The example of a test in `docs/guides/embedding.md`. Only it finds that this example fails. It
+/// runs in real time, as [SampoTest] does.
+@Tag("slow")
 @Sampo
 class CartsTest {
   @Test

@@ -14,9 +14,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,14 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import sampo.client.Codec;
 import sampo.client.KeySpace;
 import sampo.client.RunningWatch;
@@ -39,14 +34,12 @@ import sampo.client.SampoClient;
 import sampo.client.WatchUpdate;
 import sampo.pekko.ClientSystem;
 
-/// The examples of the guides for applications: those in Java are this source and run here, and the
-/// settings exist.
+/// Runs the Java examples of the guides, which [GuideTextTest] compares with this source. Only it
+/// finds an example that compiles but fails. It runs in real time, as [SampoTest] does.
+@Tag("slow")
 @Sampo
 @Timeout(60)
 final class PekkoDocumentTest {
-
-  private static final List<String> GUIDES = List.of("java.md", "embedding.md", "pekko.md");
-  private static final Path SOURCES = Path.of("src/test/java/sampo/junit");
 
   record Cart(List<String> items) {}
 
@@ -242,76 +235,5 @@ final class PekkoDocumentTest {
   private static Config local() {
     return ConfigFactory.parseString("pekko.actor.provider = local")
         .withFallback(ConfigFactory.load());
-  }
-
-  private static List<String> examples(String language) throws IOException {
-    var guides = new StringBuilder();
-    for (String guide : GUIDES) {
-      guides.append(Files.readString(Path.of("docs", "guides", guide)));
-    }
-    return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-        .matcher(guides)
-        .results()
-        .map(example -> example.group(1))
-        .toList();
-  }
-
-  /// The text without white space, which the formatter changes.
-  private static String tokens(String text) {
-    return text.replaceAll("\\s", "");
-  }
-
-  @Test
-  void theDocumentHasTheExamplesOfTheseTests() throws IOException {
-    var sources = new StringBuilder();
-    for (String name : List.of("PekkoDocumentTest.java", "CartsTest.java")) {
-      sources.append(tokens(Files.readString(SOURCES.resolve(name))));
-    }
-    for (String name :
-        List.of("main/java/sample/Shop.java", "test/java/sample/ShopTestBase.java")) {
-      sources.append(tokens(Files.readString(Path.of("samples/spring/src", name))));
-    }
-    assertThat(examples("java")).hasSize(13);
-    for (String example : examples("java")) {
-      for (String part : example.split("\n\n(?=\\S)", -1)) {
-        assertThat(sources).contains(tokens(part.replace("\"10.0.0.1:2379\"", "endpoint")));
-      }
-    }
-  }
-
-  static Stream<String> settings() throws IOException {
-    return examples("hocon").stream();
-  }
-
-  /// A misspelled setting would have no effect. Exempt are settings without a default, and those of
-  /// modules that only the application has.
-  @ParameterizedTest
-  @MethodSource("settings")
-  void theSettingsOfTheExamplesExist(String example) {
-    var known = ConfigFactory.load();
-    var names =
-        Pattern.compile(
-            "sampo\\.pekko\\.services\\..*|pekko\\.cluster\\.sharding\\..*"
-                + "|.*\\.(user|password|cacert)");
-    assertThat(paths(example)).isNotEmpty();
-    for (String path : paths(example)) {
-      // Pekko has defaults for all leases.
-      String general =
-          path.replace("coordination.lease.sampo.", "coordination.lease.")
-              .replace("sampo.client.pekko.", "pekko.");
-      assertThat(
-              names.matcher(path).matches()
-                  || known.hasPathOrNull(path)
-                  || known.hasPathOrNull(general))
-          .as(path)
-          .isTrue();
-    }
-  }
-
-  private static List<String> paths(String example) {
-    var withoutVariables = example.replaceAll("\\$\\{\\w+}", "x");
-    return ConfigFactory.parseString(withoutVariables).entrySet().stream()
-        .map(Map.Entry::getKey)
-        .toList();
   }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +24,10 @@ import sampo.client.SampoClient;
 import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 
-/// Tests that use the extension as those of an application do.
+/// Tests that use the extension as those of an application do. Only they find a fault in its life
+/// cycle. They are `slow` because its member and client always have the default timeouts, in real
+/// time.
+@Tag("slow")
 @Sampo
 @Timeout(60)
 final class SampoTest {
@@ -68,8 +72,8 @@ final class SampoTest {
 
   @Test
   void sessionsAreKeptAlive(SampoClient client) {
-    var session = client.openSession(Duration.ofSeconds(5)).toCompletableFuture().join();
-    assertThat(session.lock("a", Duration.ofSeconds(5)).toCompletableFuture().join().isHeld())
+    var session = client.openSession(Duration.ofSeconds(30)).toCompletableFuture().join();
+    assertThat(session.lock("a", Duration.ofSeconds(30)).toCompletableFuture().join().isHeld())
         .isTrue();
     session.close().toCompletableFuture().join();
   }
