@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import process.fixture.Member;
 import sampo.api.gateway.Gateway;
 import sampo.api.http.Request;
 import sampo.memory.ClientMemory;
@@ -43,7 +44,11 @@ final class JsonBodies implements Target.Reader {
     var body = Arrays.copyOfRange(input, 1, input.length);
     var request =
         new Request(HttpMethod.POST, path, Map.of(), new DefaultHttpHeaders(), body, null);
-    var response = gateway.answer(request).toCompletableFuture().get(20, TimeUnit.SECONDS);
+    var response =
+        gateway
+            .answer(request)
+            .toCompletableFuture()
+            .get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     Failures.refuseUnforeseen(response.body().toString(StandardCharsets.UTF_8), input);
   }
 }

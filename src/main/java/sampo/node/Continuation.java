@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.HttpUrl;
@@ -197,7 +196,7 @@ public final class Continuation {
         if (core.status().hasFailed()) {
           throw new InvalidSettings(core.status().explainFailure());
         }
-        TimeUnit.MILLISECONDS.sleep(20);
+        core.parts().time().sleep(Duration.ofMillis(20));
       }
     } finally {
       core.close(TERMINATION);

@@ -42,7 +42,7 @@ public final class Core {
   private static final long RECOVERY_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
   /// The time after a failure in which the actors end, unless one of them waits for the disk.
-  private static final long STUCK_SECONDS = 3;
+  private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(3);
 
   private final DataDirectory folder;
   private final MemberComponents parts;
@@ -70,19 +70,19 @@ public final class Core {
   ///
   /// @throws InvalidSettings if the data folder or another setting cannot be used
   public static Core start(Settings settings) {
-    return start(settings, true);
+    return start(settings, Time.SYSTEM, true);
   }
 
   /// @param mayRepair whether to start once more if the store is damaged and can be replaced
-  private static Core start(Settings settings, boolean mayRepair) {
-    var folder = DataDirectory.claim(settings, new Discovery());
+  private static Core start(Settings settings, Time time, boolean mayRepair) {
+    var folder = DataDirectory.claim(settings, new Discovery(), time);
     try {
-      return start(folder, settings);
+      return start(folder, settings, time);
     } catch (BackendException unusable) {
       folder.close();
       if (mayRepair && unusable.trouble() == IoFailure.DAMAGED && folder.repairsStore()) {
         new StoreFiles(DataDirectory.store(DataDirectory.of(settings.dataDir()))).note(unusable);
-        return start(settings, false);
+        return start(settings, time, false);
       }
       throw new InvalidSettings(folder.explain(unusable));
     } catch (RuntimeException refused) {
@@ -91,16 +91,16 @@ public final class Core {
     }
   }
 
-  private static Core start(DataDirectory folder, Settings given) {
+  private static Core start(DataDirectory folder, Settings given, Time time) {
     var background = new CloseStack();
     var store = new CloseStack();
     try {
       var config = configure(folder.settings());
-      var disk = background.add(DiskSpace.open(config));
+      var disk = background.add(DiskSpace.open(config, time));
       var contacts = new CompletableFuture<PeerContacts>();
       LeaderHistory.Connections connections =
           (peer, since) -> contacts.join().holdSince(peer, since);
-      var parts = MemberComponents.open(config, Time.SYSTEM, disk, connections, background, store);
+      var parts = MemberComponents.open(config, time, disk, connections, background, store);
       var named = parts.state().members().membership();
       folder.requireOwn(
           given,
@@ -137,7 +137,7 @@ public final class Core {
       var actors = MemberActors.start(parts, folder, assembled);
       contacts.complete(actors.contacts());
       background.add(actors.transfers());
-      background.add(Checkpoints.start(parts.state(), actors.applier()));
+      background.add(Checkpoints.start(parts, actors.applier()));
       background.add(MemberReport.exchange(parts, actors));
       var checks = background.add(CorruptionChecks.start(parts, actors));
       Runnable stop = () -> actors.system().tell(Guardian.Message.STOP);
@@ -246,10 +246,10 @@ public final class Core {
       return;
     }
     actors.raft().tell(new Raft.TransferLeadership(null));
-    long deadline = System.nanoTime() + parts.settings().electionTimeout().toNanos();
-    while (now.self().equals(status().leader()) && System.nanoTime() < deadline) {
+    long deadline = parts.time().nanoTime() + parts.settings().electionTimeout().toNanos();
+    while (now.self().equals(status().leader()) && parts.time().nanoTime() - deadline < 0) {
       try {
-        TimeUnit.MILLISECONDS.sleep(5);
+        parts.time().sleep(Duration.ofMillis(5));
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
         return;
@@ -266,7 +266,9 @@ public final class Core {
             .getWhenTerminated()
             .<@Nullable Void>handle((_, _) -> null)
             .toCompletableFuture();
-    status().whenFailed(() -> ended.completeOnTimeout(null, STUCK_SECONDS, TimeUnit.SECONDS));
+    status()
+        .whenFailed(
+            () -> parts.time().schedule(STUCK_TIMEOUT, Runnable::run, () -> ended.complete(null)));
     var _ = ended.thenRun(() -> Threads.named("member-end").newThread(then).start());
   }
 

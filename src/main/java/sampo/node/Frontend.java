@@ -282,7 +282,7 @@ public final class Frontend {
     long started = store.appliedIndex();
     var size =
         new Maintenance.StoreSize(
-            parts.state().files()::size, () -> store.view().liveBytes(), parts.config().quota());
+            parts::bytesOnDisk, () -> store.view().liveBytes(), parts.config().quota());
     return new Maintenance.Context(
         size,
         parts.state().alarms()::raised,

@@ -39,6 +39,7 @@ import sampo.state.mvcc.StoreLimits;
 import sampo.state.mvcc.Throttle;
 import sampo.state.mvcc.View;
 import sampo.storage.JavaLevelDb;
+import sampo.util.time.Time;
 
 /// One run of a member, from startup to shutdown, with a data directory, LevelDB and a
 /// [SnapshotTransfer] on a thread of its own. Its time advances by [#tick] only, except for the
@@ -84,7 +85,8 @@ final class DiskMember implements AutoCloseable {
             Flags.parse("--name=a", "--data-dir=" + setup.dataDir()),
             _ -> {
               throw new AssertionError("nobody to ask");
-            });
+            },
+            Time.SYSTEM);
     Config file =
         ApplicationConf.load()
             .withValue("sampo.store.native", ConfigValueFactory.fromAnyRef(setup.isNative()));
@@ -96,7 +98,7 @@ final class DiskMember implements AutoCloseable {
             LeaseCheck.NONE,
             new IndexCheckpoint(checkpoint(), 0));
     claimed.confirm();
-    this.sent = new SentFiles(directory, this::whenSynced);
+    this.sent = new SentFiles(directory, this::whenSynced, Time.SYSTEM);
     var files =
         new FileTransfer(
             others,

@@ -42,10 +42,10 @@ final class EarlyFailureTest {
     var flags =
         new MemberFlags("m1", data.resolve("m1"), Ports.free(), Ports.free(), "", List.of());
     var words = flags.inCluster("m1=" + flags.peerUrl()).words().toArray(String[]::new);
-    try (var folder = DataDirectory.claim(Flags.parse(words), new Discovery());
+    try (var folder = DataDirectory.claim(Flags.parse(words), new Discovery(), Time.SYSTEM);
         var open = new CloseStack()) {
       var config = new NodeConfig(folder.settings());
-      var disk = open.add(DiskSpace.open(config));
+      var disk = open.add(DiskSpace.open(config, Time.SYSTEM));
       var parts = MemberComponents.open(config, Time.SYSTEM, disk, (_, _) -> true, open, open);
       var assembled = new CompletableFuture<Void>();
       var actors = MemberActors.start(parts, folder, assembled);

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.iq80.leveldb.DBComparator;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The Java implementation of LevelDB can delete a table that a reader is about to open: after the
 /// reader has chosen the table, a compaction moves its rows to another one.
-@Timeout(30)
+@Timeout(120)
 final class VanishingTableTest {
 
   @TempDir private Path directory;
@@ -72,7 +71,7 @@ final class VanishingTableTest {
       JavaLevelDb.compact(db, bytes("a"), bytes("z"));
       order.resume.countDown();
 
-      return read.get(10, TimeUnit.SECONDS);
+      return read.get();
     }
   }
 

@@ -69,9 +69,8 @@ public final class JournalTimes {
 
   /// The time that three quarters of the latest writes have at least taken, so that single slow
   /// ones do not count; 0 if there were too few.
-  ///
-  /// @param now in the units of [System#nanoTime]
-  public synchronized long usualMicros(long now) {
+  public synchronized long usualMicros() {
+    long now = System.nanoTime();
     long[] nanos =
         LongStream.range(Math.max(0, count - LATEST), count)
             .filter(number -> now - durable[slot(number)] < LATEST_NANOS)

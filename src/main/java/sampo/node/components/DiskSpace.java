@@ -14,6 +14,7 @@ import sampo.raft.journal.DiskGuard;
 import sampo.raft.journal.JournalSettings;
 import sampo.storage.DiskReserve;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// Watches the disk of the data folder, which other programs may fill.
 ///
@@ -40,28 +41,32 @@ public final class DiskSpace implements AutoCloseable {
   private final JournalSettings settings;
   private final boolean keepsReserve;
   private final DiskReserve reserve;
-  private final Worker watcher = Worker.start("disk-space");
+  private final Time time;
+  private final Worker watcher;
   private boolean wasLow;
   private boolean hasPlenty;
 
-  private DiskSpace(Path folder, FileStore disk, JournalSettings settings, boolean keepsReserve) {
+  private DiskSpace(
+      Path folder, FileStore disk, JournalSettings settings, boolean keepsReserve, Time time) {
     this.folder = folder;
     this.disk = disk;
     this.settings = settings;
     this.keepsReserve = keepsReserve;
     this.reserve = DiskReserve.in(folder);
+    this.time = time;
+    this.watcher = Worker.start("disk-space", time);
   }
 
   /// Makes sure that a member has the space for its start.
   ///
   /// @throws InvalidSettings if the disk is full
-  public static DiskSpace open(NodeConfig config) {
+  public static DiskSpace open(NodeConfig config, Time time) {
     Path folder = config.memberDir();
     var settings = config.journal();
     boolean keepsReserve =
         config.settings().initialClusterState() != Settings.ClusterState.TRANSIENT;
     try {
-      var space = new DiskSpace(folder, Files.getFileStore(folder), settings, keepsReserve);
+      var space = new DiskSpace(folder, Files.getFileStore(folder), settings, keepsReserve, time);
       if (space.usable() < settings.diskFloor()) {
         boolean unused = space.reserve.release();
       }
@@ -86,7 +91,7 @@ public final class DiskSpace implements AutoCloseable {
 
   /// Decides whether a request may grow the store.
   DiskGuard guard() {
-    return new DiskGuard(settings.diskReserve(), this::free, System::nanoTime);
+    return new DiskGuard(settings.diskReserve(), this::free, time::nanoTime);
   }
 
   private long usable() {

@@ -52,7 +52,7 @@ public record MemberActors(
     var inboundFilter = inboundFilter(parts);
     var started = new CompletableFuture<Guardian.Started>();
     var transfer = new CompletableFuture<StoreTransfers>();
-    var commits = new CommitLatency(System::nanoTime);
+    var commits = new CommitLatency(parts.time()::nanoTime);
     Consumer<MemberId> fetchSnapshot =
         from -> transfer.thenAccept(transfers -> transfers.fetch(from));
     ActorSystem<Guardian.Message> system =
@@ -118,7 +118,7 @@ public record MemberActors(
   }
 
   private static UnansweredHeartbeats unanswered(MemberComponents parts) {
-    return new UnansweredHeartbeats(System::nanoTime, parts.settings().electionTimeout());
+    return new UnansweredHeartbeats(parts.time()::nanoTime, parts.settings().electionTimeout());
   }
 
   private static Guardian.Identity identity(MemberComponents parts, DataDirectory folder) {

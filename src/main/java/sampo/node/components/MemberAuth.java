@@ -1,8 +1,6 @@
 package sampo.node.components;
 
-import com.github.benmanes.caffeine.cache.Ticker;
 import com.typesafe.config.Config;
-import java.time.InstantSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.AuthSettings;
@@ -15,6 +13,7 @@ import sampo.state.auth.JwtTokens;
 import sampo.state.auth.Passwords;
 import sampo.state.auth.SimpleTokens;
 import sampo.state.auth.Tokens;
+import sampo.util.time.Time;
 
 /// The users, roles and tokens of a member.
 ///
@@ -25,20 +24,19 @@ public record MemberAuth(AuthStore store, Permissions permissions) {
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
   /// @throws InvalidSettings if `--auth-token` names keys that cannot be used
-  static MemberAuth open(AuthSettings settings, Config file) {
+  static MemberAuth open(AuthSettings settings, Config file, Time time) {
     var simple =
         new SimpleTokens(
-            settings.tokenTtl(), file.getLong("sampo.auth.max-tokens"), Ticker.systemTicker());
+            settings.tokenTtl(), file.getLong("sampo.auth.max-tokens"), time::nanoTime);
     var store = new AuthStore(simple);
-    return new MemberAuth(store, new Permissions(store, tokens(settings, simple)));
+    return new MemberAuth(store, new Permissions(store, tokens(settings, simple, time)));
   }
 
-  private static Tokens tokens(AuthSettings settings, SimpleTokens simple) {
+  private static Tokens tokens(AuthSettings settings, SimpleTokens simple, Time time) {
     try {
       return switch (settings.token()) {
         case AuthSettings.Token.Simple _ -> simple;
-        case AuthSettings.Token.Jwt(var options) ->
-            JwtTokens.open(JwtSettings.of(options), InstantSource.system());
+        case AuthSettings.Token.Jwt(var options) -> JwtTokens.open(JwtSettings.of(options), time);
       };
     } catch (IllegalArgumentException unusable) {
       throw new InvalidSettings(String.valueOf(unusable.getMessage()));

@@ -4,6 +4,7 @@ import actors.peers.PeerAddresses;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.monitoring.audit.AuditLog;
@@ -11,6 +12,7 @@ import sampo.monitoring.audit.AuditSettings;
 import sampo.monitoring.insight.Insight;
 import sampo.monitoring.metrics.Metrics;
 import sampo.raft.MemberId;
+import sampo.raft.Membership;
 import sampo.raft.impairment.WithdrawalStatus;
 import sampo.raft.proposal.PendingReplies;
 import sampo.raft.proposal.RequestIds;
@@ -63,19 +65,13 @@ public record MemberComponents(
     var settings = config.settings();
     var instruments = Instruments.create(settings.service().watch().slowApply());
     var certificates = open.add(Certificates.open(settings, config, instruments.registry()));
-    var auth = MemberAuth.open(settings.security().auth(), config.file());
+    var auth = MemberAuth.open(settings.security().auth(), config.file(), time);
     var state = MemberState.open(config, instruments.leases());
     store.add(state.store());
     var audit = open.add(audit(config));
     var moved = moved(settings, state);
     var peers = peers(settings, state, moved);
-    var status =
-        new MemberStatus(
-            settings.name(),
-            settings.memberId(),
-            config.journal().stallAfter(),
-            now -> peers.follow(moved.addresses(now)),
-            state.store()::appliedIndex);
+    var status = status(config, state, now -> peers.follow(moved.addresses(now)), time);
     count(status, instruments.registry());
     var timeout = config.limits().electionTimeout();
     var leaderHistory = new LeaderHistory(status::status, connections, timeout, time::nanoTime);
@@ -93,6 +89,17 @@ public record MemberComponents(
         replies(config, leaderHistory, time),
         insight(config, status, audit),
         new WithdrawalStatus(),
+        time);
+  }
+
+  private static MemberStatus status(
+      NodeConfig config, MemberState state, Consumer<Membership> onMembers, Time time) {
+    return new MemberStatus(
+        config.settings().name(),
+        config.settings().memberId(),
+        config.journal().stallAfter(),
+        onMembers,
+        state.store()::appliedIndex,
         time);
   }
 
@@ -163,6 +170,11 @@ public record MemberComponents(
         withdrawal,
         settings.service().membership().role().servesAsLearner(),
         time);
+  }
+
+  /// The recent size of the store's files.
+  public long bytesOnDisk() {
+    return state.files().size(time.nanoTime());
   }
 
   /// The memory of the keys, their revisions and the leases.

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 import sampo.config.InvalidSettings;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
+import sampo.util.time.Time;
 
 /// The last status that a member's Raft actor has published, and the failure that stopped the
 /// member. Thread-safe.
@@ -56,13 +57,14 @@ public final class MemberStatus implements RaftContext.Listener {
   private final Duration stallAfter;
   private final Consumer<Membership> onMembers;
   private final LongSupplier applied;
+  private final Time time;
   private final CountDownLatch recovered = new CountDownLatch(1);
   private volatile RaftStatus status;
   private volatile boolean hasLostData;
   private volatile long refusedProposals;
   private final AtomicLong diskStalls = new AtomicLong();
 
-  /// The beginning of each write that stalls, as [System#nanoTime].
+  /// The beginning of each write that stalls, as [Time#nanoTime].
   private final Map<DiskWriter, Long> stalledSince = new ConcurrentHashMap<>();
 
   private final Map<List<MemberId>, String> missingVotes = new ConcurrentHashMap<>();
@@ -78,8 +80,10 @@ public final class MemberStatus implements RaftContext.Listener {
       MemberId self,
       Duration stallAfter,
       Consumer<Membership> onMembers,
-      LongSupplier applied) {
+      LongSupplier applied,
+      Time time) {
     this.applied = applied;
+    this.time = time;
     this.name = name;
     this.onMembers = onMembers;
     this.stallAfter = stallAfter;
@@ -195,7 +199,7 @@ public final class MemberStatus implements RaftContext.Listener {
 
   /// Notes the beginning or the end of a stall. The calls for one writer alternate.
   public void noteStall(DiskWriter writer, boolean begins) {
-    long now = System.nanoTime();
+    long now = time.nanoTime();
     if (begins) {
       diskStalls.incrementAndGet();
       stalledSince.put(writer, now - stallAfter.toNanos());

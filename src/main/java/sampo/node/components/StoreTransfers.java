@@ -44,7 +44,9 @@ public final class StoreTransfers implements AutoCloseable {
     this.parts = parts;
     this.sent =
         new SentFiles(
-            parts.config().memberDir(), task -> actors.applier().tell(new Applier.Sync(task)));
+            parts.config().memberDir(),
+            task -> actors.applier().tell(new Applier.Sync(task)),
+            parts.time());
     var file = parts.config().file();
     var store = parts.state().store();
     MemberId self = parts.settings().memberId();

@@ -14,6 +14,7 @@ import sampo.config.Settings;
 import sampo.raft.Membership;
 import sampo.storage.BackendException;
 import sampo.storage.IoFailure;
+import sampo.util.time.Time;
 
 /// The folder `member` of a data folder, which only its own member may use, and only as a whole.
 ///
@@ -44,12 +45,13 @@ public final class DataDirectory implements AutoCloseable {
       Settings settings,
       DirectoryLock lock,
       DirectoryManifest manifest,
-      @Nullable RestoredMembers restored) {
+      @Nullable RestoredMembers restored,
+      Time time) {
     this.restored = restored;
     this.folder = folder;
     this.settings = settings;
     this.lock = lock;
-    this.received = new ReceivedStore(folder);
+    this.received = new ReceivedStore(folder, time);
     this.manifest = manifest;
   }
 
@@ -87,7 +89,7 @@ public final class DataDirectory implements AutoCloseable {
   /// @param joining is asked if the folder has no data and the cluster exists
   /// @throws InvalidSettings if it belongs to another member, is not whole or cannot be used; the
   ///   message says why and what to do
-  public static DataDirectory claim(Settings settings, Joining joining) {
+  public static DataDirectory claim(Settings settings, Joining joining, Time time) {
     Path folder = of(settings.dataDir());
     DirectoryLock lock = null;
     try {
@@ -96,7 +98,7 @@ public final class DataDirectory implements AutoCloseable {
       var owner = DirectoryOwner.find(folder, settings, joining);
       Settings own = owner.settings();
       var claimed =
-          new DataDirectory(folder, own, lock, owner.manifest().of(own), owner.restored());
+          new DataDirectory(folder, own, lock, owner.manifest().of(own), owner.restored(), time);
       claimed.received.putInPlace();
       claimed.manifest = new DirectoryRepair(folder, own, claimed.manifest).run();
       PrivateFiles.restrictAll(folder);

@@ -20,6 +20,7 @@ import sampo.storage.BackendException;
 import sampo.storage.Directories;
 import sampo.storage.IoFailure;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// The store that another member sends, because the logs no longer have the entries that this
 /// member needs. It is written beside the store that is in use, and replaces it at a start of the
@@ -39,7 +40,7 @@ public final class ReceivedStore implements AutoCloseable {
   private final Path received;
   private final Path partial;
   private final Path next;
-  private final Worker writer = Worker.start("received-store");
+  private final Worker writer;
   private final CompletableFuture<Void> arrived = new CompletableFuture<>();
 
   /// The last entry of the received store; null while there is none.
@@ -48,8 +49,9 @@ public final class ReceivedStore implements AutoCloseable {
   private volatile boolean isClosed;
 
   /// @param member the folder of the member
-  ReceivedStore(Path member) {
+  ReceivedStore(Path member, Time time) {
     this.member = member;
+    this.writer = Worker.start("received-store", time);
     this.received = member.resolve("store.received");
     this.partial = member.resolve("store.partial");
     this.next = member.resolve("store.next");

@@ -17,6 +17,7 @@ import sampo.state.mvcc.IndexCheckpoint;
 import sampo.state.mvcc.View;
 import sampo.storage.LevelDbImage;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// The images of this member's store that other members fetch. Each is a directory in `store.sent`
 /// with hard links to the files of the store, and with a checkpoint of its index. A startup deletes
@@ -31,14 +32,15 @@ public final class SentFiles implements FileTransfer.Source, AutoCloseable {
 
   private final Path member;
   private final Consumer<Consumer<View>> whenSynced;
-  private final Worker maker = Worker.start("sent-store");
+  private final Worker maker;
   private volatile boolean isClosed;
 
   /// @param member the directory of the member
   /// @param whenSynced syncs the store, and runs a task with its view before the next write
-  public SentFiles(Path member, Consumer<Consumer<View>> whenSynced) {
+  public SentFiles(Path member, Consumer<Consumer<View>> whenSynced, Time time) {
     this.member = member;
     this.whenSynced = whenSynced;
+    this.maker = Worker.start("sent-store", time);
   }
 
   static Path directory(Path member) {

@@ -38,8 +38,11 @@ public final class StoreFiles {
   private final Path directory;
   private final CompletableFuture<BackendException> failure = new CompletableFuture<>();
   private volatile Consumer<Boolean> stalls = _ -> {};
-  private long size;
-  private long sizedAt = System.nanoTime() - FRESH_NANOS;
+
+  /// Negative before the first measurement.
+  private long size = -1;
+
+  private long sizedAt;
 
   public StoreFiles(Path directory) {
     this.directory = directory;
@@ -90,9 +93,10 @@ public final class StoreFiles {
   }
 
   /// The size of all files in bytes, at most one second old for each 2 GB.
-  public synchronized long size() {
-    long now = System.nanoTime();
-    if (now - sizedAt >= FRESH_NANOS * Math.max(1, size / BYTES_PER_INTERVAL)) {
+  ///
+  /// @param now the member's monotonic clock, in nanoseconds
+  public synchronized long size(long now) {
+    if (size < 0 || now - sizedAt >= FRESH_NANOS * Math.max(1, size / BYTES_PER_INTERVAL)) {
       size = measure();
       sizedAt = now;
     }

@@ -10,10 +10,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.storage.IoFailure;
 import sampo.util.threads.Threads;
+import sampo.util.time.Time;
 
 /// Measures a disk by syncs of its own, because the log of an idle member tells nothing about it.
 ///
@@ -40,39 +42,49 @@ final class DiskProbe {
   private static final int PAGE_BYTES = 4096;
 
   private final Path file;
+  private final Time time;
+  private final Executor thread;
   private @Nullable CompletableFuture<Result> last;
   private long began;
 
-  DiskProbe(Path folder) {
+  DiskProbe(Path folder, Time time) {
+    this(folder, time, task -> Threads.named("disk-probe").newThread(task).start());
+  }
+
+  DiskProbe(Path folder, Time time, Executor thread) {
     this.file = folder.resolve("disk-probe");
+    this.time = time;
+    this.thread = thread;
   }
 
   /// Blocks until the probe has ended or counts as stalled.
   synchronized Result result() {
-    long now = System.nanoTime();
+    long now = time.nanoTime();
     if (last == null || (last.isDone() && now - began > PAUSE_NANOS)) {
       began = now;
-      last =
-          CompletableFuture.supplyAsync(
-              this::sync, task -> Threads.named("disk-probe").newThread(task).start());
+      last = CompletableFuture.supplyAsync(this::sync, thread);
     }
     long left = began + TIMEOUT_NANOS - now;
-    return left <= 0
-        ? last.getNow(new Stalled())
-        : last.copy().completeOnTimeout(new Stalled(), left, TimeUnit.NANOSECONDS).join();
+    if (left <= 0) {
+      return last.getNow(new Stalled());
+    }
+    var result = last.copy();
+    var timer =
+        time.schedule(Duration.ofNanos(left), Runnable::run, () -> result.complete(new Stalled()));
+    return result.whenComplete((_, _) -> timer.cancel()).join();
   }
 
   private Result sync() {
     long shortest = Long.MAX_VALUE;
-    long until = System.nanoTime() + TIMEOUT_NANOS / 4;
+    long until = time.nanoTime() + TIMEOUT_NANOS / 4;
     try (var channel = FileChannel.open(file, CREATE, WRITE, DELETE_ON_CLOSE)) {
       int done = 0;
       do {
-        long before = System.nanoTime();
+        long before = time.nanoTime();
         channel.write(ByteBuffer.allocate(PAGE_BYTES));
         channel.force(false);
-        shortest = Math.min(shortest, System.nanoTime() - before);
-      } while (++done < SYNCS && System.nanoTime() - until < 0);
+        shortest = Math.min(shortest, time.nanoTime() - before);
+      } while (++done < SYNCS && time.nanoTime() - until < 0);
       return new Synced(Duration.ofNanos(shortest));
     } catch (IOException failed) {
       return new Failed(IoFailure.explain(file, failed));

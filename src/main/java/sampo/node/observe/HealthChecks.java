@@ -50,7 +50,7 @@ final class HealthChecks {
   private final Delays delays;
   private final Supplier<List<Member>> members;
   private final DiskProbe probe;
-  private final long started = System.nanoTime();
+  private final long started;
 
   HealthChecks(
       MemberComponents parts,
@@ -63,7 +63,8 @@ final class HealthChecks {
     this.history = history;
     this.delays = delays;
     this.members = members;
-    this.probe = new DiskProbe(parts.config().memberDir());
+    this.started = parts.time().nanoTime();
+    this.probe = new DiskProbe(parts.config().memberDir(), parts.time());
   }
 
   Health report() {
@@ -79,7 +80,7 @@ final class HealthChecks {
         hex(settings.initialCluster().clusterId()),
         EtcdVersion.SERVER,
         SampoVersion.CURRENT,
-        System.currentTimeMillis(),
+        parts.time().millis(),
         status.term(),
         leader == null ? null : hex(leader.value()),
         status.commitIndex(),
@@ -91,7 +92,7 @@ final class HealthChecks {
         diagnosis(disk).findings(),
         setup(),
         new Health.State(
-            Duration.ofNanos(System.nanoTime() - started).toSeconds(),
+            Duration.ofNanos(parts.time().nanoTime() - started).toSeconds(),
             parts.status().hasLostData(),
             !(disk instanceof DiskProbe.Synced)));
   }

@@ -39,9 +39,9 @@ public final class ImpairmentChecks {
     this.actors = actors;
     this.settings = parts.settings().service().membership().role();
     var reports = parts.instruments().reports();
-    this.peers = new PeerVitals(reports, actors.contacts());
-    this.withdrawal = new Withdrawal(parts.settings().electionTimeout(), System.nanoTime());
-    this.succession = new Succession(settings.withdraws(), System.nanoTime());
+    this.peers = new PeerVitals(reports, actors.contacts(), parts.time());
+    this.withdrawal = new Withdrawal(parts.settings().electionTimeout(), parts.time().nanoTime());
+    this.succession = new Succession(settings.withdraws(), parts.time().nanoTime());
     reports.with(PeerVitals.REPORT, Reports.Readers.USERS, () -> PeerVitals.json(vitals()));
     register(parts.instruments().registry());
     parts.withdrawal().onChange(_ -> report());
@@ -84,13 +84,13 @@ public final class ImpairmentChecks {
         status.lastApplied(),
         status.diskStalls(),
         parts.withdrawal().isWithdrawn(),
-        parts.insight().journal().usualMicros(System.nanoTime()),
+        parts.insight().journal().usualMicros(),
         settings.priorities().of(parts.settings().name()));
   }
 
   /// Must be called several times a second, by one thread.
   public void tick() {
-    long nanos = System.nanoTime();
+    long nanos = parts.time().nanoTime();
     MemberId self = parts.settings().memberId();
     List<MemberId> voters = parts.status().status().voters();
     List<MemberId> others = voters.stream().filter(voter -> !voter.equals(self)).toList();

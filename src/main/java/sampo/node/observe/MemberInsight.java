@@ -63,8 +63,8 @@ public final class MemberInsight {
         new History(
             series(parts, hub),
             () -> endStep(members.get()),
-            System::nanoTime,
-            System::currentTimeMillis);
+            parts.time()::nanoTime,
+            parts.time()::millis);
     this.health = new HealthChecks(parts, hub, history, delays, members);
     health.register(parts.instruments().registry());
   }
@@ -166,6 +166,6 @@ public final class MemberInsight {
     hub.forEachRange((keys, count) -> watchers.merge(Insight.prefixOf(keys), count, Integer::sum));
     return parts
         .insight()
-        .load(parts.settings().name(), System.currentTimeMillis(), watchers, delays.clients());
+        .load(parts.settings().name(), parts.time().millis(), watchers, delays.clients());
   }
 }

@@ -27,12 +27,14 @@ public final class MemberReport implements AutoCloseable {
 
   private final MemberComponents parts;
   private final MemberActors actors;
-  private final Worker reader = Worker.start("reports");
-  private final long started = System.nanoTime();
+  private final Worker reader;
+  private final long started;
 
   private MemberReport(MemberComponents parts, MemberActors actors) {
     this.parts = parts;
     this.actors = actors;
+    this.reader = Worker.start("reports", parts.time());
+    this.started = parts.time().nanoTime();
   }
 
   /// Adds the report `member`, and exchanges all reports with the other members.
@@ -68,8 +70,9 @@ public final class MemberReport implements AutoCloseable {
   private JsonObject json() {
     var status = parts.status().status();
     var json = new JsonObject();
-    json.addProperty("time", System.currentTimeMillis());
-    json.addProperty("uptimeSeconds", Duration.ofNanos(System.nanoTime() - started).toSeconds());
+    json.addProperty("time", parts.time().millis());
+    json.addProperty(
+        "uptimeSeconds", Duration.ofNanos(parts.time().nanoTime() - started).toSeconds());
     json.addProperty("sampoVersion", SampoVersion.CURRENT);
     json.addProperty("role", role(status));
     json.addProperty("term", status.term());
@@ -102,7 +105,7 @@ public final class MemberReport implements AutoCloseable {
   private void addSizes(JsonObject json) {
     var heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     json.addProperty("bytesInUse", parts.state().store().view().liveBytes());
-    json.addProperty("bytesOnDisk", parts.state().files().size());
+    json.addProperty("bytesOnDisk", parts.bytesOnDisk());
     json.addProperty("quota", parts.config().quota());
     json.addProperty("indexBytes", parts.indexBytes());
     json.addProperty("indexLimit", parts.config().memory().indexLimit());
@@ -133,8 +136,8 @@ public final class MemberReport implements AutoCloseable {
   }
 
   private JsonArray elections() {
-    long now = System.nanoTime();
-    long millis = System.currentTimeMillis();
+    long now = parts.time().nanoTime();
+    long millis = parts.time().millis();
     var all = new JsonArray();
     for (var change : parts.leaderHistory().changes()) {
       var json = new JsonObject();

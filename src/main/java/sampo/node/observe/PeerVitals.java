@@ -25,6 +25,7 @@ import sampo.raft.MemberId;
 import sampo.raft.impairment.Vitals;
 import sampo.remoting.peerport.PeerContacts;
 import sampo.util.threads.Threads;
+import sampo.util.time.Time;
 
 /// Collects the [Vitals] of the peers. They travel as a report, so they need no message of their
 /// own, and the report `member` of an older release serves in their place. Thread-safe.
@@ -38,7 +39,7 @@ final class PeerVitals {
 
   /// A report that takes longer has expired when it arrives, whatever the election timeout is:
   /// clients are sent away, and leadership is handed over, only by what is true now.
-  private static final long TIMEOUT_SECONDS = 3;
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final int CONNECT_MILLIS = 1000;
   private static final long PROBE_INTERVAL = TimeUnit.SECONDS.toNanos(1);
@@ -51,12 +52,14 @@ final class PeerVitals {
 
   private final Reports reports;
   private final PeerContacts contacts;
+  private final Time time;
   private final Map<MemberId, Vitals.Report> latest = new ConcurrentHashMap<>();
   private final Map<MemberId, Probe> probes = new ConcurrentHashMap<>();
 
-  PeerVitals(Reports reports, PeerContacts contacts) {
+  PeerVitals(Reports reports, PeerContacts contacts, Time time) {
     this.reports = reports;
     this.contacts = contacts;
+    this.time = time;
   }
 
   Map<MemberId, Vitals.Report> latest() {
@@ -86,11 +89,8 @@ final class PeerVitals {
   }
 
   private CompletableFuture<ByteString> request(MemberId peer, String report) {
-    return reports
-        .others()
-        .ask(peer.value(), report)
-        .toCompletableFuture()
-        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    return time.orTimeout(
+        reports.others().ask(peer.value(), report).toCompletableFuture(), TIMEOUT);
   }
 
   /// The peers from which nothing arrives.

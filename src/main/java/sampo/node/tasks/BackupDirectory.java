@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import sampo.backup.archive.Archive;
@@ -50,6 +51,7 @@ final class BackupDirectory {
   private final Owner owner;
   private final Path dataDir;
   private final long reserve;
+  private final LongSupplier nanoTime;
 
   private final AtomicLong attempts = new AtomicLong();
   private volatile @Nullable SavedBackup lastSaved;
@@ -62,12 +64,18 @@ final class BackupDirectory {
   /// @param dataDir the directory of the member's data
   /// @param reserve the bytes that must stay free if the data are on the same disk
   BackupDirectory(
-      BackupSettings settings, Destination destination, Owner owner, Path dataDir, long reserve) {
+      BackupSettings settings,
+      Destination destination,
+      Owner owner,
+      Path dataDir,
+      long reserve,
+      LongSupplier nanoTime) {
     this.settings = settings;
     this.destination = destination;
     this.owner = owner;
     this.dataDir = dataDir;
     this.reserve = reserve;
+    this.nanoTime = nanoTime;
   }
 
   @Override
@@ -181,13 +189,13 @@ final class BackupDirectory {
     String name = SavedBackup.name(owner, label.backup());
     long bytes = 0;
     try (Upload upload = destination.create(name, backup.length())) {
-      long begun = System.nanoTime();
+      long begun = nanoTime.getAsLong();
       for (byte[] chunk = backup.next(); chunk != null; chunk = backup.next()) {
         upload.write(chunk);
         bytes += chunk.length;
         progress.accept(Math.min(1, bytes / (double) backup.length()));
-        throttle.rest(System.nanoTime() - begun);
-        begun = System.nanoTime();
+        throttle.rest(nanoTime.getAsLong() - begun);
+        begun = nanoTime.getAsLong();
       }
       Optional<Path> written = upload.written();
       if (written.isPresent()) {

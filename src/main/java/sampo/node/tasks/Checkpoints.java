@@ -4,13 +4,16 @@ import actors.Applier;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.node.components.MemberState;
+import sampo.node.components.MemberComponents;
 import sampo.state.mvcc.IndexCheckpoint;
+import sampo.state.mvcc.Store;
 import sampo.state.mvcc.View;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// Makes the next start fast, on a thread of its own: it writes a checkpoint of the store's index,
 /// which is read instead of all rows, and syncs the store, so that the log has little to repeat
@@ -32,13 +35,15 @@ public final class Checkpoints implements AutoCloseable {
   /// which may be full.
   private static final long PAUSE_AFTER_FAILURE = TimeUnit.MINUTES.toNanos(1);
 
-  private final MemberState state;
-  private final ActorRef<Applier.Message> applier;
+  private final Store store;
+  private final IndexCheckpoint checkpoint;
+  private final Consumer<Applier.Sync> applier;
+  private final Time time;
   private final Worker writer;
   private volatile boolean underWay;
 
   /// The end of the last checkpoint, and the time that it took.
-  private long written = System.nanoTime();
+  private long written;
 
   private long took;
 
@@ -49,57 +54,69 @@ public final class Checkpoints implements AutoCloseable {
 
   private long syncedRevision;
 
-  private Checkpoints(MemberState state, ActorRef<Applier.Message> applier, Worker writer) {
-    this.state = state;
+  Checkpoints(
+      Store store,
+      IndexCheckpoint checkpoint,
+      Consumer<Applier.Sync> applier,
+      Worker writer,
+      Time time) {
+    this.store = store;
+    this.checkpoint = checkpoint;
     this.applier = applier;
     this.writer = writer;
+    this.time = time;
+    this.written = time.nanoTime();
   }
 
   /// Starts the thread, which checks every two seconds whether a checkpoint is due.
-  public static Checkpoints start(MemberState state, ActorRef<Applier.Message> applier) {
-    var writer = Worker.start("index-checkpoints");
-    var checkpoints = new Checkpoints(state, applier, writer);
-    var _ = writer.every("a checkpoint of the index", CHECK_INTERVAL, checkpoints::writeIfDue);
-    var _ = writer.every("a sync of the store", SYNC_INTERVAL, checkpoints::syncIfChanged);
-    return checkpoints;
+  public static Checkpoints start(MemberComponents parts, ActorRef<Applier.Message> applier) {
+    var writer = Worker.start("index-checkpoints", parts.time());
+    var state = parts.state();
+    return new Checkpoints(state.store(), state.checkpoint(), applier::tell, writer, parts.time())
+        .schedule();
+  }
+
+  Checkpoints schedule() {
+    var _ = writer.every("a checkpoint of the index", CHECK_INTERVAL, this::writeIfDue);
+    var _ = writer.every("a sync of the store", SYNC_INTERVAL, this::syncIfChanged);
+    return this;
   }
 
   /// A checkpoint must not be ahead of the store on disk, so the applier syncs the store first.
   private void writeIfDue() {
-    View view = state.store().view();
+    View view = store.view();
     int rest = view.revision() == checkedRevision ? IDLE_REST : REST;
     checkedRevision = view.revision();
-    long sinceWritten = System.nanoTime() - written;
+    long sinceWritten = time.nanoTime() - written;
     if (hasFailed && sinceWritten < PAUSE_AFTER_FAILURE) {
       return;
     }
     boolean hasRested = sinceWritten >= rest * took;
-    IndexCheckpoint checkpoint = state.checkpoint();
     if (!underWay && (checkpoint.isDue(view) || (hasRested && checkpoint.isUseful(view)))) {
       underWay = true;
-      applier.tell(new Applier.Sync(synced -> writer.execute(() -> write(synced))));
+      applier.accept(new Applier.Sync(synced -> writer.execute(() -> write(synced))));
     }
   }
 
   private void syncIfChanged() {
-    long revision = state.store().view().revision();
+    long revision = store.view().revision();
     if (revision != syncedRevision) {
       syncedRevision = revision;
-      applier.tell(new Applier.Sync(_ -> {}));
+      applier.accept(new Applier.Sync(_ -> {}));
     }
   }
 
   private void write(View view) {
-    long begun = System.nanoTime();
+    long begun = time.nanoTime();
     hasFailed = true;
     try {
-      state.checkpoint().write(view);
+      checkpoint.write(view);
       hasFailed = false;
     } catch (UncheckedIOException e) {
       LOGGER.warn(
           "no checkpoint of the index, so the next start may take longer: {}", e.getMessage());
     } finally {
-      written = System.nanoTime();
+      written = time.nanoTime();
       took = written - begun;
       underWay = false;
     }

@@ -58,7 +58,7 @@ public final class CorruptionChecks implements AutoCloseable {
     this.parts = parts;
     this.hashes = hashes;
     this.hashing = hashing;
-    this.comparing = Worker.start("corruption-checks");
+    this.comparing = Worker.start("corruption-checks", parts.time());
     this.exchange = exchange;
   }
 
@@ -66,7 +66,7 @@ public final class CorruptionChecks implements AutoCloseable {
   public static CorruptionChecks start(MemberComponents parts, MemberActors actors) {
     var limits = parts.config().file().getConfig("sampo.integrity");
     var hashes = hashes(parts.state().store(), throttle(parts));
-    var hashing = Worker.start("store-hashes");
+    var hashing = Worker.start("store-hashes", parts.time());
     var context =
         new HashExchange.Context(
             parts.settings().memberId(),

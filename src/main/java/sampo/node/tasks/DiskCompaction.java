@@ -11,6 +11,7 @@ import sampo.state.mvcc.Store;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.BackendException;
 import sampo.util.threads.Threads;
+import sampo.util.time.Time;
 
 /// Frees the disk space of deleted revisions in the background, when an operator calls etcd's
 /// Defragment, and when a compaction frees at least as much as it copies.
@@ -34,6 +35,7 @@ public final class DiskCompaction implements Runnable {
   private final LongSupplier onDisk;
   private final long minDeletedBytes;
   private final Maintenance.WorkTimes times;
+  private final Time time;
   private final AtomicBoolean underWay = new AtomicBoolean();
 
   /// The deleted data, in bytes, that the last compaction could not free, for example because a
@@ -43,11 +45,16 @@ public final class DiskCompaction implements Runnable {
   /// @param onDisk the size of the files in bytes
   /// @param times receives the duration of each compaction
   DiskCompaction(
-      Store store, LongSupplier onDisk, long minDeletedBytes, Maintenance.WorkTimes times) {
+      Store store,
+      LongSupplier onDisk,
+      long minDeletedBytes,
+      Maintenance.WorkTimes times,
+      Time time) {
     this.store = store;
     this.onDisk = onDisk;
     this.minDeletedBytes = minDeletedBytes;
     this.times = times;
+    this.time = time;
   }
 
   /// Adds the metrics of the compaction too.
@@ -55,7 +62,11 @@ public final class DiskCompaction implements Runnable {
     var state = parts.state();
     var compaction =
         new DiskCompaction(
-            state.store(), state.files()::size, MIN_DELETED_BYTES, parts.instruments().applied());
+            state.store(),
+            parts::bytesOnDisk,
+            MIN_DELETED_BYTES,
+            parts.instruments().applied(),
+            parts.time());
     var metrics = parts.instruments().registry();
     metrics.gauge(
         "etcd_disk_defrag_inflight",
@@ -99,7 +110,7 @@ public final class DiskCompaction implements Runnable {
   }
 
   private void giveBack(Runnable compaction) {
-    long begun = System.nanoTime();
+    long begun = time.nanoTime();
     long removed = store.removedBytes();
     try {
       compaction.run();
@@ -108,7 +119,7 @@ public final class DiskCompaction implements Runnable {
     } catch (BackendException closed) {
       LOGGER.info("disk space was not all given back: {}", closed.getMessage());
     } finally {
-      times.worked(StoreMetrics.Work.DEFRAGMENTATION, System.nanoTime() - begun);
+      times.worked(StoreMetrics.Work.DEFRAGMENTATION, time.nanoTime() - begun);
       underWay.set(false);
     }
   }

@@ -3,8 +3,6 @@ package sampo.node.tasks;
 import com.google.gson.Gson;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -48,30 +46,39 @@ public final class MemberBackups implements AutoCloseable {
   private final ScheduledBackups backups;
   private final BackupHealth health;
   private final @Nullable ContinuousArchive archive;
-  private final Worker backupThread = Worker.start("scheduled-backups");
-  private final Worker archiveThread = Worker.start("archive");
-  private final Worker mergeThread = Worker.start("archive-merge");
-  private final Worker healthThread = Worker.start("backup-health");
+  private final Worker backupThread;
+  private final Worker archiveThread;
+  private final Worker mergeThread;
+  private final Worker healthThread;
 
   private MemberBackups(MemberComponents parts, Owner owner, ScheduledBackups.Member member) {
     var config = parts.config();
-    var clock = InstantSource.system();
+    var time = parts.time();
     this.settings = parts.settings().service().backups();
     this.destination = settings.open();
     var directory =
         new BackupDirectory(
-            settings, destination, owner, config.memberDir(), config.journal().diskReserve());
+            settings,
+            destination,
+            owner,
+            config.memberDir(),
+            config.journal().diskReserve(),
+            time::nanoTime);
     var merger =
         new Merger(destination, owner, config.memberDir(), 2 * config.journal().diskReserve());
     var target =
         new Archiver.Target(destination, owner, settings.encryption().fingerprint(), merger);
     this.archive =
         settings.continuous()
-            ? new ContinuousArchive(target, directory, member, clock, System::nanoTime)
+            ? new ContinuousArchive(target, directory, member, time, time::nanoTime)
             : null;
     var archiver = archive == null ? null : archive.archiver();
-    this.health = new BackupHealth(settings, directory, member.store(), archiver, clock);
-    this.backups = new ScheduledBackups(settings, directory, member, health, clock);
+    this.health = new BackupHealth(settings, directory, member.store(), archiver, time);
+    this.backups = new ScheduledBackups(settings, directory, member, health, time);
+    this.backupThread = Worker.start("scheduled-backups", time);
+    this.archiveThread = Worker.start("archive", time);
+    this.mergeThread = Worker.start("archive-merge", time);
+    this.healthThread = Worker.start("backup-health", time);
   }
 
   /// Starts the backups of a member that has a `--backup-dir`.
@@ -114,7 +121,8 @@ public final class MemberBackups implements AutoCloseable {
     var _ = backupThread.every("a scheduled backup", TICK, backups::tick);
     if (archive != null) {
       archive.register(metrics, health);
-      var _ = mergeThread.every("merging segments", TICK, () -> archive.merge(Instant.now()));
+      var _ =
+          mergeThread.every("merging segments", TICK, () -> archive.merge(parts.time().instant()));
       var _ = archiveThread.every("the archive", Duration.ZERO, ARCHIVE_TICK, archive::tick);
     }
   }

@@ -1,7 +1,7 @@
 package sampo.node.tasks;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.AlarmRequest;
@@ -26,7 +26,7 @@ import sampo.storage.IoFailure;
 public final class StoreFailures {
 
   /// How long the alarm may delay the end of the member.
-  private static final long TIMEOUT_SECONDS = 3;
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final MemberComponents parts;
   private final DataDirectory folder;
@@ -58,8 +58,9 @@ public final class StoreFailures {
     var reason = new MemberStatus.PartFailure(folder.explain(failure), failure);
     parts.status().explainBy(reason);
     var _ =
-        raise(failure)
-            .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        parts
+            .time()
+            .orTimeout(raise(failure), TIMEOUT)
             .whenComplete(
                 (_, _) -> {
                   parts.status().fail(reason);

@@ -9,6 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import sampo.config.InvalidSettings;
+import sampo.fixture.ManualTime;
 import sampo.raft.MemberId;
 import sampo.storage.BackendException;
 import sampo.storage.IoFailure;
@@ -19,7 +20,7 @@ final class MemberStatusTest {
 
   private long applied;
   private final MemberStatus status =
-      new MemberStatus("m1", SELF, Duration.ofSeconds(2), _ -> {}, () -> applied);
+      new MemberStatus("m1", SELF, Duration.ofSeconds(2), _ -> {}, () -> applied, new ManualTime());
 
   private void hear(@Nullable MemberId leader) {
     status.status(

@@ -21,6 +21,7 @@ import sampo.config.Identity;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.flags.Flags;
+import sampo.fixture.ManualTime;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.storage.NativeLevelDb;
@@ -57,7 +58,7 @@ class DataDirectoryTest {
       };
 
   private DataDirectory claim() {
-    return DataDirectory.claim(settings("a", "t"), NOBODY);
+    return DataDirectory.claim(settings("a", "t"), NOBODY, new ManualTime());
   }
 
   /// One life of the member `a`: it opens the journal and the store, confirms the folder and stops.
@@ -150,7 +151,7 @@ class DataDirectoryTest {
             "--name=a",
             "--data-dir=" + folder,
             "--initial-advertise-peer-urls=http://127.0.0.1:2380");
-    try (var claimed = DataDirectory.claim(alone, NOBODY)) {
+    try (var claimed = DataDirectory.claim(alone, NOBODY, new ManualTime())) {
       requireOwn(claimed, alone, null);
       assertThat(claimed.settings().initialCluster().membership()).isEqualTo(first.membership());
       assertThat(claimed.settings().memberId()).isEqualTo(first.memberId("a"));
@@ -200,11 +201,12 @@ class DataDirectoryTest {
         _ -> {
           throw new InvalidSettings("stopped before it has joined");
         };
-    assertThatThrownBy(() -> DataDirectory.claim(auto, stopped)).hasMessageContaining("stopped");
+    assertThatThrownBy(() -> DataDirectory.claim(auto, stopped, new ManualTime()))
+        .hasMessageContaining("stopped");
     assertThat(member("journal")).isNotEmptyDirectory();
 
     var added = new Identity(7, new MemberId(9), auto.initialCluster().membership());
-    try (var joined = DataDirectory.claim(auto, _ -> added)) {
+    try (var joined = DataDirectory.claim(auto, _ -> added, new ManualTime())) {
       assertThat(joined.settings().memberId()).isEqualTo(added.member());
       assertThat(member("journal")).doesNotExist();
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.flags.Flags;
+import sampo.fixture.ManualTime;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
 import sampo.storage.NativeLevelDb;
@@ -73,7 +74,7 @@ final class EtcdDirectoryTest {
         _ -> {
           throw new AssertionError("nobody to ask");
         };
-    try (var claimed = DataDirectory.claim(settings(name, cluster), nobody)) {
+    try (var claimed = DataDirectory.claim(settings(name, cluster), nobody, new ManualTime())) {
       return claimed.settings().initialCluster().clusterId();
     }
   }
@@ -136,7 +137,7 @@ final class EtcdDirectoryTest {
             "--name=e",
             "--data-dir=" + folder.resolve("e"),
             "--initial-advertise-peer-urls=http://127.0.0.1:2580");
-    assertThatThrownBy(() -> DataDirectory.claim(flags, _ -> null))
+    assertThatThrownBy(() -> DataDirectory.claim(flags, _ -> null, new ManualTime()))
         .hasMessageContainingAll("was restored for another member", CLUSTER);
     assertThat(wal("e")).exists();
   }

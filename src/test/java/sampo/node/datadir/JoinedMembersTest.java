@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.config.Identity;
 import sampo.config.flags.Flags;
+import sampo.fixture.ManualTime;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.storage.JavaLevelDb;
@@ -27,7 +28,8 @@ final class JoinedMembersTest {
             "--initial-cluster-state=existing",
             "--initial-advertise-peer-urls=http://127.0.0.1:2",
             "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2"),
-        joining);
+        joining,
+        new ManualTime());
   }
 
   /// As the first pod of the chart after the loss of its volume. Alone, it would elect itself.
@@ -39,12 +41,13 @@ final class JoinedMembersTest {
     var other = new MemberId(8);
     var urls = Map.of(other, List.of("http://127.0.0.1:1"), self, List.of(Flags.PEER_URL));
     var members = new Membership(List.of(other, self), List.of(), Set.of(), urls);
-    try (var claimed = DataDirectory.claim(flags, _ -> new Identity(7, self, members))) {
+    try (var claimed =
+        DataDirectory.claim(flags, _ -> new Identity(7, self, members), new ManualTime())) {
       JavaLevelDb.open(DataDirectory.journal(DataDirectory.of(dataDir))).close();
       JavaLevelDb.open(DataDirectory.store(DataDirectory.of(dataDir))).close();
       claimed.confirm();
     }
-    try (var claimed = DataDirectory.claim(flags, _ -> null)) {
+    try (var claimed = DataDirectory.claim(flags, _ -> null, new ManualTime())) {
       assertThat(claimed.settings().initialCluster().membership().peersOf(self))
           .containsExactly(other);
     }

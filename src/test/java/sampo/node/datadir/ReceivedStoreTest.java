@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.config.ApplicationConf;
 import sampo.config.flags.Flags;
+import sampo.fixture.ManualTime;
 import sampo.state.mvcc.RandomStore;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
@@ -50,7 +51,9 @@ final class ReceivedStoreTest {
 
   private DataDirectory claim() {
     return DataDirectory.claim(
-        Flags.parse("--name=a", "--data-dir=" + folder, "--initial-cluster-token=t"), NOBODY);
+        Flags.parse("--name=a", "--data-dir=" + folder, "--initial-cluster-token=t"),
+        NOBODY,
+        new ManualTime());
   }
 
   @BeforeEach

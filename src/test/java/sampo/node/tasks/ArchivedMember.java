@@ -120,7 +120,7 @@ final class ArchivedMember {
     store = Store.open(backend, StoreLimits.defaults(), leases);
     machine = machine(store, leases);
     destination.real = settings.open();
-    var files = new BackupDirectory(settings, destination, owner, directory, diskReserve);
+    var files = new BackupDirectory(settings, destination, owner, directory, diskReserve, () -> 0);
     var member =
         new ScheduledBackups.Member(
             () -> new BackupTimes.Turn(0, 1),

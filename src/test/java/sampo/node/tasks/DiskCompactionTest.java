@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.ManualTime;
 import sampo.node.datadir.StoreFiles;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Store;
@@ -32,24 +34,28 @@ final class DiskCompactionTest {
 
   @TempDir private Path folder;
 
+  private final ManualTime time = new ManualTime();
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void filesOfMostlyDeletedRevisionsShrink(boolean isNative) {
     try (var backend = isNative ? NativeLevelDb.open(folder) : JavaLevelDb.open(folder)) {
       var store = Store.open(backend, StoreLimits.defaults());
       var files = new StoreFiles(folder);
-      var compaction = new DiskCompaction(store, files::size, MEGABYTE, (_, _) -> {});
+      LongSupplier size = () -> files.size(time.nanoTime());
+      var compaction = new DiskCompaction(store, size, MEGABYTE, (_, _) -> {}, time);
       fill(store);
       compaction.tick();
-      assertThat(files.size()).isGreaterThan(REVISIONS * VALUE_BYTES);
+      assertThat(size.getAsLong()).isGreaterThan(REVISIONS * VALUE_BYTES);
       // A compaction that began after the deletions would count them as data that it cannot free.
       Awaitility.await().until(() -> !compaction.isUnderWay());
       compactRevisions(store);
       Awaitility.await()
           .until(
               () -> {
+                time.advance(Duration.ofSeconds(1));
                 compaction.tick();
-                return files.size() < 20 * MEGABYTE;
+                return size.getAsLong() < 20 * MEGABYTE;
               });
     }
   }
@@ -69,7 +75,7 @@ final class DiskCompactionTest {
   ///
   /// @param meanwhile runs during the first compaction
   /// @return the number of compactions
-  private static int compactions(Consumer<Store> meanwhile) {
+  private int compactions(Consumer<Store> meanwhile) {
     var ended = new AtomicInteger();
     try (var store = Store.open(new MemoryBackend(), StoreLimits.defaults())) {
       fill(store);
@@ -82,7 +88,8 @@ final class DiskCompactionTest {
             }
             return 3L * REVISIONS * VALUE_BYTES;
           };
-      var compaction = new DiskCompaction(store, size, MEGABYTE, (_, _) -> ended.incrementAndGet());
+      var compaction =
+          new DiskCompaction(store, size, MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
       for (int i = 0; i < 2; i++) {
         compaction.tick();
         Awaitility.await().until(() -> !compaction.isUnderWay());

@@ -58,7 +58,7 @@ final class ScheduledBackupsTest {
   private ScheduledBackups member(int position, int keep, long reserve) {
     var settings = settings(keep);
     var owner = new Owner("m/" + position, 7);
-    var files = new BackupDirectory(settings, settings.open(), owner, folder, reserve);
+    var files = new BackupDirectory(settings, settings.open(), owner, folder, reserve, () -> 0);
     var member =
         new ScheduledBackups.Member(
             () -> new BackupTimes.Turn(position, 3),
