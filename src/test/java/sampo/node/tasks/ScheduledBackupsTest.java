@@ -88,12 +88,17 @@ final class ScheduledBackupsTest {
     return CompletableFuture.completedFuture(true);
   }
 
+  /// Ticks every 10 s in the first and the last ten minutes. Ticks between them are rarer, because
+  /// each listing of the files takes CPU time.
   private void pass(Duration time, List<ScheduledBackups> members) throws InterruptedException {
-    for (Instant end = now.plus(time); now.isBefore(end); now = now.plusSeconds(10)) {
+    for (long second = 0; second < time.toSeconds(); ) {
       for (var member : members) {
         Objects.requireNonNull(health.get(member)).tick();
         member.tick();
       }
+      int step = second < 600 || time.toSeconds() - second <= 600 ? 10 : 600;
+      second += step;
+      now = now.plusSeconds(step);
     }
   }
 
