@@ -16,6 +16,7 @@ import sampo.api.http.HttpLimits;
 import sampo.api.http.Request;
 import sampo.api.http.Response;
 import sampo.api.http.StreamEndpoint;
+import sampo.fixture.ManualTime;
 import sampo.memory.ClientMemory;
 
 /// The bytes of an HTTP/1.1 connection, which arrive in pieces of up to 1,000 bytes.
@@ -28,7 +29,8 @@ final class HttpBytes implements Target.Reader {
       new HttpConnections(
           new HttpConnections.Site(Endpoint.now(HttpBytes::answer), new Echo(), AccessRules.OPEN),
           HttpLimits.of(MAX_MESSAGE),
-          ClientMemory.unlimited());
+          ClientMemory.unlimited(),
+          new ManualTime());
 
   private static Response answer(Request request) {
     var text = request.method() + " " + request.path() + " " + request.query();

@@ -5,7 +5,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /// Closes a connection after its last response, as nginx' `lingering_close` does: it first closes
 /// only the sending side and reads on for half a second. If the server closed with unread bytes,
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 public final class LingeringClose implements ChannelFutureListener {
 
   /// The time for which the server reads on.
-  public static final long LINGER_MILLIS = 500;
+  public static final Duration LINGER = Duration.ofMillis(500);
 
   @Override
   public void operationComplete(ChannelFuture sent) {
@@ -24,7 +24,7 @@ public final class LingeringClose implements ChannelFutureListener {
     }
     closeOutput(channel);
     channel.config().setAutoRead(true);
-    channel.eventLoop().schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = ConnectionTime.of(channel).schedule(LINGER, channel.eventLoop(), channel::close);
   }
 
   /// Closes the sending side of a connection, or the whole connection if it has no sides.

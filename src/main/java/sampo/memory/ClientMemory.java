@@ -91,11 +91,12 @@ public final class ClientMemory {
   private final AtomicLong rejected = new AtomicLong();
   private final RequestMemory requests;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-  private final AtomicLong lastRelief = new AtomicLong(System.nanoTime());
+  private final AtomicLong lastRelief;
 
   /// @param limit the most bytes; it may change at any time
   /// @param largeReads the most bytes of the responses to large reads
-  /// @param requests the memory for requests that arrive in several parts
+  /// @param requests the memory for requests that arrive in several parts; the whole account uses
+  ///   the clock of its budget
   public ClientMemory(LongSupplier limit, long largeReads, RequestMemory requests) {
     this.calls =
         new MemoryBudget(
@@ -103,9 +104,11 @@ public final class ClientMemory {
             () ->
                 Math.min(
                     largeReads, (long) (limit.getAsLong() * (1 - FOR_LASTING) * FOR_LARGE_READS)),
-            this::relieve);
+            this::relieve,
+            requests.budget().clock());
     this.lasting = new MemoryBudget(() -> (long) (limit.getAsLong() * FOR_LASTING));
     this.requests = requests;
+    this.lastRelief = new AtomicLong(calls.clock().getAsLong());
   }
 
   /// An account without limits, except for large requests.
@@ -223,12 +226,9 @@ public final class ClientMemory {
     connections.remove(connection);
   }
 
-  private void relieve() {
-    relieve(System.nanoTime());
-  }
-
   /// Closes the stalled connection that leaves most memory waiting.
-  void relieve(long now) {
+  void relieve() {
+    long now = calls.clock().getAsLong();
     long last = lastRelief.get();
     if (!calls.isFull() || now - last < RELIEF_INTERVAL || !lastRelief.compareAndSet(last, now)) {
       return;

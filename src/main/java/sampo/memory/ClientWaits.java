@@ -2,11 +2,11 @@ package sampo.memory;
 
 import io.netty.channel.Channel;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.util.time.Time;
 
 /// The calls of one connection that wait for their client: until it has sent a request, or has read
 /// a response. A call takes memory until then, so a connection ends that makes no progress for
@@ -72,6 +72,7 @@ public final class ClientWaits implements ClientMemory.Connection {
 
   private final Channel connection;
   private final ClientMemory memory;
+  private final Time time;
   private @Nullable Wait first;
   private long tick;
   private boolean ticking;
@@ -91,9 +92,10 @@ public final class ClientWaits implements ClientMemory.Connection {
   private long sampledNanos;
 
   /// @param memory the memory of clients
-  public ClientWaits(Channel connection, ClientMemory memory) {
+  public ClientWaits(Channel connection, ClientMemory memory, Time time) {
     this.connection = connection;
     this.memory = memory;
+    this.time = time;
     this.traffic = Traffic.of(connection);
     memory.add(this);
     connection.closeFuture().addListener(_ -> memory.remove(this));
@@ -164,7 +166,7 @@ public final class ClientWaits implements ClientMemory.Connection {
   }
 
   private void scheduleTick() {
-    var _ = connection.eventLoop().schedule(this::check, TICK.toSeconds(), TimeUnit.SECONDS);
+    var _ = time.schedule(TICK, connection.eventLoop(), this::check);
   }
 
   /// On a slow link, a socket takes bytes in large steps, and sends them in between.
@@ -186,7 +188,7 @@ public final class ClientWaits implements ClientMemory.Connection {
       return;
     }
     noteProgress();
-    memory.relieve(System.nanoTime());
+    memory.relieve();
     boolean scarce = memory.calls().isScarce();
     for (var wait = first; wait != null; wait = wait.after) {
       if (wait.isOver(scarce)) {

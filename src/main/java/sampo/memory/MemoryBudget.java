@@ -39,6 +39,7 @@ public final class MemoryBudget {
   private final LongSupplier limit;
   private final LongSupplier claimLimit;
   private final Runnable exceeded;
+  private final LongSupplier nanoTime;
   private final Map<Flow, Account> accounts = new HashMap<>();
 
   /// The first waiting claim of each connection that is within its share.
@@ -51,20 +52,27 @@ public final class MemoryBudget {
   private long delayed;
   private long waitedNanos;
 
-  /// A budget that claims can use as a whole.
+  /// A budget that claims can use as a whole, and whose clock stands still: it reports no delays.
   ///
   /// @param limit the most bytes; it may change at any time, which affects later grants only
   public MemoryBudget(LongSupplier limit) {
-    this(limit, limit, () -> {});
+    this(limit, limit, () -> {}, () -> 0);
   }
 
   /// @param limit the most bytes; it may change at any time, which affects later grants only
   /// @param claimLimit the most bytes of all claims together; the rest is left for what is taken
   /// @param exceeded called after memory was taken above the limit; it must be short
-  public MemoryBudget(LongSupplier limit, LongSupplier claimLimit, Runnable exceeded) {
+  /// @param nanoTime the clock by which waits are measured
+  public MemoryBudget(
+      LongSupplier limit, LongSupplier claimLimit, Runnable exceeded, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.exceeded = exceeded;
     this.limit = limit;
     this.claimLimit = claimLimit;
+  }
+
+  LongSupplier clock() {
+    return nanoTime;
   }
 
   /// The claims of one connection. It exists while one of them is open.
@@ -166,7 +174,7 @@ public final class MemoryBudget {
       grant(claim);
     } else {
       waiting++;
-      claim.since = System.nanoTime();
+      claim.since = nanoTime.getAsLong();
       account.waiting.add(claim);
       queueFirst(account);
     }
@@ -221,7 +229,7 @@ public final class MemoryBudget {
       callbacks.addAll(awaitingRoom);
       awaitingRoom.clear();
     }
-    long now = System.nanoTime();
+    long now = nanoTime.getAsLong();
     for (var next = turns.peek(now); next != null && fits(next.item()); next = turns.peek(now)) {
       var claim = next.item();
       var _ = turns.poll(now);
@@ -322,7 +330,7 @@ public final class MemoryBudget {
 
   /// The claims that wait, with their bytes as costs.
   public synchronized Backlog backlog() {
-    long now = System.nanoTime();
+    long now = nanoTime.getAsLong();
     var delays =
         accounts.values().stream()
             .map(account -> account.waiting)

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import sampo.config.InvalidSettings;
+import sampo.util.time.Time;
 
 /// How the memory of a member is divided, so that clients can never make it hold more than there
 /// is.
@@ -186,7 +187,7 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
   /// @param index the current bytes of the index
   /// @param largest the size limit of a request
   /// @param timeout how long a gRPC request may make no progress
-  public ClientMemory clients(LongSupplier index, int largest, Duration timeout) {
+  public ClientMemory clients(LongSupplier index, int largest, Duration timeout, Time time) {
     long limit = requestLimit(largest);
     // A member with a small heap has little memory beside it, whatever the JVM would allow.
     long unfinished = (long) (Math.min(direct, heap) * DIRECT_FOR_UNFINISHED_REQUESTS);
@@ -195,7 +196,7 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
     long directShare = (long) (direct * DIRECT_FOR_CLIENTS);
     long responses = config.getLong(LARGE_READS);
     LongSupplier all = () -> Math.min(Math.max(floor, heapShare - index.getAsLong()), directShare);
-    return new ClientMemory(
-        all, responses, new RequestMemory(new MemoryBudget(() -> limit), unfinished, timeout));
+    var budget = new MemoryBudget(() -> limit, () -> limit, () -> {}, time::nanoTime);
+    return new ClientMemory(all, responses, new RequestMemory(budget, unfinished, timeout));
   }
 }

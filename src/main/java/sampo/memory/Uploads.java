@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import sampo.fairness.Flow;
+import sampo.util.time.Time;
 
 /// The admission of the requests of one connection that arrive in several parts, for gRPC and HTTP.
 /// Only the event loop of the connection uses an instance.
@@ -68,7 +68,8 @@ public final class Uploads {
     void expire();
   }
 
-  private final ScheduledExecutorService eventLoop;
+  private final Executor eventLoop;
+  private final Time time;
   private final RequestMemory memory;
   private final IntConsumer windowChanged;
   private final Set<Upload> unfinished = new LinkedHashSet<>();
@@ -82,10 +83,10 @@ public final class Uploads {
   private boolean isTicking;
 
   /// @param windowChanged tells the client the new window of all its requests
-  public Uploads(
-      ScheduledExecutorService eventLoop, RequestMemory memory, IntConsumer windowChanged) {
+  public Uploads(Executor eventLoop, Time time, RequestMemory memory, IntConsumer windowChanged) {
     this.eventLoop = eventLoop;
     this.memory = memory;
+    this.time = time;
     this.windowChanged = windowChanged;
   }
 
@@ -130,7 +131,7 @@ public final class Uploads {
   private void scheduleTick() {
     if (!isTicking) {
       isTicking = true;
-      var _ = eventLoop.schedule(this::tick, TICK.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = time.schedule(TICK, eventLoop, this::tick);
     }
   }
 

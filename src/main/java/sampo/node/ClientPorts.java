@@ -29,6 +29,7 @@ import sampo.node.components.Certificates;
 import sampo.node.components.CloseStack;
 import sampo.node.components.MemberComponents;
 import sampo.service.request.MemberContext;
+import sampo.util.time.Time;
 
 /// The ports at which a member serves its clients.
 ///
@@ -51,13 +52,15 @@ final class ClientPorts implements AutoCloseable {
   private final HttpPorts httpPorts;
   private final HttpServices http;
   private final InFlightCalls inFlight;
+  private final Time time;
 
   private ClientPorts(
-      GrpcServer grpc, HttpPorts httpPorts, HttpServices http, InFlightCalls inFlight) {
+      GrpcServer grpc, HttpPorts httpPorts, HttpServices http, InFlightCalls inFlight, Time time) {
     this.grpc = grpc;
     this.httpPorts = httpPorts;
     this.http = http;
     this.inFlight = inFlight;
+    this.time = time;
   }
 
   /// Listens at every URL.
@@ -66,7 +69,7 @@ final class ClientPorts implements AutoCloseable {
   static ClientPorts open(MemberComponents parts, MemberContext member, MemberServices services)
       throws IOException {
     var settings = parts.settings().service().http();
-    var inFlight = new InFlightCalls();
+    var inFlight = new InFlightCalls(member.time());
     var metrics = grpcMetrics(parts);
     var http = HttpServices.open(parts, member, services, metrics, inFlight);
     var limit =
@@ -88,7 +91,7 @@ final class ClientPorts implements AutoCloseable {
                   inFlight,
                   besideGrpc,
                   hasReports ? reports::call : null));
-      var ports = new ClientPorts(grpc, open.add(new HttpPorts()), http, inFlight);
+      var ports = new ClientPorts(grpc, open.add(new HttpPorts()), http, inFlight, member.time());
       ports.listen(settings.httpUrls(), parts.certificates(), http.connections(), limit);
       var monitors = new ConnectionLimit(MONITORS);
       ports.listen(settings.metricsUrls(), parts.certificates(), http.observing(), monitors);
@@ -102,7 +105,7 @@ final class ClientPorts implements AutoCloseable {
   private static GrpcMetrics grpcMetrics(MemberComponents parts) {
     var service = parts.settings().service();
     boolean timed = service.http().metrics() == HttpSettings.Metrics.EXTENSIVE;
-    var slow = new SlowCalls(service.watch().slowUnary(), System::nanoTime);
+    var slow = new SlowCalls(service.watch().slowUnary(), parts.time()::nanoTime);
     return new GrpcMetrics(parts.instruments().registry(), timed, slow);
   }
 
@@ -172,7 +175,7 @@ final class ClientPorts implements AutoCloseable {
   ///
   /// @param grace how long they may take
   void shutdown(Duration grace) {
-    long deadline = System.nanoTime() + grace.toNanos();
+    long deadline = time.nanoTime() + grace.toNanos();
     httpPorts.stopAccepting();
     grpc.shutdown();
     http.shutdown();

@@ -65,13 +65,14 @@ final class HttpServices implements AutoCloseable {
         new HttpConnections(
             new HttpConnections.Site(routes.observing(), StreamEndpoint.NONE, access),
             limits,
-            memory);
+            memory,
+            member.time());
     var jsonReader =
         Executors.newSingleThreadExecutor(new DefaultThreadFactory("json-requests", true));
     if (!settings.gateway()) {
       var site = new HttpConnections.Site(routes, StreamEndpoint.NONE, access);
       return new HttpServices(
-          new HttpConnections(site, limits, memory), observing, null, jsonReader);
+          new HttpConnections(site, limits, memory, member.time()), observing, null, jsonReader);
     }
     var inside =
         InProcessServer.open(
@@ -86,7 +87,7 @@ final class HttpServices implements AutoCloseable {
             inside.channel(), jsonReader, limits.maxBodyBytes(), memory, member.permissions());
     var site = new HttpConnections.Site(gateway.below(routes), gateway, access, gateway);
     return new HttpServices(
-        new HttpConnections(site, limits, memory), observing, inside, jsonReader);
+        new HttpConnections(site, limits, memory, member.time()), observing, inside, jsonReader);
   }
 
   /// The paths for monitoring, and the web page if it is on.

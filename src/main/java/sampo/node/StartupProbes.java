@@ -19,6 +19,7 @@ import sampo.monitoring.metrics.Metrics;
 import sampo.node.components.Certificates;
 import sampo.node.components.CloseStack;
 import sampo.node.components.NodeConfig;
+import sampo.util.time.Time;
 
 /// Responds at `--listen-metrics-urls` while a process restores a backup or waits for the others:
 /// it is live, so that no probe ends it, and not ready. The client URLs stay closed, so that
@@ -40,7 +41,9 @@ public final class StartupProbes implements AutoCloseable {
       var tls = open.add(Certificates.open(settings, new NodeConfig(settings), new Metrics()));
       var ports = open.add(new HttpPorts());
       var http =
-          open.add(new HttpConnections(site, HttpLimits.of(BODY_BYTES), ClientMemory.unlimited()));
+          open.add(
+              new HttpConnections(
+                  site, HttpLimits.of(BODY_BYTES), ClientMemory.unlimited(), Time.SYSTEM));
       var limit = new ConnectionLimit(CONNECTIONS);
       for (HttpUrl url : settings.service().http().metricsUrls()) {
         ports.listen(PortCheck.address(url), tls.clients(url), http, limit);

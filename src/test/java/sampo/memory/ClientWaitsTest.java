@@ -6,24 +6,26 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import sampo.api.EmbeddedTime;
+import sampo.fixture.ManualTime;
 
 final class ClientWaitsTest {
 
   private static final Duration CHECKS = Duration.ofSeconds(20);
 
   private long limit = Long.MAX_VALUE;
-  private final ClientMemory memory = new ClientMemory(() -> limit, 0, RequestMemory.defaults());
+  private final ManualTime time = new ManualTime();
+  private final MemoryBudget requests =
+      new MemoryBudget(() -> 0, () -> 0, () -> {}, time::nanoTime);
+  private final ClientMemory memory =
+      new ClientMemory(() -> limit, 0, new RequestMemory(requests, 0, Duration.ZERO));
   private final EmbeddedChannel connection =
       new EmbeddedChannel(new ChannelInboundHandlerAdapter());
-  private final ClientWaits waits = new ClientWaits(connection, memory);
+  private final ClientWaits waits = new ClientWaits(connection, memory, new EmbeddedTime(time));
 
-  private boolean isOpenAfter(Duration time) {
-    for (long second = 0; second < time.toSeconds(); second++) {
-      connection.advanceTimeBy(1, TimeUnit.SECONDS);
-      connection.runScheduledPendingTasks();
-    }
+  private boolean isOpenAfter(Duration duration) {
+    time.advance(duration);
     return connection.isOpen();
   }
 
@@ -121,12 +123,12 @@ final class ClientWaitsTest {
     memory.calls().take(taken);
     limit = 4_000_000;
     waits.begin(1_000_000, false);
-    long now = System.nanoTime();
     for (int second = 1; second <= 2 * ClientMemory.STALL.toSeconds(); second++) {
       if (reads && connection.isOpen()) {
         send(20_000);
       }
-      memory.relieve(now + TimeUnit.SECONDS.toNanos(second));
+      time.advance(Duration.ofSeconds(1));
+      memory.relieve();
       connection.runPendingTasks();
     }
     return connection.isOpen();

@@ -84,7 +84,7 @@ final class MemoryBudgetTest {
 
   @Test
   void onlyMemoryAboveTheLimitIsReported() {
-    var budget = new MemoryBudget(() -> LIMIT, () -> LIMIT, () -> order.add(1));
+    var budget = new MemoryBudget(() -> LIMIT, () -> LIMIT, () -> order.add(1), () -> 0);
     assertThat(budget.take(LIMIT - 1) && !budget.isFull()).isTrue();
     assertThat(budget.take(1) && budget.isFull()).isTrue();
     assertThat(order).isEmpty();

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
+import sampo.fixture.ManualTime;
 
 /// The parts of the memory fit into the heap, and are those that the documentation lists.
 final class MemoryPlanTest {
@@ -28,7 +29,7 @@ final class MemoryPlanTest {
   }
 
   private static ClientMemory clients(MemoryPlan plan, long index) {
-    return plan.clients(() -> index, LARGEST, Duration.ofSeconds(10));
+    return plan.clients(() -> index, LARGEST, Duration.ofSeconds(10), new ManualTime());
   }
 
   @ParameterizedTest

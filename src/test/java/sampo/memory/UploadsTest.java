@@ -2,20 +2,19 @@ package sampo.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import sampo.fairness.Flow;
+import sampo.fixture.ManualTime;
 
 /// The first bytes of requests, of which all connections together may hold 1 MB.
 final class UploadsTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final ManualTime time = new ManualTime();
   private final RequestMemory memory =
       new RequestMemory(new MemoryBudget(() -> 10_000_000), 1_000_000, TIMEOUT);
   private final List<Integer> windows = new ArrayList<>();
@@ -37,8 +36,7 @@ final class UploadsTest {
   }
 
   private Uploads connection() {
-    channel.freezeTime();
-    return new Uploads(channel.eventLoop(), memory, windows::add);
+    return new Uploads(Runnable::run, time, memory, windows::add);
   }
 
   private static Uploads.Upload begin(Uploads connection) {
@@ -46,8 +44,7 @@ final class UploadsTest {
   }
 
   private void tick() {
-    channel.advanceTimeBy(1, TimeUnit.SECONDS);
-    channel.runScheduledPendingTasks();
+    time.advance(Duration.ofSeconds(1));
   }
 
   @Test

@@ -124,7 +124,7 @@ public final class GrpcServer implements AutoCloseable {
         builder.bossEventLoopGroup(boss.group()).workerEventLoopGroup(workers.group());
         servers.add(builder.build().start());
       }
-      leaderLoss.start(boss.group().next(), member.limits().electionTimeout());
+      leaderLoss.start(member.time(), boss.group().next(), member.limits().electionTimeout());
       return new GrpcServer(boss, workers, servers, health);
     } catch (IOException | RuntimeException failed) {
       servers.forEach(Server::shutdownNow);
@@ -154,6 +154,7 @@ public final class GrpcServer implements AutoCloseable {
         socket,
         port.connections(),
         member.memory(),
+        member.time(),
         port.maxMessageBytes());
   }
 

@@ -56,7 +56,7 @@ public final class InProcessServer implements AutoCloseable {
     var definitions = GrpcServices.of(Rpcs.all(), context, null);
     var name = InProcessServerBuilder.generateName();
     var thread = EventLoops.start("in-process-calls");
-    var eventLoop = new EventLoopExecutor(thread.group().next());
+    var eventLoop = new EventLoopExecutor(thread.group().next(), member.time());
     var server =
         InProcessServerBuilder.forName(name)
             .executor(eventLoop)
@@ -65,7 +65,7 @@ public final class InProcessServer implements AutoCloseable {
             .fallbackHandlerRegistry(UnknownMethods.of(definitions))
             .build()
             .start();
-    leaderLoss.start(thread.group().next(), member.limits().electionTimeout());
+    leaderLoss.start(member.time(), thread.group().next(), member.limits().electionTimeout());
     var channel = InProcessChannelBuilder.forName(name).executor(answers).build();
     return new InProcessServer(thread, server, channel);
   }

@@ -198,7 +198,7 @@ final class Http2Exchange extends AbstractChannel {
           eventLoop()
               .schedule(
                   () -> reset(Http2Error.NO_ERROR),
-                  LingeringClose.LINGER_MILLIS,
+                  LingeringClose.LINGER.toMillis(),
                   TimeUnit.MILLISECONDS);
     }
   }

@@ -8,9 +8,11 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.function.Consumer;
+import sampo.api.ConnectionTime;
 import sampo.memory.ClientMemory;
 import sampo.memory.ClientWaits;
 import sampo.memory.Uploads;
+import sampo.util.time.Time;
 
 /// The HTTP/1.1 connections of a port, and its HTTP/2 streams that are not gRPC: sets up new ones,
 /// and closes all on shutdown.
@@ -34,14 +36,20 @@ public final class HttpConnections implements Consumer<ChannelPipeline>, AutoClo
   private final Site site;
   private final HttpLimits limits;
   private final ClientMemory memory;
+  private final Time time;
   private final ChannelGroup open =
       new DefaultChannelGroup("http", GlobalEventExecutor.INSTANCE, true);
 
   /// @param memory the memory of clients
-  public HttpConnections(Site site, HttpLimits limits, ClientMemory memory) {
+  public HttpConnections(Site site, HttpLimits limits, ClientMemory memory, Time time) {
     this.memory = memory;
     this.site = site;
     this.limits = limits;
+    this.time = time;
+  }
+
+  Time time() {
+    return time;
   }
 
   /// Adds the handlers for HTTP/1.1 to the pipeline of a new connection.
@@ -57,9 +65,10 @@ public final class HttpConnections implements Consumer<ChannelPipeline>, AutoClo
     pipeline.addLast(new GrpcWriteFilter());
     pipeline.addLast(new HttpServerCodec(decoder));
     var channel = pipeline.channel();
+    ConnectionTime.set(channel, time);
     // The connection has no window: it stops reading.
-    var uploads = new Uploads(channel.eventLoop(), memory.requests(), _ -> {});
-    serve(pipeline, uploads, new ClientWaits(channel, memory));
+    var uploads = new Uploads(channel.eventLoop(), time, memory.requests(), _ -> {});
+    serve(pipeline, uploads, new ClientWaits(channel, memory, time));
   }
 
   /// Serves the requests of a new HTTP/2 connection that are not those of gRPC.
@@ -73,7 +82,7 @@ public final class HttpConnections implements Consumer<ChannelPipeline>, AutoClo
 
   /// Adds the handlers that follow the codec, to a connection or to a stream of HTTP/2.
   private void serve(ChannelPipeline pipeline, Uploads uploads, ClientWaits waits) {
-    var timeouts = new HttpTimeouts(limits.requestTimeout(), limits.idleTimeout());
+    var timeouts = new HttpTimeouts(limits.requestTimeout(), limits.idleTimeout(), time);
     var large = new LargeBodies(uploads, site, timeouts, limits);
     pipeline.addLast(timeouts, new HttpMemory(memory, site, large, waits), large);
     pipeline.addLast(new RequestAggregator(site.streams(), limits.maxBodyBytes()));

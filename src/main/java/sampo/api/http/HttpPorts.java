@@ -18,6 +18,7 @@ import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
+import sampo.api.ConnectionTime;
 import sampo.api.EventLoops;
 import sampo.api.LingeringClose;
 import sampo.tls.LiveTls;
@@ -56,6 +57,7 @@ public final class HttpPorts implements AutoCloseable {
                     if (limit.admit(channel) == ConnectionLimit.Admission.SERVED) {
                       setUp(channel, tls, connections, limit);
                     } else {
+                      ConnectionTime.set(channel, connections.time());
                       refuse(channel, tls, limit);
                     }
                   }

@@ -5,10 +5,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.util.concurrent.Future;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import sampo.util.time.Time;
 
 /// Closes a connection that takes too long for the head of a request, pauses within a body, or is
 /// idle for too long. [LargeBodies] limits the time of a body that is collected. There is no
@@ -18,14 +17,16 @@ final class HttpTimeouts extends ChannelDuplexHandler {
 
   private final Duration requestTimeout;
   private final Duration idleTimeout;
-  private @Nullable Future<?> deadline;
+  private final Time time;
+  private Time.@Nullable Timer deadline;
   private boolean reading;
   private boolean isSuspended;
   private @Nullable ChannelHandlerContext added;
 
-  HttpTimeouts(Duration requestTimeout, Duration idleTimeout) {
+  HttpTimeouts(Duration requestTimeout, Duration idleTimeout, Time time) {
     this.requestTimeout = requestTimeout;
     this.idleTimeout = idleTimeout;
+    this.time = time;
   }
 
   /// The first bytes of a request have arrived when this handler is added.
@@ -91,13 +92,12 @@ final class HttpTimeouts extends ChannelDuplexHandler {
     if (isSuspended) {
       return;
     }
-    deadline =
-        context.executor().schedule(() -> context.close(), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    deadline = time.schedule(timeout, context.executor(), context::close);
   }
 
   private void cancel() {
     if (deadline != null) {
-      deadline.cancel(false);
+      deadline.cancel();
       deadline = null;
     }
   }

@@ -165,7 +165,7 @@ public record MemberComponents(
         new BulkReads(bulkReads, config.file().getInt("sampo.limits.max-waiting-bulk-reads"), time),
         config.limits(),
         auth.permissions(),
-        config.clientMemory(this::indexBytes),
+        config.clientMemory(this::indexBytes, time),
         insight,
         withdrawal,
         settings.service().membership().role().servesAsLearner(),

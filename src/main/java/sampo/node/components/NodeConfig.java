@@ -38,6 +38,7 @@ import sampo.state.mvcc.IndexCheckpoint;
 import sampo.state.mvcc.StoreLimits;
 import sampo.state.watch.WatchLimits;
 import sampo.util.text.HostNames;
+import sampo.util.time.Time;
 
 /// The configuration of one member: its flags combined with `application.conf`. Flags win.
 public final class NodeConfig {
@@ -297,9 +298,9 @@ public final class NodeConfig {
   /// The memory that clients can make the member hold.
   ///
   /// @param index the current bytes of the index of keys
-  ClientMemory clientMemory(LongSupplier index) {
+  ClientMemory clientMemory(LongSupplier index, Time time) {
     return memory.clients(
-        index, limits().maxMessageBytes(), file.getDuration("sampo.limits.request-patience"));
+        index, limits().maxMessageBytes(), file.getDuration("sampo.limits.request-patience"), time);
   }
 
   /// Bytes of live data that the store may hold; negative without a quota.

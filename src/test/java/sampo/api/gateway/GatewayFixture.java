@@ -38,6 +38,7 @@ import sampo.etcd.etcdserverpb.SnapshotResponse;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.fixture.ManualTime;
 import sampo.memory.ClientMemory;
 import sampo.service.request.Permissions;
 
@@ -57,6 +58,7 @@ final class GatewayFixture implements AutoCloseable {
   final CountDownLatch watchCancelled = new CountDownLatch(1);
   final AtomicInteger chunksSent = new AtomicInteger();
 
+  private final ManualTime time = new ManualTime();
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final ExecutorService answers = Executors.newSingleThreadExecutor();
@@ -81,7 +83,10 @@ final class GatewayFixture implements AutoCloseable {
     var gateway = new Gateway(services, answers, limits.maxBodyBytes(), memory, Permissions.open());
     connections =
         new HttpConnections(
-            new HttpConnections.Site(gateway, gateway, AccessRules.OPEN, gateway), limits, memory);
+            new HttpConnections.Site(gateway, gateway, AccessRules.OPEN, gateway),
+            limits,
+            memory,
+            time);
     listener =
         new ServerBootstrap()
             .group(loops)
@@ -96,6 +101,12 @@ final class GatewayFixture implements AutoCloseable {
             .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .syncUninterruptibly()
             .channel();
+  }
+
+  /// Lets more time pass than a request may take, after the event loop has set its timers.
+  void passRequestTimeout() {
+    loops.submit(() -> {}).syncUninterruptibly();
+    time.advance(Duration.ofSeconds(2));
   }
 
   int port() {

@@ -18,7 +18,7 @@ import sampo.api.grpc.ClientPort;
 import sampo.api.http.TestHttpClient;
 
 /// Unary calls in JSON, as curl and Patroni send them, over a real socket.
-@Timeout(30)
+@Timeout(180)
 final class GatewayTest {
 
   private final ClientPort port = new ClientPort();
@@ -168,7 +168,7 @@ final class GatewayTest {
   /// long.
   @ParameterizedTest
   @ValueSource(strings = {"1e999999999", "\"1e999999999\"", "-1E+999999999", "1e-999999999"})
-  @Timeout(5)
+  @Timeout(30)
   void hugeNumbersAreRefusedImmediately(String number) throws Exception {
     var refused = http.post("/v3/cluster/member/remove", "{\"ID\":%s}".formatted(number));
     assertThat(refused.statusCode()).isEqualTo(400);

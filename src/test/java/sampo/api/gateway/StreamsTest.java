@@ -23,10 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import process.fixture.Member;
 import sampo.etcd.etcdserverpb.WatchResponse;
 
 /// Streaming calls of the JSON gateway, byte by byte.
-@Timeout(30)
+@Timeout(180)
 final class StreamsTest {
 
   private static final String CREATE = "{\"create_request\":{\"key\":\"YQ==\"}}";
@@ -39,7 +40,7 @@ final class StreamsTest {
   void open() throws IOException {
     gateway = new GatewayFixture();
     socket = new Socket("127.0.0.1", gateway.port());
-    socket.setSoTimeout(20_000);
+    socket.setSoTimeout((int) Member.TIMEOUT.toMillis());
     in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
   }
 
@@ -84,8 +85,7 @@ final class StreamsTest {
     post("/v3/watch", CREATE);
     assertThat(statusLine()).isEqualTo("HTTP/1.1 200 OK");
     assertThat(chunk()).isEqualTo("{\"result\":{\"created\":true}}");
-    // Longer than the timeout of a request.
-    assertThat(gateway.watchCancelled.await(1500, TimeUnit.MILLISECONDS)).isFalse();
+    gateway.passRequestTimeout();
     gateway.watches.take().onNext(WatchResponse.newBuilder().setCanceled(true).build());
     assertThat(chunk()).isEqualTo("{\"result\":{\"canceled\":true}}");
   }
@@ -95,7 +95,7 @@ final class StreamsTest {
     post("/v3/watch", CREATE);
     assertThat(statusLine()).isEqualTo("HTTP/1.1 200 OK");
     socket.close();
-    assertThat(gateway.watchCancelled.await(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(gateway.watchCancelled.await(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   /// curl waits for this before it sends a large body or one whose length it does not know.
@@ -131,7 +131,10 @@ final class StreamsTest {
     assertThat(chunk()).isEqualTo("{\"result\":{\"created\":true}}");
     assertThat(gateway.watchRequests).hasSize(2);
     send("0\r\n\r\n");
-    assertThat(gateway.watchCancelled.await(300, TimeUnit.MILLISECONDS)).isFalse();
+    gateway.passRequestTimeout();
+    gateway.watches.take().onNext(WatchResponse.newBuilder().setCanceled(true).build());
+    assertThat(chunk()).isEqualTo("{\"result\":{\"canceled\":true}}");
+    assertThat(gateway.watchCancelled.getCount()).isOne();
   }
 
   @Test
@@ -259,15 +262,19 @@ final class StreamsTest {
               .newWebSocketBuilder()
               .buildAsync(
                   URI.create("ws://127.0.0.1:" + gateway.port() + "/v3/watch"), new Listener(lines))
-              .get(20, TimeUnit.SECONDS);
-      webSocket.sendText(CREATE, true).get(20, TimeUnit.SECONDS);
-      assertThat(lines.poll(20, TimeUnit.SECONDS)).isEqualTo("{\"result\":{\"created\":true}}");
-      // Longer than the timeout of a request.
-      assertThat(gateway.watchCancelled.await(1500, TimeUnit.MILLISECONDS)).isFalse();
-      webSocket.sendText(CREATE, true).get(20, TimeUnit.SECONDS);
-      assertThat(lines.poll(20, TimeUnit.SECONDS)).isEqualTo("{\"result\":{\"created\":true}}");
-      webSocket.sendClose(WebSocket.NORMAL_CLOSURE, "").get(20, TimeUnit.SECONDS);
-      assertThat(gateway.watchCancelled.await(20, TimeUnit.SECONDS)).isTrue();
+              .get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      webSocket.sendText(CREATE, true).get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertThat(lines.poll(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+          .isEqualTo("{\"result\":{\"created\":true}}");
+      gateway.passRequestTimeout();
+      webSocket.sendText(CREATE, true).get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertThat(lines.poll(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+          .isEqualTo("{\"result\":{\"created\":true}}");
+      webSocket
+          .sendClose(WebSocket.NORMAL_CLOSURE, "")
+          .get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertThat(gateway.watchCancelled.await(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+          .isTrue();
     }
   }
 

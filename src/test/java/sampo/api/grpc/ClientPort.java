@@ -7,11 +7,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import process.fixture.Member;
 import sampo.api.dashboard.Dashboard;
 import sampo.api.dashboard.DashboardSettings;
 import sampo.api.dashboard.Reports;
@@ -36,18 +41,22 @@ import sampo.tls.LiveTls;
 /// The client port of a [JvmMember] on the loopback interface. Clients connect over real sockets.
 public final class ClientPort implements AutoCloseable {
 
+  /// The usual limit for first bytes and HTTP/1.1 requests. gRPC and Netty apply it to handshakes
+  /// in real time, so it is longer than a test waits.
+  public static final Duration TIMEOUT = Member.TIMEOUT.multipliedBy(2);
+
   private final JvmMember member;
   private final Metrics metrics = new Metrics();
   private final GrpcMetrics grpcMetrics;
   private final Reports reports = new Reports();
-  private final InFlightCalls inFlight = new InFlightCalls();
+  private final InFlightCalls inFlight;
   private final InProcessServer inProcess;
   private final HttpConnections http;
   private final GrpcServer server;
   private final ManagedChannel channel;
 
   public ClientPort() {
-    this(Duration.ofSeconds(10));
+    this(TIMEOUT);
   }
 
   /// A member with its own limits for the memory of clients.
@@ -57,7 +66,7 @@ public final class ClientPort implements AutoCloseable {
 
   /// Closes the member with the port.
   public ClientPort(JvmMember member) {
-    this(member, Duration.ofSeconds(10), AccessRules.OPEN, null, SlowCalls.NONE, true);
+    this(member, TIMEOUT, AccessRules.OPEN, null, SlowCalls.NONE, true);
   }
 
   /// @param timeout limit for the first bytes of a connection and for each HTTP/1.1 request
@@ -82,7 +91,7 @@ public final class ClientPort implements AutoCloseable {
 
   /// @param slow logs slow calls
   public ClientPort(SlowCalls slow) {
-    this(Duration.ofSeconds(10), AccessRules.OPEN, null, slow);
+    this(TIMEOUT, AccessRules.OPEN, null, slow);
   }
 
   /// A member that serves only gRPC.
@@ -113,6 +122,7 @@ public final class ClientPort implements AutoCloseable {
       SlowCalls slow,
       boolean withHttp) {
     this.member = member;
+    inFlight = new InFlightCalls(member.time());
     grpcMetrics = new GrpcMetrics(metrics, true, slow);
     var context = member.context();
     MemberMetrics.register(metrics, context, member.raftRequests(), member.pending());
@@ -146,7 +156,8 @@ public final class ClientPort implements AutoCloseable {
                 limits.maxBodyBytes(),
                 timeout,
                 limits.idleTimeout()),
-            memory);
+            memory,
+            member.time());
     server = start(max, timeout, tls, withHttp ? http : null);
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.port())
@@ -228,11 +239,46 @@ public final class ClientPort implements AutoCloseable {
   ///
   /// @param grace how long calls in flight may take
   void shutdown(Duration grace) throws InterruptedException {
-    long deadline = System.nanoTime() + grace.toNanos();
+    long deadline = member.time().nanoTime() + grace.toNanos();
     server.shutdown();
     http.shutdown();
     inFlight.closeStreams();
     inFlight.await(this::isClosed, deadline);
+  }
+
+  /// Lets [#TIMEOUT] pass until the member closes a connection, and returns what it has sent.
+  public byte[] readUntilTimeout(Socket socket) throws Exception {
+    var received = new FutureTask<>(socket.getInputStream()::readAllBytes);
+    Thread.startVirtualThread(received);
+    Awaitility.await()
+        .until(
+            () -> {
+              awaitSentBytes();
+              member.time().jump(TIMEOUT);
+              return received.isDone();
+            });
+    return received.get();
+  }
+
+  /// The port has one event loop. When it rejects a new connection, it has read the older ones.
+  private void awaitSentBytes() throws IOException {
+    try (var later = new Socket(InetAddress.getLoopbackAddress(), port())) {
+      later.getOutputStream().write(0);
+      var _ = later.getInputStream().readAllBytes();
+    }
+  }
+
+  /// Sends the beginning of a handshake, and returns what arrives until the timeout of gRPC or
+  /// Netty. If that expires before the bytes are read, the connection is reset.
+  public byte[] abandonHandshake(byte[] beginning) throws IOException {
+    var socket = new Socket(InetAddress.getLoopbackAddress(), port());
+    try (socket) {
+      socket.setSoTimeout((int) Member.TIMEOUT.toMillis());
+      socket.getOutputStream().write(beginning);
+      return socket.getInputStream().readAllBytes();
+    } catch (SocketException reset) {
+      return new byte[0];
+    }
   }
 
   /// Whether all connections are closed.

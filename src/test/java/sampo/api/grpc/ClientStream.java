@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import process.fixture.Member;
 
 /// The client's side of a streaming call.
 ///
@@ -62,7 +63,7 @@ public final class ClientStream<Q, R> extends ClientCall.Listener<R> {
   /// Waits for the next response.
   public R next() {
     try {
-      var response = responses.poll(10, TimeUnit.SECONDS);
+      var response = responses.poll(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertThat(response).as("next response").isNotNull();
       return response;
     } catch (InterruptedException interrupted) {

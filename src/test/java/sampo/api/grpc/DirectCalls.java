@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import process.fixture.Member;
 import sampo.api.Rpc;
 import sampo.api.Rpcs;
 import sampo.api.grpc.call.CallContext;
@@ -37,7 +38,7 @@ public final class DirectCalls implements AutoCloseable {
             metrics,
             member.context().limits().maxMessageBytes(),
             new LeaderLoss(() -> true),
-            new InFlightCalls());
+            new InFlightCalls(member.time()));
     // Endless methods wait for other clients.
     var rows = Rpcs.all().stream().filter(rpc -> rpc instanceof Rpc.Unary && !rpc.isEndless());
     methods =
@@ -65,7 +66,7 @@ public final class DirectCalls implements AutoCloseable {
     var listener = method.getServerCallHandler().startCall(call, new Metadata());
     listener.onMessage(descriptor.parseRequest(new ByteArrayInputStream(request)));
     listener.onHalfClose();
-    var status = call.end.get(20, TimeUnit.SECONDS);
+    var status = call.end.get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     listener.onComplete();
     return status;
   }

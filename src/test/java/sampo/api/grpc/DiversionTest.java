@@ -8,15 +8,21 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.WatchOption;
+import io.grpc.CallOptions;
+import io.grpc.ClientStreamTracer;
+import io.grpc.ConnectivityState;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +33,7 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fixture.ManualTime;
 import sampo.net.WhenWithdrawn;
 import sampo.raft.impairment.DivertedCalls;
 import sampo.raft.impairment.Impairment;
@@ -42,6 +49,7 @@ final class DiversionTest {
       PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
 
   private final ClientPort withdrawn = new ClientPort();
+  private final ManualTime time = withdrawn.member().time();
 
   @AfterEach
   void close() {
@@ -50,6 +58,16 @@ final class DiversionTest {
 
   private void withdraw() {
     withdrawn.member().context().withdrawal().set(new Withdrawal.Impaired(Impairment.ISOLATED));
+  }
+
+  /// A client reconnects when it likes, and the member then delays that connection.
+  private void awaitWhileTimePasses(Callable<Boolean> condition) {
+    await()
+        .until(
+            () -> {
+              time.advance(DivertedCalls.DELAY.dividedBy(5));
+              return condition.call();
+            });
   }
 
   private static long revision(ClientPort port) {
@@ -80,20 +98,47 @@ final class DiversionTest {
       assertThat(revision(withdrawn)).isEqualTo(before);
 
       withdrawn.member().context().withdrawal().set(new Withdrawal.Serving());
-      await("its return")
-          .until(
-              () ->
-                  client.getKVClient().put(KEY, KEY).get() != null && revision(withdrawn) > before);
+      awaitWhileTimePasses(
+          () -> client.getKVClient().put(KEY, KEY).get() != null && revision(withdrawn) > before);
     }
   }
 
-  /// A retry that a starved machine delays counts as a new call, so the test may need several.
+  /// A call whose deadline follows the member's clock, and which gRPC retries after the delay.
+  private CallOptions retriedAfterTheDelay() {
+    var clock =
+        new Deadline.Ticker() {
+          @Override
+          public long nanoTime() {
+            return time.nanoTime();
+          }
+        };
+    var attempts =
+        new ClientStreamTracer.Factory() {
+          @Override
+          public ClientStreamTracer newClientStreamTracer(
+              ClientStreamTracer.StreamInfo attempt, Metadata headers) {
+            if (attempt.isTransparentRetry()) {
+              time.advance(DivertedCalls.DELAY);
+            }
+            return new ClientStreamTracer() {};
+          }
+        };
+    // gRPC sends this timeout in milliseconds, and that of the retry in microseconds.
+    return CallOptions.DEFAULT
+        .withDeadline(Deadline.after(100, TimeUnit.SECONDS, clock))
+        .withStreamTracerFactory(attempts);
+  }
+
   @Test
   void aClientWithoutAnotherEndpointIsServed() {
     withdraw();
     var read = RangeRequest.newBuilder().setKey(PUT.getKey()).setSerializable(true).build();
     assertThat(kv().range(read).getCount()).isZero();
-    await().ignoreExceptions().until(() -> kv().put(PUT).hasHeader());
+    long began = time.nanoTime();
+    var _ =
+        ClientCalls.blockingUnaryCall(
+            withdrawn.channel(), KVGrpc.getPutMethod(), retriedAfterTheDelay(), PUT);
+    assertThat(time.nanoTime()).as("the time of the retry").isGreaterThan(began);
 
     var withoutDeadline = KVGrpc.newBlockingStub(withdrawn.channel());
     assertThat(withoutDeadline.put(PUT).getHeader().getRevision()).isEqualTo(3);
@@ -121,7 +166,7 @@ final class DiversionTest {
       withdraw();
       await().until(() -> !errors.isEmpty());
       var _ = here.put(PUT);
-      await().until(() -> revisions.contains(3L));
+      awaitWhileTimePasses(() -> revisions.contains(3L));
     }
     assertThat(revisions).containsExactly(2L, 3L);
   }
@@ -131,6 +176,21 @@ final class DiversionTest {
     wish.addTo(headers);
     return KVGrpc.newBlockingStub(withdrawn.channel())
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /// etcd's Go client, which names its version, compares the code and the whole text before it
+  /// retries a write (`isSafeRetryMutableRPC`). GOAWAY makes it choose another member for that.
+  @Test
+  void theGoClientGetsTheErrorAfterWhichItRetriesAWrite() {
+    withdraw();
+    var headers = new Metadata();
+    headers.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), "3.6");
+    var go = kv().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    var status = Status.fromThrowable(Assertions.catchThrowable(() -> go.put(PUT)));
+    assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(status.getDescription()).isEqualTo("there is no connection available");
+    assertThat(revision(withdrawn)).isOne();
+    await("GOAWAY").until(() -> withdrawn.channel().getState(false) == ConnectivityState.IDLE);
   }
 
   @Test

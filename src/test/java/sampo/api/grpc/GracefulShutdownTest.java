@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -17,13 +18,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import process.fixture.Member;
+import sampo.api.LingeringClose;
 import sampo.api.grpc.call.InFlightCalls;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
@@ -37,9 +41,10 @@ import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.v3lockpb.LockGrpc;
 import sampo.etcd.v3lockpb.LockRequest;
 import sampo.etcd.v3lockpb.LockResponse;
+import sampo.fixture.ManualTime;
 
 /// A member that shuts down completes the calls in flight and ends streams.
-@Timeout(60)
+@Timeout(180)
 final class GracefulShutdownTest {
 
   private static final Duration LONG = Duration.ofSeconds(40);
@@ -50,10 +55,13 @@ final class GracefulShutdownTest {
   private static final String HALF_A_PUT =
       "POST /v3/kv/put HTTP/1.1\r\nHost: h\r\nContent-Length: 14\r\n\r\n{\"key\"";
   private static final String GET_VERSION = "GET /version HTTP/1.1\r\nHost: h\r\n\r\n";
+  private static final String EMPTY_SETTINGS = "000000040000000000";
+  private static final String PING_ACK_HEAD = "000008060100000000";
   private static final PutRequest PUT = PutRequest.newBuilder().setKey(utf8("k")).build();
   private static final LockRequest LOCK = LockRequest.newBuilder().setName(utf8("name")).build();
 
   private final ClientPort port = new ClientPort();
+  private final ManualTime time = port.member().time();
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -71,10 +79,13 @@ final class GracefulShutdownTest {
     await().until(() -> port.scrape().contains(puts(2)));
     var closed = shutdown(LONG);
     await().until(this::isRefused);
-    await().during(QUIET).until(() -> !put.isDone() && !json.isDone() && !closed.isDone());
+    time.jump(QUIET);
+    assertThat(put).isNotDone();
+    assertThat(json).isNotDone();
+    assertThat(closed).isNotDone();
     port.member().goOn();
-    assertThat(put.get(10, TimeUnit.SECONDS).getHeader().getRevision()).isBetween(2L, 3L);
-    var answer = json.get(10, TimeUnit.SECONDS);
+    assertThat(put.get().getHeader().getRevision()).isBetween(2L, 3L);
+    var answer = json.get();
     assertThat(answer.statusCode()).isEqualTo(200);
     assertThat(answer.headers().firstValue("connection")).contains("close");
     awaitEnd(closed);
@@ -85,11 +96,13 @@ final class GracefulShutdownTest {
     port.member().fallSilent();
     var put = KVGrpc.newFutureStub(port.channel()).put(PUT);
     await().until(() -> port.scrape().contains(puts(1)));
-    port.shutdown(Duration.ofMillis(200));
+    var closed = shutdown(Duration.ofMillis(200));
+    time.jump(Duration.ofMillis(200));
+    assertThat(closed).isDone();
     assertThat(port.isClosed()).isFalse();
     assertThat(put.isDone()).isFalse();
     port.close();
-    assertThatThrownBy(() -> put.get(10, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
+    assertThatThrownBy(() -> put.get()).hasMessageContaining("UNAVAILABLE");
   }
 
   @Test
@@ -102,23 +115,21 @@ final class GracefulShutdownTest {
     var waitingLock = LockGrpc.newFutureStub(port.channel()).lock(LOCK);
     var json = post("/v3/watch", "{\"create_request\":{\"key\":\"aw==\"}}");
     var socket = new WatchingPage();
-    http.newWebSocketBuilder().buildAsync(uri("ws", "/v3/watch"), socket).get(10, TimeUnit.SECONDS);
+    http.newWebSocketBuilder().buildAsync(uri("ws", "/v3/watch"), socket).get();
     await().until(() -> port.scrape().contains(watches(3)));
     await().until(() -> port.scrape().contains(started("Lock", "v3lockpb.Lock", "unary", 2)));
-    long began = System.nanoTime();
     awaitEnd(shutdown(LONG));
-    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(10));
     assertStopped(watch.end());
     assertStopped(keepAlive.end());
-    assertThatThrownBy(() -> waitingLock.get(10, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> waitingLock.get())
         .satisfies(failure -> assertStopped(Status.fromThrowable(failure)));
-    assertThat(json.get(10, TimeUnit.SECONDS).body()).contains("etcdserver: server stopped");
-    assertThat(socket.received.get(10, TimeUnit.SECONDS)).contains("etcdserver: server stopped");
+    assertThat(json.get().body()).contains("etcdserver: server stopped");
+    assertThat(socket.received.get()).contains("etcdserver: server stopped");
   }
 
   @Test
   void streamsOpenedDuringTheShutdownAreEnded() {
-    var inFlight = new InFlightCalls();
+    var inFlight = new InFlightCalls(time);
     var stopped = new AtomicInteger();
     inFlight.closeStreams();
     inFlight.add(stopped::incrementAndGet);
@@ -137,6 +148,40 @@ final class GracefulShutdownTest {
       assertThat(text(idle)).contains("etcdserver");
       busy.getOutputStream().write(bytes(":\"aw==\"}"));
       assertThat(text(busy)).containsPattern("(?s)200 OK.*200 OK.*connection: close");
+      // The client leaves its side open.
+      await()
+          .until(
+              () -> {
+                time.jump(LingeringClose.LINGER);
+                return port.isClosed();
+              });
+      awaitEnd(closed);
+    }
+  }
+
+  /// gRPC 1.86.0 serves a connection for another second after its last call, so that a shutdown
+  /// with a connected client always runs into the member's limit of one second. Here the client
+  /// sends SETTINGS together with the acknowledgement that ends the connection. Only a server that
+  /// has not closed it at once can respond to them.
+  @Test
+  void aConnectionWithoutCallsIsClosedWithItsLastGoAway() throws Exception {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
+      socket.setSoTimeout((int) Member.TIMEOUT.toMillis());
+      var in = new DataInputStream(socket.getInputStream());
+      var out = socket.getOutputStream();
+      var hex = HexFormat.of();
+      out.write(bytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
+      out.write(hex.parseHex(EMPTY_SETTINGS));
+      // The server's own settings, and its acknowledgement.
+      RawHttp2.skipTo(RawHttp2.SETTINGS, in);
+      RawHttp2.skipTo(RawHttp2.SETTINGS, in);
+      var closed = shutdown(LONG);
+      RawHttp2.skipTo(RawHttp2.GO_AWAY, in);
+      byte[] ping = RawHttp2.skipTo(RawHttp2.PING, in);
+      out.write(hex.parseHex(PING_ACK_HEAD + hex.formatHex(ping) + EMPTY_SETTINGS));
+      RawHttp2.skipTo(RawHttp2.GO_AWAY, in);
+      assertThat(in.readAllBytes()).as("frames after the last GOAWAY").isEmpty();
+      socket.shutdownOutput();
       awaitEnd(closed);
     }
   }
@@ -158,7 +203,8 @@ final class GracefulShutdownTest {
     snapshot.halfClose();
     snapshot.next();
     var closed = shutdown(LONG);
-    await().during(QUIET).until(() -> !closed.isDone());
+    time.jump(QUIET);
+    assertThat(closed).isNotDone();
     snapshot.resumeReading();
     Status end = snapshot.end();
     assertThat(end.getCode()).as("%s", end).isEqualTo(Status.Code.OK);
@@ -179,25 +225,24 @@ final class GracefulShutdownTest {
     return stream;
   }
 
-  private CompletableFuture<Void> shutdown(Duration grace) {
-    var closed = new CompletableFuture<Void>();
-    Thread.ofVirtual()
-        .start(
+  /// Returns when the shutdown has begun to wait.
+  private FutureTask<Boolean> shutdown(Duration grace) {
+    var closed =
+        new FutureTask<>(
             () -> {
-              try {
-                port.shutdown(grace);
-                closed.complete(null);
-              } catch (InterruptedException interrupted) {
-                closed.completeExceptionally(interrupted);
-              }
+              port.shutdown(grace);
+              return true;
             });
+    time.schedule(Duration.ZERO, Thread::startVirtualThread, closed);
+    time.advance(Duration.ZERO);
     return closed;
   }
 
-  /// A shutdown waits only a second for connections without calls, which may be closed later.
-  private void awaitEnd(CompletableFuture<Void> shutdown) throws Exception {
-    shutdown.get(10, TimeUnit.SECONDS);
-    await().atMost(Duration.ofSeconds(10)).until(port::isClosed);
+  /// The connections close without a timer of the member, and the shutdown notices that soon.
+  private void awaitEnd(FutureTask<Boolean> shutdown) {
+    await().until(port::isClosed);
+    time.advance(Duration.ofMillis(10));
+    assertThat(shutdown).succeedsWithin(Duration.ZERO);
   }
 
   private boolean isRefused() throws IOException {

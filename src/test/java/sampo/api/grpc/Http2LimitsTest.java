@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import process.fixture.Member;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -104,7 +105,7 @@ final class Http2LimitsTest {
   @Test
   void tooManyPingsCloseTheConnection() throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
-      socket.setSoTimeout(10_000);
+      socket.setSoTimeout((int) Member.TIMEOUT.toMillis());
       var out = socket.getOutputStream();
       out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       out.write(HexFormat.of().parseHex("000000040000000000"));
@@ -112,22 +113,10 @@ final class Http2LimitsTest {
         out.write(HexFormat.of().parseHex("000008060000000000" + "000000000000000" + i));
       }
       out.flush();
-      var payload = await(GO_AWAY, new DataInputStream(socket.getInputStream()));
+      var payload = RawHttp2.skipTo(GO_AWAY, new DataInputStream(socket.getInputStream()));
       assertThat(ByteBuffer.wrap(payload).getInt(4)).isEqualTo(ENHANCE_YOUR_CALM);
       assertThat(new String(payload, 8, payload.length - 8, StandardCharsets.US_ASCII))
           .isEqualTo("too_many_pings");
-    }
-  }
-
-  private static byte[] await(int frame, DataInputStream in) throws IOException {
-    while (true) {
-      int length = in.readUnsignedShort() << 8 | in.readUnsignedByte();
-      int type = in.readUnsignedByte();
-      in.skipNBytes(5);
-      byte[] payload = in.readNBytes(length);
-      if (type == frame) {
-        return payload;
-      }
     }
   }
 
@@ -163,7 +152,7 @@ final class Http2LimitsTest {
     var block = Unpooled.buffer();
     new DefaultHttp2HeadersEncoder().encodeHeaders(1, headers, block);
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
-      socket.setSoTimeout(10_000);
+      socket.setSoTimeout((int) Member.TIMEOUT.toMillis());
       var out = socket.getOutputStream();
       out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       out.write(HexFormat.of().parseHex("000000040000000000"));
@@ -180,7 +169,7 @@ final class Http2LimitsTest {
   private static CharSequence grpcStatus(DataInputStream in) throws Exception {
     var decoder = new DefaultHttp2HeadersDecoder();
     while (true) {
-      var answer = decoder.decodeHeaders(1, Unpooled.wrappedBuffer(await(HEADERS, in)));
+      var answer = decoder.decodeHeaders(1, Unpooled.wrappedBuffer(RawHttp2.skipTo(HEADERS, in)));
       if (answer.contains("grpc-status")) {
         return answer.get("grpc-status");
       }

@@ -87,6 +87,19 @@ public final class RawHttp2 implements AutoCloseable {
     return bytes;
   }
 
+  /// Reads up to the next frame of a type, and returns its payload.
+  static byte[] skipTo(int frame, DataInputStream in) throws IOException {
+    while (true) {
+      int length = in.readUnsignedShort() << 8 | in.readUnsignedByte();
+      int type = in.readUnsignedByte();
+      in.skipNBytes(5);
+      byte[] payload = in.readNBytes(length);
+      if (type == frame) {
+        return payload;
+      }
+    }
+  }
+
   /// Whether the server has ended the connection.
   public boolean hasEnded() {
     return end.isDone();

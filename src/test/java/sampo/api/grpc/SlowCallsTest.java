@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import process.fixture.Member;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
@@ -69,7 +70,7 @@ final class SlowCallsTest {
     try (var port = port()) {
       var kv = KVGrpc.newFutureStub(port.channel());
       var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("secret")).build();
-      kv.put(put).get(10, TimeUnit.SECONDS);
+      kv.put(put).get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertThat(logged.list).isEmpty();
 
       port.member().fallSilent();
@@ -77,7 +78,7 @@ final class SlowCallsTest {
       Awaitility.await().until(() -> port.member().heldProposals() > 0);
       addedNanos.set(TimeUnit.MINUTES.toNanos(1));
       port.member().goOn();
-      answer.get(10, TimeUnit.SECONDS);
+      answer.get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
     assertThat(logged.list)
         .singleElement()

@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -44,6 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import process.fixture.Member;
 import sampo.api.ConnectionLimit;
 import sampo.api.grpc.call.Callers;
 import sampo.api.grpc.port.Port;
@@ -52,6 +52,7 @@ import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.fairness.Flow;
+import sampo.fixture.ManualTime;
 import sampo.memory.ClientMemory;
 import sampo.service.request.Caller;
 import sampo.tls.CertificateSource;
@@ -61,10 +62,10 @@ import sampo.tls.TlsProtocols;
 import sampo.tls.TlsSettings;
 
 /// gRPC and HTTP over TLS on one port, over real sockets.
-@Timeout(30)
+@Timeout(180)
 final class TlsPortTest {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = ClientPort.TIMEOUT;
 
   private final TestCa ca = new TestCa("ca");
   private final TestCa.Issued server = ca.issue("server");
@@ -97,13 +98,6 @@ final class TlsPortTest {
         LiveTls.open(
             "client", settings, folder, List.of(), new LiveTls.Options(Duration.ofMillis(10), 1));
     port = new ClientPort(TIMEOUT, tls);
-  }
-
-  /// Starts a port that soon closes silent connections. A handshake must still be possible, also on
-  /// a slow machine.
-  private void restartImpatiently() {
-    port.close();
-    port = new ClientPort(Duration.ofSeconds(2), tls);
   }
 
   private void restartWithClientCa(boolean clientCertAuth) {
@@ -143,7 +137,6 @@ final class TlsPortTest {
 
   /// A proxy sends all of these on one connection.
   @Test
-  @Timeout(180)
   void http2ServesGrpcAndAllRoutes() throws Exception {
     try (var http = HttpClient.newBuilder().sslContext(platformContext()).build()) {
       var health = http.send(request("/health").build(), BodyHandlers.ofString());
@@ -181,7 +174,6 @@ final class TlsPortTest {
   }
 
   @Test
-  @Timeout(180)
   void overHttp2AWatchAndALargeBodyThatWaitsHoldUpNoOtherRequest() throws Exception {
     var budget = port.member().context().memory().requests().budget();
     var all = budget.claim(budget.limit(), Flow.LOCAL, () -> {});
@@ -237,11 +229,12 @@ final class TlsPortTest {
 
   @Test
   void withoutAlpnTheFirstBytesDecide() throws Exception {
-    restartImpatiently();
     assertThat(exchange("GET /version HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"))
         .startsWith("HTTP/1.1 200 OK")
         .contains("\"etcdserver\"");
-    assertThat(exchange("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")).doesNotContain("HTTP/1.1");
+    // The member closes the connection, because the first frame is not SETTINGS.
+    assertThat(exchange("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + "\0".repeat(9)))
+        .doesNotContain("HTTP/1.1");
     assertThat(exchange("\0\0\0\0")).contains("speaks gRPC and HTTP/1.1 within TLS");
   }
 
@@ -256,22 +249,22 @@ final class TlsPortTest {
   }
 
   @Test
-  void connectionsWithoutACompleteHandshakeAreClosed() throws IOException {
-    restartImpatiently();
+  void connectionsWithoutACompleteHandshakeAreClosed() throws Exception {
     try (var socket = new Socket("127.0.0.1", port.port())) {
-      assertThat(read(socket)).isEmpty();
+      assertThat(port.readUntilTimeout(socket)).isEmpty();
     }
-    try (var socket = new Socket("127.0.0.1", port.port())) {
-      socket.getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1, 0});
-      assertThat(read(socket)).hasSizeLessThan(20);
-    }
+    port.close();
+    port = new ClientPort(Duration.ofMillis(300), tls);
+    assertThat(port.abandonHandshake(new byte[] {22, 3, 1, 2, 0, 1, 0})).hasSizeLessThan(20);
   }
 
   @Test
   void silentConnectionsAreClosedAfterTheHandshake() throws Exception {
-    restartImpatiently();
-    assertThat(exchange("")).isEmpty();
-    assertThat(exchange("GET /version HTTP/1.1\r\nHost: x\r\n")).isEmpty();
+    for (var sent : List.of("", "GET /version HTTP/1.1\r\nHost: x\r\n")) {
+      try (var socket = send(sent)) {
+        assertThat(port.readUntilTimeout(socket)).isEmpty();
+      }
+    }
   }
 
   @Test
@@ -364,7 +357,7 @@ final class TlsPortTest {
           }
         };
     var other =
-        NettyServerBuilder.forPort(0)
+        NettyServerBuilder.forAddress(new InetSocketAddress("localhost", 0))
             .protocolNegotiator(
                 new PortSharing(
                     null,
@@ -372,6 +365,7 @@ final class TlsPortTest {
                     new Port.Socket(new InetSocketAddress(0), tls),
                     new ConnectionLimit(10),
                     ClientMemory.unlimited(),
+                    new ManualTime(),
                     1 << 20))
             .addService(new HealthStatusManager().getHealthService())
             .intercept(interceptor)
@@ -392,7 +386,7 @@ final class TlsPortTest {
     var channel = server.build();
     try {
       return KVGrpc.newBlockingStub(channel)
-          .withDeadlineAfter(10, TimeUnit.SECONDS)
+          .withDeadlineAfter(Member.TIMEOUT)
           .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build())
           .getHeader()
           .getRevision();
@@ -429,12 +423,17 @@ final class TlsPortTest {
   }
 
   /// Sends text over TLS without ALPN, and reads until the server closes the connection.
+  private Socket send(String text) throws Exception {
+    var socket =
+        (SSLSocket) platformContext().getSocketFactory().createSocket("localhost", port.port());
+    socket.startHandshake();
+    socket.getOutputStream().write(ascii(text));
+    socket.getOutputStream().flush();
+    return socket;
+  }
+
   private String exchange(String text) throws Exception {
-    try (var socket =
-        (SSLSocket) platformContext().getSocketFactory().createSocket("localhost", port.port())) {
-      socket.startHandshake();
-      socket.getOutputStream().write(ascii(text));
-      socket.getOutputStream().flush();
+    try (var socket = send(text)) {
       return read(socket);
     }
   }

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 import process.fixture.Ports;
 import sampo.api.ConnectionLimit;
+import sampo.fixture.ManualTime;
 import sampo.memory.ClientMemory;
 
 final class HttpPortsTest {
@@ -25,7 +26,9 @@ final class HttpPortsTest {
                 }),
             StreamEndpoint.NONE,
             AccessRules.OPEN);
-    try (var http = new HttpConnections(site, HttpLimits.of(1024), ClientMemory.unlimited())) {
+    try (var http =
+        new HttpConnections(
+            site, HttpLimits.of(1024), ClientMemory.unlimited(), new ManualTime())) {
       for (int i = 0; i < 200; i++) {
         try (var ports = new HttpPorts()) {
           var _ = ports.listen(address, null, http, new ConnectionLimit(1));

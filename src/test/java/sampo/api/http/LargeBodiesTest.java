@@ -7,11 +7,12 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import sampo.api.EmbeddedTime;
 import sampo.fairness.Flow;
+import sampo.fixture.ManualTime;
 import sampo.memory.ClientMemory;
 import sampo.memory.MemoryBudget;
 import sampo.memory.RequestMemory;
@@ -27,19 +28,20 @@ final class LargeBodiesTest {
   private final ClientMemory memory =
       new ClientMemory(
           () -> 16 << 20, 0, new RequestMemory(budget, 8 << 20, Duration.ofSeconds(10)));
+  private final ManualTime time = new ManualTime();
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final CompletableFuture<Request> served = new CompletableFuture<>();
 
   @BeforeEach
   void connect() {
-    channel.freezeTime();
     Endpoint neverResponds =
         request -> {
           served.complete(request);
           return new CompletableFuture<>();
         };
     var site = new HttpConnections.Site(neverResponds, StreamEndpoint.NONE, AccessRules.OPEN);
-    new HttpConnections(site, HttpLimits.of(1 << 20), memory).accept(channel.pipeline());
+    new HttpConnections(site, HttpLimits.of(1 << 20), memory, new EmbeddedTime(time))
+        .accept(channel.pipeline());
   }
 
   @AfterEach
@@ -63,7 +65,8 @@ final class LargeBodiesTest {
 
   private void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      channel.advanceTimeBy(1, TimeUnit.SECONDS);
+      channel.runPendingTasks();
+      time.advance(Duration.ofSeconds(1));
       channel.runPendingTasks();
     }
   }

@@ -8,7 +8,6 @@ import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -176,7 +175,7 @@ final class RoutesTest {
   void onlyConfiguredHostsAndOriginsAreAllowed() throws Exception {
     var access =
         new AccessRules(Set.of("sampo.example"), Set.of("https://good.example"), _ -> false);
-    try (var restricted = new ClientPort(Duration.ofSeconds(10), access)) {
+    try (var restricted = new ClientPort(ClientPort.TIMEOUT, access)) {
       var refused = exchange(restricted, "GET /health HTTP/1.1\r\nHost: evil.example:2379\r\n");
       assertThat(refused).startsWith("HTTP/1.1 421 ").doesNotContain("health\":");
       var watch = "POST /v3/watch HTTP/1.1\r\nContent-Length: 2\r\nHost: evil.example\r\n";

@@ -14,10 +14,11 @@ import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.time.Duration;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import sampo.memory.RequestMemory;
 import sampo.memory.Uploads;
+import sampo.util.time.Time;
 
 /// Applies [Uploads] to the calls of gRPC. It replaces the flow control of one HTTP/2 connection
 /// (https://www.rfc-editor.org/rfc/rfc9113#section-5.2), and sees the DATA frames of all calls
@@ -41,13 +42,14 @@ public final class BodyFlowControl implements Http2LocalFlowController {
 
   private BodyFlowControl(
       GrpcHttp2ConnectionHandler handler,
-      ScheduledExecutorService eventLoop,
+      Executor eventLoop,
+      Time time,
       RequestMemory memory,
       int maxMessageBytes) {
     this.handler = handler;
     this.connection = handler.connection();
     this.windows = connection.local().flowController();
-    this.uploads = new Uploads(eventLoop, memory, this::announceWindow);
+    this.uploads = new Uploads(eventLoop, time, memory, this::announceWindow);
     this.timeout = memory.timeout();
     this.maxMessageBytes = maxMessageBytes;
     this.bodyKey = connection.newKey();
@@ -59,10 +61,11 @@ public final class BodyFlowControl implements Http2LocalFlowController {
   /// @param maxMessageBytes size limit of a message
   static BodyFlowControl install(
       GrpcHttp2ConnectionHandler handler,
-      ScheduledExecutorService eventLoop,
+      Executor eventLoop,
+      Time time,
       RequestMemory memory,
       int maxMessageBytes) {
-    var control = new BodyFlowControl(handler, eventLoop, memory, maxMessageBytes);
+    var control = new BodyFlowControl(handler, eventLoop, time, memory, maxMessageBytes);
     handler.decoder().frameListener(control.new Frames(handler.decoder().frameListener()));
     control.connection.local().flowController(control);
     control.connection.addListener(

@@ -27,11 +27,12 @@ import sampo.service.request.MemberContext;
 public final class Diversion {
 
   private final MemberContext member;
-  private final DivertedCalls calls = new DivertedCalls(System::nanoTime);
+  private final DivertedCalls calls;
   private final Set<DivertedCall<?>> streams = ConcurrentHashMap.newKeySet();
 
   public Diversion(MemberContext member) {
     this.member = member;
+    this.calls = new DivertedCalls(member.time()::nanoTime);
     member
         .withdrawal()
         .onChange(
@@ -44,7 +45,7 @@ public final class Diversion {
 
   /// Notes a new gRPC connection, before its HTTP/2 handler is added.
   public void connected(Channel channel) {
-    DivertedConnection.open(channel, calls, member.withdrawal().isWithdrawn());
+    DivertedConnection.open(channel, calls, member.time(), member.withdrawal().isWithdrawn());
   }
 
   /// Puts the decision before the handler of a method. A stream that lasts until its client ends it

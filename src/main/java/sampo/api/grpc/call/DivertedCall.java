@@ -1,7 +1,6 @@
 package sampo.api.grpc.call;
 
 import com.google.protobuf.Message;
-import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -29,6 +28,9 @@ final class DivertedCall<Q extends Message>
   private static final Status GO_RETRIES =
       Status.UNAVAILABLE.withDescription("there is no connection available");
 
+  private static final Metadata.Key<String> TIMEOUT =
+      Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER);
+
   /// The surroundings of a call.
   ///
   /// @param http2 the context of gRPC's handler of the connection
@@ -50,6 +52,7 @@ final class DivertedCall<Q extends Message>
   private final ServerCall<?, ?> call;
   private final Metadata headers;
   private final int streamId;
+  private final long beganNanos;
   private final ServerCall.Listener<ReceivedRequest<Q>> service;
 
   /// Whether the service would reject the stream before its first request, for lack of a leader.
@@ -67,6 +70,7 @@ final class DivertedCall<Q extends Message>
     this.place = place;
     this.call = call;
     this.headers = headers;
+    this.beganNanos = place.member.time().nanoTime();
     var handler = (GrpcHttp2ConnectionHandler) place.http2.handler();
     this.streamId = handler.connection().remote().lastStreamCreated();
     this.lacksLeader =
@@ -153,14 +157,31 @@ final class DivertedCall<Q extends Message>
   }
 
   private DivertedCalls.Call identity(ReceivedRequest<?> request) {
-    var deadline = Context.current().getDeadline();
     return new DivertedCalls.Call(
         place.connection.host(),
         call.getMethodDescriptor().getFullMethodName().hashCode()
             ^ Arrays.hashCode(request.encoded()),
-        deadline == null
-            ? OptionalLong.empty()
-            : OptionalLong.of(System.nanoTime() + deadline.timeRemaining(TimeUnit.NANOSECONDS)));
+        deadline());
+  }
+
+  /// The deadline by the member's clock; that of gRPC's context follows the system's. gRPC has
+  /// already rejected a malformed header.
+  private OptionalLong deadline() {
+    String timeout = headers.get(TIMEOUT);
+    if (timeout == null) {
+      return OptionalLong.empty();
+    }
+    int digits = timeout.length() - 1;
+    var unit =
+        switch (timeout.charAt(digits)) {
+          case 'H' -> TimeUnit.HOURS;
+          case 'M' -> TimeUnit.MINUTES;
+          case 'S' -> TimeUnit.SECONDS;
+          case 'm' -> TimeUnit.MILLISECONDS;
+          case 'u' -> TimeUnit.MICROSECONDS;
+          default -> TimeUnit.NANOSECONDS;
+        };
+    return OptionalLong.of(beganNanos + unit.toNanos(Long.parseLong(timeout, 0, digits, 10)));
   }
 
   /// @return false if no service has taken the call

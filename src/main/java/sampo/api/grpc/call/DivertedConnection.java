@@ -9,9 +9,11 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.impairment.DivertedCalls;
+import sampo.util.time.Time;
 
 /// A connection as [Diversion] knows it, and the frames by which it sends the client away. Used on
 /// the event loop of the connection only.
@@ -22,26 +24,27 @@ final class DivertedConnection {
 
   private final Channel channel;
   private final DivertedCalls calls;
-  private final long openedNanos = System.nanoTime();
+  private final long openedNanos;
   private boolean isClosing;
 
   /// The call that has shown that the client has no other endpoint; null if none has.
   private DivertedCalls.@Nullable Call proof;
 
-  private DivertedConnection(Channel channel, DivertedCalls calls) {
+  private DivertedConnection(Channel channel, DivertedCalls calls, long openedNanos) {
     this.channel = channel;
     this.calls = calls;
+    this.openedNanos = openedNanos;
   }
 
   /// Notes a new connection, before its HTTP/2 handler is added.
   ///
   /// @param mayDelay whether it waits if its client was just sent away
-  static void open(Channel channel, DivertedCalls calls, boolean mayDelay) {
-    var connection = new DivertedConnection(channel, calls);
+  static void open(Channel channel, DivertedCalls calls, Time time, boolean mayDelay) {
+    var connection = new DivertedConnection(channel, calls, time.nanoTime());
     channel.attr(OF_CHANNEL).set(connection);
     long delay = mayDelay ? calls.delayOf(connection.host()) : 0;
     if (delay > 0) {
-      channel.pipeline().addFirst(new HeldOutput(delay));
+      channel.pipeline().addFirst(new HeldOutput(time, Duration.ofNanos(delay)));
     }
   }
 
@@ -110,15 +113,17 @@ final class DivertedConnection {
   /// Holds the first frames of the server back. A client uses no connection before it has them.
   private static final class HeldOutput extends ChannelOutboundHandlerAdapter {
 
-    private final long nanos;
+    private final Time time;
+    private final Duration delay;
 
-    HeldOutput(long nanos) {
-      this.nanos = nanos;
+    HeldOutput(Time time, Duration delay) {
+      this.time = time;
+      this.delay = delay;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-      var _ = context.executor().schedule(() -> release(context), nanos, TimeUnit.NANOSECONDS);
+      var _ = time.schedule(delay, context.executor(), () -> release(context));
     }
 
     private void release(ChannelHandlerContext context) {

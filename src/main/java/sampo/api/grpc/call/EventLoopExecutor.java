@@ -10,6 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.api.EventLoops;
 import sampo.raft.proposal.WakeOnce;
+import sampo.util.time.Time;
 
 /// Runs the tasks of one connection on the thread of its event loop. Tasks from other threads are
 /// collected in a queue, so that many of them cost one wake-up of the event loop. The queue is
@@ -27,12 +28,14 @@ public final class EventLoopExecutor implements Executor {
   private static final long RUN_NANOS = EventLoops.TURN_NANOS / 6;
 
   private final EventLoop loop;
+  private final Time time;
   private final MpscUnboundedArrayQueue<Runnable> queue = new MpscUnboundedArrayQueue<>(CHUNK);
   private final WakeOnce wake = new WakeOnce(this::wakeLoop);
   private final Runnable runQueued = this::runQueued;
 
-  public EventLoopExecutor(EventLoop loop) {
+  public EventLoopExecutor(EventLoop loop, Time time) {
     this.loop = loop;
+    this.time = time;
   }
 
   /// The executor for the event loop of a call's connection. Calls without a connection run their
@@ -67,14 +70,14 @@ public final class EventLoopExecutor implements Executor {
   private void runQueued() {
     wake.beforeTake();
     // Tasks added from now on wait for the next run, so that the loop can serve its sockets.
-    long turnEnds = System.nanoTime() + RUN_NANOS;
+    long turnEnds = time.nanoTime() + RUN_NANOS;
     for (int left = queue.size(); left > 0; left--) {
       var task = queue.poll();
       if (task == null) {
         return;
       }
       runOne(task);
-      left = left > 1 && System.nanoTime() - turnEnds < 0 ? left : 0;
+      left = left > 1 && time.nanoTime() - turnEnds < 0 ? left : 0;
     }
     if (!queue.isEmpty()) {
       wake.added();

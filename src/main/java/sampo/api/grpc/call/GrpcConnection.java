@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.memory.ClientMemory;
 import sampo.memory.ClientWaits;
 import sampo.service.request.LargeRead;
+import sampo.util.time.Time;
 
 /// The HTTP/2 connection of a call; a call within this process has none. Only the event loop of the
 /// connection uses an instance.
@@ -34,11 +35,13 @@ public record GrpcConnection(
   public static GrpcConnection open(
       GrpcHttp2ConnectionHandler handler,
       Channel channel,
+      Time time,
       ClientMemory memory,
       int maxMessageBytes) {
     var bodies =
-        BodyFlowControl.install(handler, channel.eventLoop(), memory.requests(), maxMessageBytes);
-    var connection = new GrpcConnection(handler, bodies, new ClientWaits(channel, memory));
+        BodyFlowControl.install(
+            handler, channel.eventLoop(), time, memory.requests(), maxMessageBytes);
+    var connection = new GrpcConnection(handler, bodies, new ClientWaits(channel, memory, time));
     handler
         .connection()
         .addListener(

@@ -1,10 +1,12 @@
 package sampo.api.grpc.call;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import sampo.util.time.Time;
 
 /// The calls in flight, for a graceful shutdown. Finite calls are awaited; endless streams, such as
 /// watches, are closed. The servers of a member share one instance. Thread-safe.
@@ -14,11 +16,16 @@ public final class InFlightCalls {
   /// theirs.
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final long POLL_MILLIS = 5;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final LongAdder finite = new LongAdder();
   private final Set<Runnable> streams = ConcurrentHashMap.newKeySet();
+  private final Time time;
   private volatile boolean closing;
+
+  public InFlightCalls(Time time) {
+    this.time = time;
+  }
 
   /// Registers a finite call: one that ends with its response.
   void begin() {
@@ -55,14 +62,14 @@ public final class InFlightCalls {
   /// ended.
   ///
   /// @param closed whether all connections are closed
-  /// @param deadline when to stop waiting in any case, in [System#nanoTime] units
+  /// @param deadline when to stop waiting in any case, as [Time#nanoTime]
   public void await(BooleanSupplier closed, long deadline) throws InterruptedException {
-    long lastBusy = System.nanoTime();
+    long lastBusy = time.nanoTime();
     long now = lastBusy;
     while (!closed.getAsBoolean() && now - deadline < 0 && now - lastBusy < QUIET_NANOS) {
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      time.sleep(POLL_INTERVAL);
       // The calls are counted after the time is read, so a pause of the member is not quiet time.
-      now = System.nanoTime();
+      now = time.nanoTime();
       lastBusy = finite.sum() > 0 ? now : lastBusy;
     }
   }

@@ -3,11 +3,11 @@ package sampo.api.grpc.call;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.util.time.Time;
 
 /// Ends the streams of clients that require a leader after three election timeouts without one, so
 /// that they try another member (etcd: `monitorLeader`). Thread-safe.
@@ -25,9 +25,15 @@ public final class LeaderLoss {
   }
 
   /// Starts to check for a leader, once in each election timeout.
-  public void start(ScheduledExecutorService thread, Duration electionTimeout) {
-    long nanos = electionTimeout.toNanos();
-    var _ = thread.scheduleAtFixedRate(this::tick, nanos, nanos, TimeUnit.NANOSECONDS);
+  public void start(Time time, Executor thread, Duration electionTimeout) {
+    var _ =
+        time.schedule(
+            electionTimeout,
+            thread,
+            () -> {
+              start(time, thread, electionTimeout);
+              tick();
+            });
   }
 
   /// Registers a stream.
@@ -43,7 +49,7 @@ public final class LeaderLoss {
   }
 
   /// Checks for a leader. Not thread-safe; called by one thread, once in each election timeout.
-  void tick() {
+  private void tick() {
     ticksWithoutLeader = hasLeader.getAsBoolean() ? 0 : ticksWithoutLeader + 1;
     if (ticksWithoutLeader >= MAX_TICKS) {
       ticksWithoutLeader = 0;

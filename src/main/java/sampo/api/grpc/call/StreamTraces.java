@@ -31,7 +31,7 @@ final class StreamTraces<Q extends Message> {
   void received(Q request, int bytes) {
     boolean isWhole = !method.rpc().takesStream();
     if (isWhole || (request instanceof WatchRequest watch && watch.hasCreateRequest())) {
-      var trace = method.trace(request, caller, bytes, System.nanoTime(), isWhole);
+      var trace = method.trace(request, caller, bytes, method.member().time().nanoTime(), isWhole);
       if (trace != null) {
         open.add(trace);
       }

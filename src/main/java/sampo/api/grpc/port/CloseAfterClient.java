@@ -5,8 +5,8 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.ReferenceCountUtil;
-import java.util.concurrent.TimeUnit;
 import sampo.api.LingeringClose;
+import sampo.util.time.Time;
 
 /// Closes a connection only after its client has, or after half a second.
 ///
@@ -20,7 +20,12 @@ import sampo.api.LingeringClose;
 /// 3. The client closes its side, and the connection ends.
 final class CloseAfterClient extends ChannelDuplexHandler {
 
+  private final Time time;
   private boolean isClosing;
+
+  CloseAfterClient(Time time) {
+    this.time = time;
+  }
 
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
@@ -38,9 +43,7 @@ final class CloseAfterClient extends ChannelDuplexHandler {
         .writeAndFlush(Unpooled.EMPTY_BUFFER)
         .addListener(_ -> LingeringClose.closeOutput(context.channel()));
     context.channel().config().setAutoRead(true);
-    context
-        .executor()
-        .schedule(() -> context.close(), LingeringClose.LINGER_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = time.schedule(LingeringClose.LINGER, context.executor(), context::close);
   }
 
   @Override

@@ -6,8 +6,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.util.ReferenceCountUtil;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import sampo.util.time.Time;
 
 /// Ends an HTTP/2 connection that sends too many frames besides its requests. They cost a client
 /// almost nothing, and the member's event loop up to a millisecond each.
@@ -46,9 +47,9 @@ final class ControlFrameLimit extends ChannelInboundHandlerAdapter {
   private static final int SETTINGS = 4;
   private static final int END_STREAM = 1;
 
-  private static final long CLOSE_MILLIS = 1000;
+  private static final Duration CLOSE_DELAY = Duration.ofSeconds(1);
 
-  private final LongSupplier nanoTime;
+  private final Time time;
   private long filledAt;
   private long budget = BUDGET;
   private long toSkip = PREFACE_BYTES;
@@ -56,10 +57,9 @@ final class ControlFrameLimit extends ChannelInboundHandlerAdapter {
   private int headBytes;
   private boolean ended;
 
-  /// @param nanoTime the clock, in the units of [System#nanoTime]
-  ControlFrameLimit(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
-    this.filledAt = nanoTime.getAsLong();
+  ControlFrameLimit(Time time) {
+    this.time = time;
+    this.filledAt = time.nanoTime();
   }
 
   @Override
@@ -119,7 +119,7 @@ final class ControlFrameLimit extends ChannelInboundHandlerAdapter {
   private void spend(int price) {
     budget -= price;
     if (budget < 0) {
-      long refill = (nanoTime.getAsLong() - filledAt) / NANOS_PER_UNIT;
+      long refill = (time.nanoTime() - filledAt) / NANOS_PER_UNIT;
       budget = Math.min(BUDGET, budget + refill);
       filledAt += refill * NANOS_PER_UNIT;
       ended = budget < 0;
@@ -128,10 +128,10 @@ final class ControlFrameLimit extends ChannelInboundHandlerAdapter {
 
   /// gRPC's handler answers the exception with GOAWAY and closes the connection once the client has
   /// read that. A client that reads nothing does not get more time.
-  private static void endConnection(ChannelHandlerContext context) {
+  private void endConnection(ChannelHandlerContext context) {
     context.fireExceptionCaught(
         Http2Exception.connectionError(
             Http2Error.ENHANCE_YOUR_CALM, "too many HTTP/2 frames that carry no request"));
-    context.executor().schedule(() -> context.close(), CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = time.schedule(CLOSE_DELAY, context.executor(), context::close);
   }
 }

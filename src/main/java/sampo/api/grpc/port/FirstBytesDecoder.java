@@ -6,12 +6,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
+import sampo.util.time.Time;
 
 /// The base of the handlers that detect the protocol of a new connection by its first bytes. It
 /// closes a connection whose first bytes do not arrive in time.
@@ -27,14 +26,16 @@ abstract class FirstBytesDecoder extends ByteToMessageDecoder {
           + "400 Bad Request: this port speaks ";
 
   private final Duration timeout;
+  private final Time time;
   private final ConnectionLimit connections;
   private @Nullable ProtocolNegotiationEvent negotiation;
-  private @Nullable Future<?> deadline;
+  private Time.@Nullable Timer deadline;
 
   /// @param timeout for the first bytes
   /// @param connections decides whether a connection is served
-  FirstBytesDecoder(Duration timeout, ConnectionLimit connections) {
+  FirstBytesDecoder(Time time, Duration timeout, ConnectionLimit connections) {
     this.timeout = timeout;
+    this.time = time;
     this.connections = connections;
   }
 
@@ -44,14 +45,13 @@ abstract class FirstBytesDecoder extends ByteToMessageDecoder {
       context.close();
       return;
     }
-    deadline =
-        context.executor().schedule(() -> context.close(), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    deadline = time.schedule(timeout, context.executor(), context::close);
   }
 
   @Override
   protected void handlerRemoved0(ChannelHandlerContext context) {
     if (deadline != null) {
-      deadline.cancel(false);
+      deadline.cancel();
     }
   }
 
@@ -62,6 +62,10 @@ abstract class FirstBytesDecoder extends ByteToMessageDecoder {
     } else {
       super.userEventTriggered(context, event);
     }
+  }
+
+  final Time time() {
+    return time;
   }
 
   final ConnectionLimit connections() {

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
+import sampo.api.ConnectionTime;
 import sampo.api.grpc.call.EventLoopExecutor;
 import sampo.api.grpc.call.GrpcConnection;
 import sampo.api.http.HttpConnections;
 import sampo.memory.ClientMemory;
 import sampo.tls.LiveTls;
+import sampo.util.time.Time;
 
 /// Lets gRPC and HTTP share a port, as etcd's clients expect, with or without TLS. HTTP can be
 /// disabled.
@@ -35,6 +37,7 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
   private final boolean plainToo;
   private final ConnectionLimit connections;
   private final ClientMemory memory;
+  private final Time time;
   private final int maxMessageBytes;
   private Consumer<Channel> connected = _ -> {};
 
@@ -50,6 +53,7 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
       Port.Socket socket,
       ConnectionLimit connections,
       ClientMemory memory,
+      Time time,
       int maxMessageBytes) {
     this.connections = connections;
     this.http = http;
@@ -57,6 +61,7 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
     this.tls = socket.tls();
     this.plainToo = socket.plain();
     this.memory = memory;
+    this.time = time;
     this.maxMessageBytes = maxMessageBytes;
   }
 
@@ -81,7 +86,7 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
         plainToo ? sniffer(plain.newHandler(grpc), grpc, "with and without TLS") : null;
     var next =
         sniffer(InternalProtocolNegotiators.grpcNegotiationHandler(grpc), grpc, "within TLS");
-    return new TlsSniffer(tls, PROTOCOLS, next, withoutTls, firstBytesTimeout, connections);
+    return new TlsSniffer(tls, PROTOCOLS, next, withoutTls, time, firstBytesTimeout, connections);
   }
 
   private ProtocolSniffer sniffer(
@@ -91,18 +96,25 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
             ? "gRPC " + tls + ", HTTP/1.1 has ports of its own"
             : "gRPC and HTTP/1.1 " + tls;
     return new ProtocolSniffer(
-        http2, channel -> setUp(grpc, channel), http, firstBytesTimeout, connections, protocols);
+        http2,
+        channel -> setUp(grpc, channel),
+        http,
+        time,
+        firstBytesTimeout,
+        connections,
+        protocols);
   }
 
   /// Prepares a connection that speaks HTTP/2, and returns the attributes of its calls.
   private Attributes setUp(GrpcHttp2ConnectionHandler grpc, Channel channel) {
+    ConnectionTime.set(channel, time);
     connected.accept(channel);
-    var connection = GrpcConnection.open(grpc, channel, memory, maxMessageBytes);
+    var connection = GrpcConnection.open(grpc, channel, time, memory, maxMessageBytes);
     if (http != null) {
       http.serveBesideGrpc(grpc, connection.bodies().uploads(), connection.waits());
     }
     return Attributes.newBuilder()
-        .set(EventLoopExecutor.OF_CONNECTION, new EventLoopExecutor(channel.eventLoop()))
+        .set(EventLoopExecutor.OF_CONNECTION, new EventLoopExecutor(channel.eventLoop(), time))
         .set(GrpcConnection.OF_CALL, connection)
         .build();
   }

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
+import sampo.util.time.Time;
 
 /// Distinguishes HTTP/2 from HTTP/1 by the first bytes of a connection: the preface of HTTP/2
 /// begins with `PRI`, and every HTTP/1 method with a letter. Other protocols are refused.
@@ -43,10 +44,11 @@ final class ProtocolSniffer extends FirstBytesDecoder {
       ChannelHandler http2,
       Function<Channel, Attributes> setUp,
       @Nullable Consumer<ChannelPipeline> http1,
+      Time time,
       Duration timeout,
       ConnectionLimit connections,
       String protocols) {
-    super(timeout, connections);
+    super(time, timeout, connections);
     this.connections = connections;
     this.http2 = http2;
     this.setUp = setUp;
@@ -97,9 +99,9 @@ final class ProtocolSniffer extends FirstBytesDecoder {
             .setAll(setUp.apply(context.channel()))
             .build();
     context.pipeline().addAfter(context.name(), null, http2);
-    context.pipeline().addAfter(context.name(), null, new ControlFrameLimit(System::nanoTime));
+    context.pipeline().addAfter(context.name(), null, new ControlFrameLimit(time()));
     context.pipeline().addAfter(context.name(), null, new PingAcks());
-    context.pipeline().addAfter(context.name(), null, new CloseAfterClient());
+    context.pipeline().addAfter(context.name(), null, new CloseAfterClient(time()));
     context.fireUserEventTriggered(
         InternalProtocolNegotiationEvent.withAttributes(negotiation, attributes));
     context.pipeline().remove(this);

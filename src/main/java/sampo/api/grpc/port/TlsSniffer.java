@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
 import sampo.tls.LiveTls;
+import sampo.util.time.Time;
 
 /// Reads the first byte of a connection on a port with TLS. A TLS handshake is begun. Another
 /// protocol is served without TLS if the port allows that; otherwise it is refused with an error in
@@ -35,9 +36,10 @@ final class TlsSniffer extends FirstBytesDecoder {
       List<String> protocols,
       ChannelHandler next,
       @Nullable ChannelHandler withoutTls,
+      Time time,
       Duration timeout,
       ConnectionLimit connections) {
-    super(timeout, connections);
+    super(time, timeout, connections);
     this.tls = tls;
     this.protocols = protocols;
     this.next = next;

@@ -22,10 +22,11 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import sampo.api.EmbeddedTime;
 import sampo.fairness.Flow;
+import sampo.fixture.ManualTime;
 import sampo.memory.MemoryBudget;
 import sampo.memory.RequestMemory;
 import sampo.memory.Uploads;
@@ -47,6 +48,7 @@ final class ArrivalTimeoutTest {
 
   private final MemoryBudget budget = new MemoryBudget(() -> BUDGET);
   private final Http2Connection connection = new DefaultHttp2Connection(true);
+  private final ManualTime time = new ManualTime();
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private RequestMemory memory;
   private BodyFlowControl control;
@@ -66,7 +68,9 @@ final class ArrivalTimeoutTest {
         new GrpcHttp2ConnectionHandler(null, decoder, encoder, new Http2Settings(), null) {};
     decoder.frameListener(new Http2FrameAdapter());
     memory = new RequestMemory(budget, firstBytes, timeout);
-    control = BodyFlowControl.install(handler, channel.eventLoop(), memory, BUDGET);
+    control =
+        BodyFlowControl.install(
+            handler, channel.eventLoop(), new EmbeddedTime(time), memory, BUDGET);
     frames = decoder.frameListener();
     channel.freezeTime();
     channel.pipeline().addLast(handler);
@@ -140,8 +144,7 @@ final class ArrivalTimeoutTest {
   /// Runs the timers first, as an event loop does whose tasks were added after they were due.
   private void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      channel.advanceTimeBy(1, TimeUnit.SECONDS);
-      channel.runScheduledPendingTasks();
+      time.advance(Duration.ofSeconds(1));
       channel.runPendingTasks();
     }
   }
@@ -192,7 +195,7 @@ final class ArrivalTimeoutTest {
     connect();
     var request = new Request();
     anotherClientClaimsAll();
-    channel.advanceTimeBy(1, TimeUnit.HOURS);
+    time.jump(Duration.ofHours(1));
     pass(1);
     assertThat(request.rejection).isNull();
   }

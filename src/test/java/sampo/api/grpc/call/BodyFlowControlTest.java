@@ -18,7 +18,6 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import process.fixture.UnfinishedCall;
 import sampo.api.grpc.ClientPort;
@@ -188,11 +187,11 @@ final class BodyFlowControlTest {
   /// Clients that only announce large requests hold no memory that others need. Only this test
   /// finds a port that never starts the timeout of their arrival.
   @Test
-  @Tag("slow")
   void unfinishedRequestsEnd() {
     var all = IntStream.range(0, 20).mapToObj(_ -> unfinished(500_000, 1000)).toList();
     await().until(() -> memory.firstBytes() == 20 * 1000);
     assertThat(call(put(1)).join().isOk()).isTrue();
+    port.member().time().advance(memory.timeout().plusSeconds(2));
     for (var call : all) {
       var status = call.status();
       assertThat(status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);

@@ -8,34 +8,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import sampo.api.EventLoops;
+import sampo.fixture.ManualTime;
 
 final class EventLoopExecutorTest {
 
-  private static void work() {
-    long began = System.nanoTime();
-    while (System.nanoTime() - began < EventLoops.TURN_NANOS / 10) {
-      Thread.onSpinWait();
-    }
-  }
+  private final ManualTime time = new ManualTime();
 
-  /// A slower machine only makes the turn of the heavy connection end sooner.
   @Test
   void theResponsesOfOneConnectionDoNotHoldUpThatOfAnother() {
     var loops = EventLoops.start("test", 1, NioIoHandler.newFactory());
     var loop = loops.group().next();
     var queued = new CompletableFuture<Boolean>();
     loop.execute(queued::join);
-    var heavy = new EventLoopExecutor(loop);
+    var heavy = new EventLoopExecutor(loop, time);
     var sent = new AtomicInteger();
     for (int i = 0; i < 200; i++) {
       heavy.execute(
           () -> {
-            work();
+            time.advance(Duration.ofNanos(EventLoops.TURN_NANOS / 10));
             sent.incrementAndGet();
           });
     }
     var before = new CompletableFuture<Integer>();
-    new EventLoopExecutor(loop).execute(() -> before.complete(sent.get()));
+    new EventLoopExecutor(loop, time).execute(() -> before.complete(sent.get()));
     var last = new CompletableFuture<Integer>();
     heavy.execute(() -> last.complete(sent.get()));
     queued.complete(true);

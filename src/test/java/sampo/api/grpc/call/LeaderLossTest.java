@@ -2,24 +2,33 @@ package sampo.api.grpc.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.ManualTime;
 
 /// Streams that require a leader end after three ticks without one (etcd: `monitorLeader`).
 final class LeaderLossTest {
 
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+  private final ManualTime time = new ManualTime();
   private final AtomicInteger ends = new AtomicInteger();
   private boolean hasLeader = true;
   private final LeaderLoss loss = new LeaderLoss(() -> hasLeader);
+
+  LeaderLossTest() {
+    loss.start(time, Runnable::run, ELECTION_TIMEOUT);
+  }
 
   @Test
   void streamsEndAtTheThirdTickWithoutLeader() {
     loss.add(ends::incrementAndGet);
     hasLeader = false;
-    loss.tick();
-    loss.tick();
+    time.advance(ELECTION_TIMEOUT);
+    time.advance(ELECTION_TIMEOUT);
     assertThat(ends).hasValue(0);
-    loss.tick();
+    time.advance(ELECTION_TIMEOUT);
     assertThat(ends).hasValue(1);
   }
 
@@ -27,13 +36,13 @@ final class LeaderLossTest {
   void aLeaderResetsTheCount() {
     loss.add(ends::incrementAndGet);
     hasLeader = false;
-    loss.tick();
-    loss.tick();
+    time.advance(ELECTION_TIMEOUT);
+    time.advance(ELECTION_TIMEOUT);
     hasLeader = true;
-    loss.tick();
+    time.advance(ELECTION_TIMEOUT);
     hasLeader = false;
-    loss.tick();
-    loss.tick();
+    time.advance(ELECTION_TIMEOUT);
+    time.advance(ELECTION_TIMEOUT);
     assertThat(ends).hasValue(0);
   }
 
@@ -44,7 +53,7 @@ final class LeaderLossTest {
     loss.remove(end);
     hasLeader = false;
     for (int i = 0; i < 3; i++) {
-      loss.tick();
+      time.advance(ELECTION_TIMEOUT);
     }
     assertThat(ends).hasValue(0);
   }

@@ -17,9 +17,13 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import process.fixture.Member;
+import sampo.api.LingeringClose;
+import sampo.fixture.ManualTime;
 
 /// The end of a connection whose client has not yet received the whole response.
 final class CloseAfterClientTest {
@@ -35,6 +39,7 @@ final class CloseAfterClientTest {
   /// The server's side of the connection, once its whole response is in the buffer of its socket.
   private final CompletableFuture<Channel> answered = new CompletableFuture<>();
 
+  private final ManualTime time = new ManualTime();
   private final Socket client = new Socket();
 
   /// Responds to the first byte, and reads no more.
@@ -59,7 +64,7 @@ final class CloseAfterClientTest {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    channel.pipeline().addLast(new CloseAfterClient(), new Responder());
+                    channel.pipeline().addLast(new CloseAfterClient(time), new Responder());
                   }
                 });
     var bound = server.bind(InetAddress.getLoopbackAddress(), 0).sync().channel();
@@ -76,7 +81,7 @@ final class CloseAfterClientTest {
   /// Closes the connection while the server has not read the last byte of its client.
   private Channel closeWithUnreadByte() throws Exception {
     client.getOutputStream().write(1);
-    Channel connection = answered.get(10, TimeUnit.SECONDS);
+    Channel connection = answered.get(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     client.getOutputStream().write(2);
     connection.close();
     return connection;
@@ -87,12 +92,17 @@ final class CloseAfterClientTest {
     Channel connection = closeWithUnreadByte();
     assertThat(client.getInputStream().readAllBytes()).hasSize(RESPONSE_BYTES);
     client.close();
-    assertThat(connection.closeFuture().await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(connection.closeFuture().await(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+        .isTrue();
   }
 
   /// Otherwise such clients could keep a member from stopping.
   @Test
   void aConnectionWhoseClientDoesNotReadIsClosed() throws Exception {
-    assertThat(closeWithUnreadByte().closeFuture().await(10, TimeUnit.SECONDS)).isTrue();
+    Channel connection = closeWithUnreadByte();
+    Awaitility.await().until(() -> time.timers() == 1);
+    time.advance(LingeringClose.LINGER);
+    assertThat(connection.closeFuture().await(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+        .isTrue();
   }
 }

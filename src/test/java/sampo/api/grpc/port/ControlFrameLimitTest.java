@@ -7,18 +7,21 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.Http2Exception;
+import java.time.Duration;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import sampo.api.EmbeddedTime;
 import sampo.api.grpc.RawHttp2;
+import sampo.fixture.ManualTime;
 
 final class ControlFrameLimitTest {
 
   private static final int PREFACE_BYTES = 24;
   private static final int PRIORITY = 2;
 
-  private long now;
-  private final EmbeddedChannel channel = new EmbeddedChannel(new ControlFrameLimit(() -> now));
+  private final ManualTime time = new ManualTime();
+  private final EmbeddedChannel channel =
+      new EmbeddedChannel(new ControlFrameLimit(new EmbeddedTime(time)));
 
   private void send(int frames, int type, int length) {
     var bytes = Unpooled.buffer(frames * (9 + length));
@@ -49,7 +52,7 @@ final class ControlFrameLimitTest {
   void timeRefillsTheBudget() {
     channel.writeInbound(Unpooled.buffer().writeZero(PREFACE_BYTES));
     send(ControlFrameLimit.BUDGET, PRIORITY, 5);
-    now += TimeUnit.SECONDS.toNanos(1);
+    time.advance(Duration.ofSeconds(1));
     send(ControlFrameLimit.REFILL, PRIORITY, 5);
     assertThatThrownBy(() -> send(1, PRIORITY, 5)).isInstanceOf(Http2Exception.class);
   }
@@ -61,7 +64,7 @@ final class ControlFrameLimitTest {
     assertThatThrownBy(
             () -> {
               for (int i = 0; i < 2 * ControlFrameLimit.BUDGET; i++) {
-                now += TimeUnit.SECONDS.toNanos(1) / (3 * ControlFrameLimit.REFILL);
+                time.advance(Duration.ofSeconds(1).dividedBy(3 * ControlFrameLimit.REFILL));
                 send(1, PRIORITY, 5);
               }
             })
@@ -90,8 +93,7 @@ final class ControlFrameLimitTest {
     channel.writeInbound(Unpooled.buffer().writeZero(PREFACE_BYTES));
     assertThatThrownBy(() -> send(ControlFrameLimit.BUDGET + 1, PRIORITY, 5)).isNotNull();
     assertThat(channel.isOpen()).isTrue();
-    channel.advanceTimeBy(1, TimeUnit.SECONDS);
-    channel.runScheduledPendingTasks();
+    time.advance(Duration.ofSeconds(1));
     assertThat(channel.isOpen()).isFalse();
   }
 }

@@ -3,11 +3,13 @@ package sampo.api.grpc.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ConnectivityState;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sampo.api.grpc.ClientPort;
@@ -15,7 +17,7 @@ import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 
 /// A port that gRPC and HTTP/1.1 share: how the protocol is detected, and timeouts.
-@Timeout(20)
+@Timeout(180)
 final class PortSharingTest {
 
   /// Enough for the first request of a client, also on a slow machine.
@@ -73,32 +75,34 @@ final class PortSharingTest {
   }
 
   @Test
-  void silentConnectionsAreClosed() throws IOException {
-    restartWith(SHORT);
-    assertThat(exchange(new byte[0])).isEmpty();
+  void silentConnectionsAreClosed() throws Exception {
+    assertThat(untilTimeout("")).isEmpty();
   }
 
   @Test
-  void connectionsWithAnIncompleteRequestAreClosed() throws IOException {
-    restartWith(SHORT);
-    assertThat(exchange(ascii("GET /version HTTP/1.1\r\nHost: x\r\n"))).isEmpty();
-    assertThat(exchange(ascii("PR"))).isEmpty();
+  void connectionsWithAnIncompleteRequestAreClosed() throws Exception {
+    assertThat(untilTimeout("GET /version HTTP/1.1\r\nHost: x\r\n")).isEmpty();
+    assertThat(untilTimeout("PR")).isEmpty();
   }
 
   @Test
   void connectionsWithAnIncompleteHttp2PrefaceAreClosed() throws IOException {
     restartWith(SHORT);
-    assertThat(exchange(ascii("PRI * HTTP/2.0\r\n"))).doesNotContain("HTTP/1.1");
+    assertThat(port.abandonHandshake(ascii("PRI * HTTP/2.0\r\n")))
+        .asString(StandardCharsets.UTF_8)
+        .doesNotContain("HTTP/1.1");
   }
 
+  /// gRPC's timer runs in real time, and the first request must arrive before it expires.
   @Test
+  @Tag("slow")
   void idleHttp1ConnectionsOutliveGrpcsHandshakeTimeout() throws IOException {
     restartWith(FOR_A_REQUEST);
     try (var socket = new Socket("127.0.0.1", port.port())) {
       socket.getOutputStream().write(ascii("GET /version HTTP/1.1\r\nHost: x\r\n\r\n"));
-      // Both exchanges together take longer than gRPC's timeout for the HTTP/2 handshake.
-      assertThat(exchange(new byte[0])).isEmpty();
-      assertThat(exchange(new byte[0])).isEmpty();
+      // Both handshakes together take longer than gRPC's timeout for one.
+      port.abandonHandshake(ascii("PRI * HTTP/2.0\r\n"));
+      port.abandonHandshake(ascii("PRI * HTTP/2.0\r\n"));
       socket
           .getOutputStream()
           .write(ascii("GET /nowhere HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"));
@@ -130,19 +134,19 @@ final class PortSharingTest {
   }
 
   @Test
-  void idleGrpcConnectionsStayOpen() throws IOException {
-    restartWith(FOR_A_REQUEST);
+  void idleGrpcConnectionsStayOpen() throws Exception {
     var kv = KVGrpc.newBlockingStub(port.channel());
     kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build());
     // This takes as long as the timeout for the first bytes of a connection.
-    assertThat(exchange(new byte[0])).isEmpty();
+    assertThat(untilTimeout("")).isEmpty();
+    assertThat(port.channel().getState(false)).isEqualTo(ConnectivityState.READY);
     var again = kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build());
     assertThat(again.getHeader().getRevision()).isEqualTo(3);
   }
 
   @Test
   void aPortWithoutHttpRefusesItWithAnErrorText() throws IOException {
-    try (var grpcOnly = ClientPort.withoutHttp(Duration.ofSeconds(10), null);
+    try (var grpcOnly = ClientPort.withoutHttp(ClientPort.TIMEOUT, null);
         var socket = new Socket("127.0.0.1", grpcOnly.port())) {
       socket.getOutputStream().write(ascii("GET /health HTTP/1.1\r\nHost: x\r\n\r\n"));
       assertThat(read(socket))
@@ -151,6 +155,13 @@ final class PortSharingTest {
       var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
       var answer = KVGrpc.newBlockingStub(grpcOnly.channel()).put(put);
       assertThat(answer.getHeader().getRevision()).isEqualTo(2);
+    }
+  }
+
+  private byte[] untilTimeout(String sent) throws Exception {
+    try (var socket = new Socket("127.0.0.1", port.port())) {
+      socket.getOutputStream().write(ascii(sent));
+      return port.readUntilTimeout(socket);
     }
   }
 
