@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -95,7 +95,7 @@ public final class Frontend {
     var member = parts.context(startBulkReads(parts, open));
     var quota = parts.quota(member);
     var requests = requests(core, member, quota);
-    var transfers = new LeaderTransfers(member, core.actors().raft()::tell, System::nanoTime);
+    var transfers = new LeaderTransfers(member, core.actors().raft()::tell, parts.time()::nanoTime);
     var hub = hub(parts, member);
     var compaction = DiskCompaction.of(parts);
     var maintenance = maintenance(parts, member.clusterId(), transfers, compaction);
@@ -162,7 +162,8 @@ public final class Frontend {
       Core core, MemberContext member, RaftRequests requests, RequestTimeouts timeouts) {
     var parts = core.parts();
     var publication =
-        new SelfPublication(parts.settings(), parts.state().members(), requests, System::nanoTime);
+        new SelfPublication(
+            parts.settings(), parts.state().members(), requests, parts.time()::nanoTime);
     var table = parts.state().members();
     var self = new MemberId(member.memberId());
     BooleanSupplier isServing =
@@ -226,7 +227,7 @@ public final class Frontend {
             Delays.Queue.RESPONSE_MEMORY, member.memory().calls()::backlog,
             Delays.Queue.REQUEST_MEMORY, member.memory().requests().budget()::backlog,
             Delays.Queue.PASSWORDS, passwords::backlog),
-        System::nanoTime);
+        member.time()::nanoTime);
   }
 
   /// Begins to measure the load of the member, for its reports and metrics.
@@ -253,7 +254,7 @@ public final class Frontend {
         settings.maxLearners(),
         member -> parts.status().status().voters().contains(member),
         parts.leaderHistory()::isConnected,
-        System::currentTimeMillis,
+        parts.time()::millis,
         new PromotionMetrics(parts.instruments().registry()));
   }
 
@@ -315,7 +316,7 @@ public final class Frontend {
             RemotePeers.of(actors.system(), parts.peers(), Lessor.PATH),
             requests::confirm,
             actors.raft()::tell,
-            System::nanoTime,
+            parts.time()::nanoTime,
             parts.replies()::newPositiveId);
     var limits = parts.config().leases();
     var lessor = Lessor.start(actors.system(), self -> new LessorState(context, limits, self));
@@ -339,14 +340,16 @@ public final class Frontend {
     var self = parts.settings().memberId();
     var compaction =
         new AutoCompaction(
-            member, parts.config().retention(), services.kv()::compact, System::nanoTime);
+            member, parts.config().retention(), services.kv()::compact, parts.time()::nanoTime);
     return RequestTimeouts.start(requests, parts.leaderHistory(), TIMEOUT_CHECKS)
         .with("the check for impairments", new ImpairmentChecks(parts, core.actors())::tick)
         .with("the transfer of leadership", transfers::observe)
         .with("automatic compaction", compaction::tick)
         .with("the alarm of the quota", () -> quota.tick(requests))
-        .with("the end of stalled snapshots", () -> services.maintenance().tick(System.nanoTime()))
-        .with("the logins without a leader", () -> services.auth().tick(System.nanoTime()))
+        .with(
+            "the end of stalled snapshots",
+            () -> services.maintenance().tick(parts.time().nanoTime()))
+        .with("the logins without a leader", () -> services.auth().tick(parts.time().nanoTime()))
         .with("the removal of this member", () -> endIfRemoved(core, self));
   }
 
@@ -354,8 +357,13 @@ public final class Frontend {
   /// (as etcd does).
   private static void endIfRemoved(Core core, MemberId self) {
     if (core.parts().state().members().isRemoved(self)) {
-      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
-          .execute(() -> core.end(new RemovedFromCluster(self)));
+      var _ =
+          core.parts()
+              .time()
+              .schedule(
+                  Duration.ofSeconds(1),
+                  ForkJoinPool.commonPool(),
+                  () -> core.end(new RemovedFromCluster(self)));
     }
   }
 
