@@ -66,7 +66,7 @@ final class ClientCall<R> {
     this.settings = settings;
     this.route = route;
     this.request = request;
-    this.deadline = new CallDeadline(settings.timeout(), settings.attemptTimeout());
+    this.deadline = new CallDeadline(threads.time(), settings.timeout(), settings.attemptTimeout());
     this.outcome = new CallOutcome<>(request, route, deadline, writer != null);
   }
 

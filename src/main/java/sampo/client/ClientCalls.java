@@ -49,7 +49,7 @@ final class ClientCalls implements AutoCloseable {
   private final Set<ClientCall<?>> calls = ConcurrentHashMap.newKeySet();
   private final RecipeSettings recipes;
   private final KeyUpdates updates;
-  private final HistoryChanges history = new HistoryChanges();
+  private final HistoryChanges history;
   private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
   private final List<RequestObserver> observers = new CopyOnWriteArrayList<>();
   private final @Nullable ClientWriter writer;
@@ -59,6 +59,7 @@ final class ClientCalls implements AutoCloseable {
   ClientCalls(ActorSystem<?> system, ClientSettings settings, Route route) {
     this.threads = ClientThreads.of(system);
     this.route = route;
+    this.history = new HistoryChanges(threads.time());
     this.recipes = RecipeSettings.of(system.settings().config());
     this.updates = new KeyUpdates(recipes.combineUpdates());
     this.limit =
@@ -95,7 +96,7 @@ final class ClientCalls implements AutoCloseable {
 
   /// Starts a request of the application. What follows its stage runs on the threads for that.
   <R> CompletionStage<R> startFor(ClientSettings settings, Route route, ClientRequest<R> request) {
-    var observed = ObservedRequest.ofApplication(request.kind().name(), observers);
+    var observed = ObservedRequest.ofApplication(request.kind().name(), observers, threads.time());
     var heard = new CompletableFuture<R>();
     start(settings, route, request, observed)
         .whenComplete(
@@ -113,7 +114,9 @@ final class ClientCalls implements AutoCloseable {
   /// Starts a request of the client itself, for a watch or a session. Its stage runs on the threads
   /// of the client.
   <R> CompletionStage<R> start(ClientSettings settings, Route route, ClientRequest<R> request) {
-    var observed = ObservedRequest.ofClient(request.kind().name(), observers, threads.callbacks());
+    var observed =
+        ObservedRequest.ofClient(
+            request.kind().name(), observers, threads.time(), threads.callbacks());
     var answer = start(settings, route, request, observed);
     answer.whenComplete((response, failure) -> observed.endSoon(failure, threads.callbacks()));
     return answer;

@@ -35,7 +35,8 @@ final class EndpointRouter implements Route {
     var threads = ClientThreads.of(system);
     for (var url : settings.endpoints().urls()) {
       var member = new GrpcMember(url, settings.endpoints()::files, threads, watches);
-      connections.put(member, new MemberConnection(member, settings.knockTimeout(), login));
+      connections.put(
+          member, new MemberConnection(member, settings.knockTimeout(), login, threads.time()));
     }
   }
 

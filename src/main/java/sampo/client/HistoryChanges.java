@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol.Kind;
 import sampo.etcd.etcdserverpb.ResponseHeader;
+import sampo.util.time.Time;
 
 /// Detects in the responses to one client that the history of the cluster has changed, as by a
 /// restore from a backup. Its sessions then end, and its watches list again. Thread-safe.
@@ -41,15 +42,20 @@ final class HistoryChanges {
   /// @param changes the number of changes of the history before it
   /// @param cluster 0 while it is unknown
   /// @param revision 0 while it is unknown
-  /// @param nanos the time at which the request for it was started, in [System#nanoTime] units
+  /// @param nanos the time at which the request for it was started, in [Time#nanoTime] units
   record Seen(long changes, long cluster, long revision, long nanos) {}
 
+  private final Time time;
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
   /// Changes only under the lock of this object.
   private volatile Seen seen = new Seen(0, 0, 0, 0);
 
   private volatile @Nullable ByteString readableKey;
+
+  HistoryChanges(Time time) {
+    this.time = time;
+  }
 
   Seen seen() {
     return seen;
@@ -59,7 +65,7 @@ final class HistoryChanges {
   /// before the caller gets the response.
   <R> Consumer<R> examination(ClientRequest<R> request) {
     var before = seen;
-    long started = System.nanoTime();
+    long started = time.nanoTime();
     return response -> examine(before, started, request, request.header().apply(response));
   }
 
@@ -88,7 +94,7 @@ final class HistoryChanges {
 
   /// Whether the history that was seen cannot have led to this response.
   private boolean isElsewhere(ResponseHeader header) {
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - seen.nanos);
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(time.nanoTime() - seen.nanos);
     return (seen.cluster != 0
             && header.getClusterId() != 0
             && header.getClusterId() != seen.cluster)

@@ -118,7 +118,7 @@ record InnerClient(
 
   @Override
   public long nanoTime() {
-    return System.nanoTime();
+    return threads.time().nanoTime();
   }
 
   @Override

@@ -18,6 +18,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.util.threads.Failures;
+import sampo.util.time.Time;
 
 /// The read-modify-write calls of one client ([KeySpace#update]). Those of one key do not compete,
 /// but run in rounds of two requests. Thread-safe.
@@ -50,7 +51,8 @@ final class KeyUpdates {
   private static final class Update<V> {
     final SampoClient client;
     final Duration timeout;
-    final long begunNanos = System.nanoTime();
+    final Time time;
+    final long begunNanos;
     final Function<Optional<ByteString>, Changed<V>> change;
     final CompletableFuture<V> outcome = new CompletableFuture<>();
     final CompletableFuture<V> stage = new CompletableFuture<>();
@@ -61,14 +63,19 @@ final class KeyUpdates {
     private boolean isExpired;
 
     Update(
-        SampoClient client, Duration timeout, Function<Optional<ByteString>, Changed<V>> change) {
+        SampoClient client,
+        Time time,
+        Duration timeout,
+        Function<Optional<ByteString>, Changed<V>> change) {
       this.client = client;
+      this.time = time;
+      this.begunNanos = time.nanoTime();
       this.timeout = timeout;
       this.change = change;
     }
 
     Duration remaining() {
-      return timeout.minusNanos(System.nanoTime() - begunNanos);
+      return timeout.minusNanos(time.nanoTime() - begunNanos);
     }
 
     /// An update with an outcome can still be among the waiting ones, and must not run again.
@@ -153,7 +160,7 @@ final class KeyUpdates {
   <V> CompletionStage<V> update(
       SampoClient client, ByteString key, Function<Optional<ByteString>, Changed<V>> change) {
     var inner = client.inner();
-    var update = new Update<>(client, inner.settings().timeout(), change);
+    var update = new Update<>(client, inner.threads().time(), inner.settings().timeout(), change);
     boolean isFirst;
     synchronized (this) {
       isFirst = !waiting.containsKey(key);
@@ -277,14 +284,15 @@ final class KeyUpdates {
   private static List<Step> apply(Optional<ByteString> before, List<Update<?>> updates) {
     var steps = new ArrayList<Step>();
     var value = before;
-    long begun = System.nanoTime();
+    var time = updates.get(0).time;
+    long begun = time.nanoTime();
     for (Update<?> update : updates) {
       if (update.isWanted()) {
         var step = update.apply(value);
         if (steps.isEmpty() || !step.isLarge()) {
           steps.add(step);
         }
-        if (step.isLarge() || System.nanoTime() - begun > LONGEST_ROUND.toNanos()) {
+        if (step.isLarge() || time.nanoTime() - begun > LONGEST_ROUND.toNanos()) {
           break;
         }
         value = step.written().isPresent() ? step.written() : value;

@@ -19,6 +19,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.client.transport.ClientLogin;
+import sampo.client.transport.ClientThreads;
 import sampo.client.transport.MemberConnection;
 import sampo.client.transport.RemotingMember;
 import sampo.etcd.etcdserverpb.Member;
@@ -28,6 +29,7 @@ import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
 import sampo.util.threads.JvmShutdown;
+import sampo.util.time.Time;
 
 /// Chooses the member for each request of a client: the leader if it is reachable. Thread-safe.
 ///
@@ -87,6 +89,7 @@ final class MemberRouter implements Route {
   private final ActorSystem<?> system;
   private final ClientSettings settings;
   private final ClientLogin login;
+  private final Time time;
   private final List<Address> contacts;
   private final Map<Address, MemberConnection> connections = new ConcurrentHashMap<>();
   private final AtomicReference<ClusterView> view = new AtomicReference<>(ClusterView.EMPTY);
@@ -97,10 +100,11 @@ final class MemberRouter implements Route {
   /// @throws ClientException.WrongAddress if a contact point is not an address
   MemberRouter(ActorSystem<?> system, ClientSettings settings) {
     this.system = system;
+    this.time = ClientThreads.of(system).time();
     this.settings = settings;
     this.login = settings.login();
     this.contacts = settings.contactPoints().stream().map(ClientAddresses::ofContactPoint).toList();
-    this.lastSearchNanos = new AtomicLong(System.nanoTime());
+    this.lastSearchNanos = new AtomicLong(time.nanoTime());
     contacts.forEach(this::connectionTo);
   }
 
@@ -109,7 +113,7 @@ final class MemberRouter implements Route {
         address,
         where ->
             new MemberConnection(
-                new RemotingMember(system, where), settings.knockTimeout(), login));
+                new RemotingMember(system, where), settings.knockTimeout(), login, time));
   }
 
   /// The connection to a member of the member list.
@@ -160,7 +164,7 @@ final class MemberRouter implements Route {
   /// Starts a search unless the last one began less than `pause` ago.
   private void searchAfter(Duration pause) {
     long last = lastSearchNanos.get();
-    long now = System.nanoTime();
+    long now = time.nanoTime();
     if (now - last > pause.toNanos() && lastSearchNanos.compareAndSet(last, now)) {
       var unused = search();
     }
@@ -177,7 +181,7 @@ final class MemberRouter implements Route {
     if (others != null) {
       return others;
     }
-    lastSearchNanos.set(System.nanoTime());
+    lastSearchNanos.set(time.nanoTime());
     askAll()
         .whenComplete(
             (found, failure) -> {

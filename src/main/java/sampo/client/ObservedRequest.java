@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.client.transport.MemberConnection;
+import sampo.util.time.Time;
 
 /// The observation of one request by the observers of a client. An observer that fails does not
 /// affect the request.
@@ -19,32 +20,39 @@ final class ObservedRequest {
 
   private final String operation;
   private final CompletableFuture<List<Consumer<RequestObserver.Ended>>> observers;
-  private final long begun = System.nanoTime();
+  private final Time time;
+  private final long begun;
   private final AtomicInteger attempts = new AtomicInteger();
   private volatile @Nullable MemberConnection member;
 
   private ObservedRequest(
-      String operation, CompletableFuture<List<Consumer<RequestObserver.Ended>>> observers) {
+      String operation,
+      CompletableFuture<List<Consumer<RequestObserver.Ended>>> observers,
+      Time time) {
+    this.time = time;
+    this.begun = time.nanoTime();
     this.operation = operation;
     this.observers = observers;
   }
 
   /// A request of the application, on its thread.
-  static ObservedRequest ofApplication(String operation, List<RequestObserver> observers) {
+  static ObservedRequest ofApplication(
+      String operation, List<RequestObserver> observers, Time time) {
     return new ObservedRequest(
-        operation, CompletableFuture.completedFuture(started(operation, observers)));
+        operation, CompletableFuture.completedFuture(started(operation, observers)), time);
   }
 
   /// A request of the client itself, which does not wait for its observers.
   ///
   /// @param callbacks runs the observers
   static ObservedRequest ofClient(
-      String operation, List<RequestObserver> observers, Executor callbacks) {
+      String operation, List<RequestObserver> observers, Time time, Executor callbacks) {
     return new ObservedRequest(
         operation,
         observers.isEmpty()
             ? CompletableFuture.completedFuture(List.of())
-            : CompletableFuture.supplyAsync(() -> started(operation, observers), callbacks));
+            : CompletableFuture.supplyAsync(() -> started(operation, observers), callbacks),
+        time);
   }
 
   private static List<Consumer<RequestObserver.Ended>> started(
@@ -105,7 +113,7 @@ final class ObservedRequest {
     var ended =
         new RequestObserver.Ended(
             operation,
-            Duration.ofNanos(System.nanoTime() - begun),
+            Duration.ofNanos(time.nanoTime() - begun),
             attempts.get(),
             last == null ? null : last.toString(),
             failure);

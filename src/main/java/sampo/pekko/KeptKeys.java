@@ -12,6 +12,7 @@ import sampo.client.Session;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.remoting.SchedulerTime;
 
 /// Keys that exist as long as this process runs, so that others find it.
 ///
@@ -67,11 +68,8 @@ final class KeptKeys {
 
   private void openLater() {
     var system = shared.system();
-    var unused =
-        system
-            .scheduler()
-            .scheduleOnce(
-                shared.timeToLive().dividedBy(PAUSES), this::open, system.executionContext());
+    SchedulerTime.of(system)
+        .schedule(shared.timeToLive().dividedBy(PAUSES), system.executionContext(), this::open);
   }
 
   private void put(Session opened) {

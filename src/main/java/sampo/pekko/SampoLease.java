@@ -27,6 +27,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.remoting.SchedulerTime;
 import scala.util.Try;
 
 /// A lease of Pekko Coordination on Sampo: at most one owner holds it at a time. The split-brain
@@ -124,14 +125,13 @@ public final class SampoLease extends Lease {
       acquiring = mine;
     }
     var timeout = settings.timeoutSettings().getOperationTimeout();
-    system
-        .scheduler()
-        .scheduleOnce(
+    SchedulerTime.of(system)
+        .schedule(
             timeout,
+            system.executionContext(),
             () ->
                 mine.result.completeExceptionally(
-                    new LeaseTimeoutException(about("has no answer"))),
-            system.executionContext());
+                    new LeaseTimeoutException(about("has no answer"))));
     isFree()
         .thenCompose(free -> free ? take() : CompletableFuture.completedStage(Optional.empty()))
         .whenComplete(

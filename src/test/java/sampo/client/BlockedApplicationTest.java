@@ -17,7 +17,6 @@ import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sampo.api.grpc.ClientPort;
@@ -30,24 +29,25 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 final class BlockedApplicationTest {
 
   private static final int MORE_THAN_THERE_ARE = 64;
-  private static final Duration LONG = Duration.ofSeconds(50);
+  private static final Duration LONG = Duration.ofDays(1);
 
   private final CountDownLatch end = new CountDownLatch(1);
   private final TinyCluster cluster = new TinyCluster();
   private final TinyMember member = cluster.start();
   private final ClientPort port = new ClientPort();
-  private final ActorSystem<Void> application = Application.start("remote");
-  private final SampoClient remoting = SampoClient.create(application, member.address());
-  private final SampoClient grpc =
-      SampoClient.create(
-          application,
-          ClientSettings.of(application.settings().config())
-              .withEndpoints(
-                  new ClientSettings.Endpoints(
-                      List.of("http://127.0.0.1:" + port.port()), null, null, null)));
+  private ActorSystem<Void> application;
+  private SampoClient remoting;
+  private SampoClient grpc;
 
-  @BeforeEach
-  void connect() {
+  private void connect(ActorSystem<Void> started) {
+    application = started;
+    remoting = SampoClient.create(application, member.address());
+    var endpoints =
+        new ClientSettings.Endpoints(List.of("http://127.0.0.1:" + port.port()), null, null, null);
+    grpc =
+        SampoClient.create(
+            application,
+            ClientSettings.of(application.settings().config()).withEndpoints(endpoints));
     clients().forEach(client -> get(client.status()));
   }
 
@@ -79,7 +79,7 @@ final class BlockedApplicationTest {
   }
 
   private static <T> T get(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
+    return stage.toCompletableFuture().orTimeout(50, TimeUnit.SECONDS).join();
   }
 
   private List<SampoClient> clients() {
@@ -88,6 +88,7 @@ final class BlockedApplicationTest {
 
   @Test
   void requestsAreAnswered() {
+    connect(Application.withLongTimeouts());
     blockAll();
     for (var client : clients()) {
       get(client.put("a", "1"));
@@ -98,14 +99,18 @@ final class BlockedApplicationTest {
 
   @Test
   void locksAreKeptAndHandedOver() {
+    var time = new ClientTime();
+    connect(time.start("remote"));
     blockAll();
+    var ttl = Duration.ofMinutes(10);
     for (var client : clients()) {
-      var session = get(client.openSession(Duration.ofSeconds(4)));
-      long granted = System.nanoTime() + session.remaining().toNanos();
+      var session = get(client.openSession(ttl));
+      var granted = session.remaining();
       var held = get(session.lock("job", LONG));
+      time.jump(ttl.dividedBy(3));
+      time.until(() -> session.remaining().compareTo(granted.minus(ttl.dividedBy(3))) > 0);
       var next = get(client.openSession(LONG)).lock("job", LONG);
-      Awaitility.await()
-          .until(() -> !session.isAlive() || System.nanoTime() - granted > 100_000_000);
+      time.until(() -> RecipeRules.keysOf(client, "job").size() == 2);
       assertThat(held.isHeld()).isTrue();
       get(held.release());
       assertThat(get(next).isHeld()).isTrue();
@@ -115,6 +120,7 @@ final class BlockedApplicationTest {
   /// Pekko needs the default dispatcher to start a stream, but not to run it.
   @Test
   void aWatchGoesOnWhereItsStreamRuns() {
+    connect(Application.withLongTimeouts());
     var events = clients().stream().map(this::watch).toList();
     blockAll();
     clients().forEach(client -> get(client.put("a", "2")));
@@ -141,6 +147,7 @@ final class BlockedApplicationTest {
 
   @Test
   void callbacksThatBlockDoNotHoldUpOthers() {
+    connect(Application.withLongTimeouts());
     blockAll();
     var test = Thread.currentThread();
     for (var client : clients()) {

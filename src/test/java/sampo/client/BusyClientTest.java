@@ -222,6 +222,11 @@ final class BusyClientTest {
     try (var client = builder().attemptTimeout(SHORT).connect()) {
       assertAreValues(get(client.get(LIST)).getKvsList());
       assertThat(isLost).isTrue();
+      until(
+          () -> {
+            cluster.advance(SHORT);
+            return memory.held() == 0;
+          });
     }
   }
 
@@ -335,11 +340,10 @@ final class BusyClientTest {
     var all = memory.claim(memory.claimLimit(), Flow.LOCAL, () -> {});
     var resume = cluster.pause();
     giveUp(Kind.PUT, client -> client.put("dropped", "1"));
-    // The second read is dropped in a later check of the deadlines than the put.
-    for (int i = 0; i < 2; i++) {
-      giveUp(Kind.RANGE, client -> client.get(LIST.toBuilder().setSerializable(true).build()));
-      until(() -> memory.waiting() == 0);
-    }
+    giveUp(Kind.RANGE, client -> client.get(LIST.toBuilder().setSerializable(true).build()));
+    until(() -> memory.waiting() > 0);
+    cluster.advance(SHORT.multipliedBy(2));
+    until(() -> memory.waiting() == 0);
     all.release();
     resume.run();
     assertThat(get(modest.get("dropped")).getCount()).isZero();

@@ -2,7 +2,6 @@ package sampo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static sampo.client.SampoClientTest.bytes;
 
 import java.time.Duration;
@@ -27,12 +26,13 @@ import sampo.service.Auth;
 import sampo.service.request.Caller;
 
 /// A client of members with auth enabled.
-@Timeout(60)
+@Timeout(120)
 final class ClientUserTest {
 
   private final TinyCluster cluster = new TinyCluster();
   private final TinyMember member = cluster.start();
-  private final ActorSystem<Void> application = Application.start("remote");
+  private final ClientTime time = new ClientTime();
+  private final ActorSystem<Void> application = time.start("remote");
   private final Auth auth = member.services().auth();
   private final Caller inside = Caller.inside(Runnable::run);
 
@@ -57,8 +57,8 @@ final class ClientUserTest {
     return ClientSettings.of(application.settings().config()).withContactPoints(member.address());
   }
 
-  private static <T> T get(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().join();
+  private <T> T get(CompletionStage<T> stage) {
+    return time.get(stage);
   }
 
   @Test
@@ -85,28 +85,25 @@ final class ClientUserTest {
 
   @Test
   void aWrongPasswordIsReported() {
-    var patient = settings().withUser("root", "wrong").withTimeout(Duration.ofSeconds(1));
-    try (var client = SampoClient.create(application, patient)) {
-      await("the member has responded")
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> get(client.get("a")))
-                      .cause()
-                      .isInstanceOf(ClientException.NoMemberReachable.class)
-                      .hasMessageContaining("authentication failed, invalid user ID or password"));
-    }
+    assertIsRejected(
+        settings().withUser("root", "wrong"), "authentication failed, invalid user ID or password");
   }
 
   @Test
   void aClientWithoutUserIsRefused() {
-    var patient = settings().withTimeout(Duration.ofSeconds(1));
-    try (var client = SampoClient.create(application, patient)) {
-      await("the member has responded")
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> get(client.get("a")))
-                      .cause()
-                      .hasMessageContaining("etcdserver: user name is empty"));
+    assertIsRejected(settings(), "etcdserver: user name is empty");
+  }
+
+  private void assertIsRejected(ClientSettings settings, String reason) {
+    try (var client =
+        SampoClient.create(application, settings.withTimeout(Duration.ofSeconds(1)))) {
+      get(client.inner().route().search());
+      var read = client.get("a");
+      time.jump(Duration.ofSeconds(1));
+      assertThatThrownBy(() -> get(read))
+          .cause()
+          .isInstanceOf(ClientException.NoMemberReachable.class)
+          .hasMessageContaining(reason);
     }
   }
 
@@ -142,8 +139,8 @@ final class ClientUserTest {
               inside));
       assertThatThrownBy(
               () -> {
-                for (var update = next.join(); update.isPresent(); ) {
-                  update = get(watched.pull());
+                for (var update = time.get(next, cluster::endPolls); update.isPresent(); ) {
+                  update = time.get(watched.pull(), cluster::endPolls);
                 }
               })
           .hasCause(EtcdError.PERMISSION_DENIED.exception());

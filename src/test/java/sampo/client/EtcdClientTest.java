@@ -77,7 +77,7 @@ final class EtcdClientTest extends GrpcClientRules {
     }
   }
 
-  private static boolean isRevoked(SampoClient client, long lease) {
+  private boolean isRevoked(SampoClient client, long lease) {
     var unused = get(client.revokeLease(lease).exceptionally(failure -> null));
     return get(client.leaseTimeToLive(lease, false)).getTTL() < 0;
   }

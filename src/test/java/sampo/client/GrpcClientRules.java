@@ -28,7 +28,7 @@ abstract class GrpcClientRules {
 
   static final Duration LONG = Duration.ofSeconds(50);
 
-  final ActorSystem<Void> application = Application.start("local");
+  ActorSystem<Void> application;
 
   /// A prefix of the keys of one test.
   private String prefix = "";
@@ -37,6 +37,23 @@ abstract class GrpcClientRules {
 
   /// The endpoints of the cluster under test.
   abstract List<String> endpoints();
+
+  ActorSystem<Void> startApplication() {
+    return Application.start("local");
+  }
+
+  /// The time to live of a session whose renewal the test awaits.
+  Duration timeToLive() {
+    return Duration.ofSeconds(2);
+  }
+
+  /// Lets the time of the client pass, unless it is the real one.
+  void pass(Duration duration) {}
+
+  /// Awaits a result that follows a timer of the client.
+  <T> T getLater(CompletionStage<T> stage) {
+    return get(stage);
+  }
 
   ClientSettings settings() {
     return settings(endpoints());
@@ -50,6 +67,7 @@ abstract class GrpcClientRules {
   @BeforeEach
   void connect(TestInfo test) {
     prefix = test.getTestMethod().orElseThrow().getName() + "/";
+    application = startApplication();
     client = SampoClient.create(application, settings());
   }
 
@@ -59,7 +77,7 @@ abstract class GrpcClientRules {
     application.getWhenTerminated().toCompletableFuture().join();
   }
 
-  static <T> T get(CompletionStage<T> stage) {
+  <T> T get(CompletionStage<T> stage) {
     return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
   }
 
@@ -67,7 +85,7 @@ abstract class GrpcClientRules {
     return get(client.put(prefix + key, value)).getHeader().getRevision();
   }
 
-  static WatchUpdate news(SinkQueueWithCancel<WatchUpdate> updates) {
+  WatchUpdate news(SinkQueueWithCancel<WatchUpdate> updates) {
     WatchUpdate update;
     do {
       update = get(updates.pull()).orElseThrow();
@@ -75,7 +93,7 @@ abstract class GrpcClientRules {
     return update;
   }
 
-  static List<Event> take(SinkQueueWithCancel<WatchUpdate> updates, int count) {
+  List<Event> take(SinkQueueWithCancel<WatchUpdate> updates, int count) {
     List<Event> events = new ArrayList<>();
     while (events.size() < count) {
       events.addAll(((WatchUpdate.Events) news(updates)).events());
@@ -121,7 +139,7 @@ abstract class GrpcClientRules {
   void aWatchGoesOnAfterTheTimeWithoutChanges() {
     var updates = client.watch(prefix + "a").runWith(Sink.queue(1), application);
     for (int i = 0; i < 3; i++) {
-      assertThat(get(updates.pull()).orElseThrow()).isInstanceOf(WatchUpdate.Progress.class);
+      assertThat(getLater(updates.pull()).orElseThrow()).isInstanceOf(WatchUpdate.Progress.class);
     }
     put("a", "1");
     assertThat(take(updates, 1)).hasSize(1);
@@ -154,20 +172,21 @@ abstract class GrpcClientRules {
 
   @Test
   void aSessionIsRenewedAndEndsWithItsLease() {
-    var session = get(client.openSession(Duration.ofSeconds(2)));
+    var session = get(client.openSession(timeToLive()));
     var granted = end(session);
+    pass(timeToLive().dividedBy(3));
     Awaitility.await()
         .until(
             () ->
                 end(session) > granted + TimeUnit.MILLISECONDS.toNanos(500) || !session.isAlive());
     assertThat(session.isAlive()).isTrue();
     get(client.revokeLease(session.lease()));
-    get(session.ended());
+    getLater(session.ended());
     assertThat(session.isAlive()).isFalse();
   }
 
-  /// The time at which a session ends if it is not renewed, in units of [System#nanoTime].
-  private static long end(Session session) {
-    return System.nanoTime() + session.remaining().toNanos();
+  /// The time at which a session ends if it is not renewed, by the client's monotonic clock.
+  private long end(Session session) {
+    return client.inner().nanoTime() + session.remaining().toNanos();
   }
 }

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import process.fixture.Ports;
+import sampo.api.ask.WatchPoll;
 import sampo.api.grpc.ClientPort;
 import sampo.tls.CertificateSource;
 import sampo.tls.LiveTls;
@@ -23,6 +27,7 @@ import sampo.tools.probe.RootUser;
 /// The client over gRPC, with the client port of a Sampo member.
 final class GrpcClientTest extends GrpcClientRules {
 
+  private final ClientTime time = new ClientTime();
   private final ClientPort port = new ClientPort();
 
   @AfterEach
@@ -33,6 +38,42 @@ final class GrpcClientTest extends GrpcClientRules {
   @Override
   List<String> endpoints() {
     return List.of(urlOf(port));
+  }
+
+  /// A watch without a response to its progress request waits a third of the attempt timeout. That
+  /// takes 160 steps of [#getLater], and its own timeout 1,440.
+  @Override
+  ActorSystem<Void> startApplication() {
+    var never = Duration.ofDays(5);
+    return time.start(
+        "local",
+        Map.of(
+            "sampo.client.timeout",
+            never,
+            "sampo.client.attempt-timeout",
+            Duration.ofHours(4),
+            "sampo.client.knock-timeout",
+            never));
+  }
+
+  @Override
+  Duration timeToLive() {
+    return Duration.ofMinutes(10);
+  }
+
+  @Override
+  void pass(Duration duration) {
+    time.jump(duration);
+  }
+
+  @Override
+  <T> T get(CompletionStage<T> stage) {
+    return time.get(stage);
+  }
+
+  @Override
+  <T> T getLater(CompletionStage<T> stage) {
+    return time.get(stage, () -> time.jump(WatchPoll.MAX_WAIT));
   }
 
   private static String urlOf(ClientPort port) {
@@ -50,7 +91,8 @@ final class GrpcClientTest extends GrpcClientRules {
       }
       var useless = settings(List.of(nobody, urlOf(leaderless))).withTimeout(Duration.ofSeconds(1));
       try (var client = SampoClient.create(application, useless)) {
-        assertThatThrownBy(() -> get(client.put("a", "1")))
+        assertThat(get(client.inner().route().search())).isFalse();
+        assertThatThrownBy(() -> getLater(client.put("a", "1")))
             .cause()
             .isInstanceOf(ClientException.NoMemberReachable.class)
             .hasMessageContaining(nobody + " refuses connections")
@@ -102,16 +144,16 @@ final class GrpcClientTest extends GrpcClientRules {
   void aQuietWatchHasOneStreamAndItsProgressIsThatOfTheMember() {
     try (var client = SampoClient.create(application, settings())) {
       var updates = client.watch("quiet").runWith(Sink.queue(1), application);
-      assertThat(get(updates.pull())).isPresent();
+      assertThat(getLater(updates.pull())).isPresent();
       long last = get(client.put("other", "1")).getHeader().getRevision();
       WatchUpdate update;
       do {
-        update = get(updates.pull()).orElseThrow();
+        update = getLater(updates.pull()).orElseThrow();
       } while (!update.equals(new WatchUpdate.Progress(last)));
-      get(updates.pull());
+      getLater(updates.pull());
       get(client.put("quiet", "1"));
       assertThat(take(updates, 1)).hasSize(1);
-      assertThat(startedWatches()).endsWith(" 1");
+      assertThat(started("Watch")).endsWith(" 1");
       updates.cancel();
       Awaitility.await().until(() -> port.member().hub().watchers() == 0);
     }
@@ -139,7 +181,7 @@ final class GrpcClientTest extends GrpcClientRules {
         assertThat(get(leaders.pull())).contains("lost");
         restored.member().cluster().elect(restored.member());
         port.close();
-        assertThat(get(leaders.pull())).contains("restored");
+        assertThat(getLater(leaders.pull())).contains("restored");
       }
     }
   }
@@ -148,7 +190,7 @@ final class GrpcClientTest extends GrpcClientRules {
   void aWatchThatStartsInTheFutureIsNoSignOfARestore() {
     try (var client = SampoClient.create(application, settings())) {
       var updates = client.watch(from("a", 4)).runWith(Sink.queue(1), application);
-      assertThat(get(updates.pull())).contains(new WatchUpdate.Progress(3));
+      assertThat(getLater(updates.pull())).contains(new WatchUpdate.Progress(3));
       for (int i = 0; i < 3; i++) {
         get(client.put("a", "" + i));
       }
@@ -156,10 +198,12 @@ final class GrpcClientTest extends GrpcClientRules {
     }
   }
 
-  private String startedWatches() {
+  private String started(String method) {
     return port.scrape()
         .lines()
-        .filter(line -> line.startsWith("grpc_server_started_total") && line.contains("\"Watch\""))
+        .filter(
+            line ->
+                line.startsWith("grpc_server_started_total") && line.contains('"' + method + '"'))
         .findFirst()
         .orElseThrow();
   }
@@ -170,10 +214,11 @@ final class GrpcClientTest extends GrpcClientRules {
     try (var client = SampoClient.create(application, settings())) {
       get(client.put("a", "1"));
       port.member().fallSilent();
-      assertThatThrownBy(() -> get(client.withTimeout(Duration.ofSeconds(1)).put("a", "2")))
-          .hasCauseInstanceOf(ClientException.OutcomeUnknown.class);
-      assertThat(port.scrape().lines().filter(line -> line.contains("\"Put\"")))
-          .anyMatch(line -> line.startsWith("grpc_server_started_total") && line.endsWith(" 2"));
+      var write = client.put("a", "2");
+      time.until(() -> started("Put").endsWith(" 2"));
+      time.jump(settings().timeout());
+      assertThatThrownBy(() -> get(write)).hasCauseInstanceOf(ClientException.OutcomeUnknown.class);
+      assertThat(started("Put")).endsWith(" 2");
     }
   }
 
@@ -209,7 +254,8 @@ final class GrpcClientTest extends GrpcClientRules {
               .withEndpoints(new ClientSettings.Endpoints(urls, trusted, null, null))
               .withTimeout(Duration.ofSeconds(1));
       try (var client = SampoClient.create(application, anonymous)) {
-        assertThatThrownBy(() -> get(client.put("a", "1")))
+        assertThat(get(client.inner().route().search())).isFalse();
+        assertThatThrownBy(() -> getLater(client.put("a", "1")))
             .hasCauseInstanceOf(ClientException.NoMemberReachable.class);
       }
     }

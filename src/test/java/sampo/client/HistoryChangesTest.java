@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;
+import sampo.fixture.ManualTime;
 
 /// The responses by which a client detects a restore, and the end of its sessions.
 @Timeout(120)
@@ -21,7 +22,8 @@ final class HistoryChangesTest {
   private static final Duration LONG = Duration.ofMinutes(30);
   private static final RangeRequest LINEARIZABLE = RangeRequest.getDefaultInstance();
 
-  private final HistoryChanges history = new HistoryChanges();
+  private final ManualTime time = new ManualTime();
+  private final HistoryChanges history = new HistoryChanges(time);
 
   private static RangeResponse at(long cluster, long revision) {
     var header = ResponseHeader.newBuilder().setClusterId(cluster).setRevision(revision);
@@ -67,6 +69,12 @@ final class HistoryChangesTest {
     assertThat(changesAfter(LINEARIZABLE, at(CLUSTER, 50_000_000))).isZero();
     assertThat(changesAfter(LINEARIZABLE, at(CLUSTER, 1_000_000_040))).isOne();
     assertThat(changesAfter(LINEARIZABLE, at(CLUSTER + 1, 1_000_000_040))).isEqualTo(2);
+  }
+
+  @Test
+  void aRevisionThatTheClusterHadTheTimeToReachDoesNotCount() {
+    time.advance(Duration.ofHours(1));
+    assertThat(changesAfter(LINEARIZABLE, at(CLUSTER, 1_000_000_040))).isZero();
   }
 
   @Test

@@ -29,7 +29,7 @@ final class KeySpaceTest {
 
   private final TinyCluster cluster = new TinyCluster();
   private final TinyMember member = cluster.start();
-  private final ActorSystem<Void> application = Application.start("remote");
+  private final ActorSystem<Void> application = Application.withLongTimeouts();
   private final SampoClient client = SampoClient.create(application, member.address());
   private final KeySpace<Long, Item> items = client.keySpace("items/", NUMBER, JSON);
 

@@ -17,6 +17,7 @@ import sampo.api.ask.AskProtocol.Ask;
 import sampo.client.transport.ClientLogin;
 import sampo.client.transport.MemberConnection;
 import sampo.client.transport.RemotingMember;
+import sampo.fixture.ManualTime;
 
 /// An application that restarts at the same address does not take an answer to its earlier process
 /// for the answer to its own question.
@@ -35,7 +36,8 @@ final class LateAnswerTest {
         new MemberConnection(
             new RemotingMember(system, TinyMember.addressOf(member.system)),
             TIMEOUT,
-            new ClientLogin(null));
+            new ClientLogin(null),
+            new ManualTime());
     assertThat(connection.check().toCompletableFuture().join()).isTrue();
     return connection;
   }

@@ -51,7 +51,11 @@ final class QuietLogTest {
             pekko.remote.artery.canonical.hostname = 127.0.0.1
             """);
     return ActorSystem.create(
-        Behaviors.empty(), NAME, SampoClient.configOf(own.withFallback(ConfigFactory.load())));
+        Behaviors.empty(),
+        NAME,
+        SampoClient.configOf(
+            own.withFallback(ConfigFactory.parseMap(Application.LONG_TIMEOUTS))
+                .withFallback(ConfigFactory.load())));
   }
 
   @Test
@@ -73,8 +77,8 @@ final class QuietLogTest {
       client.put("a", "1").toCompletableFuture().join();
       var updates = client.listAndWatch("a").runWith(Sink.queue(1), application);
       updates.pull().toCompletableFuture().join();
-      var session = client.openSession(Duration.ofSeconds(10)).toCompletableFuture().join();
-      session.lock("job", Duration.ofSeconds(10)).toCompletableFuture().join();
+      var session = client.openSession(Duration.ofMinutes(10)).toCompletableFuture().join();
+      session.lock("job", Duration.ofMinutes(10)).toCompletableFuture().join();
       session.close().toCompletableFuture().join();
       client.close();
       application.terminate();

@@ -51,12 +51,13 @@ final class ReadmeExampleTest {
 
   @Test
   void theExampleWorks() {
-    var application = Application.start("remote");
+    var time = new ClientTime();
+    var application = time.start("remote");
     var cache = new Cache();
     var storage = new Storage();
     try (var cluster = new TinyCluster();
         var client = SampoClient.create(application, cluster.start().address())) {
-      client.put("config/a", "1").toCompletableFuture().join();
+      time.get(client.put("config/a", "1"));
       example(client, cache, storage, "all is well");
       assertThat(storage.highest).isPositive();
       Awaitility.await().until(() -> cache.pairs.containsKey("config/a"));

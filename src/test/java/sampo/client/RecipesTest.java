@@ -24,11 +24,11 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Timeout(60)
 final class RecipesTest {
 
-  private static final Duration LONG = Duration.ofSeconds(50);
+  private static final Duration LONG = Duration.ofMinutes(10);
 
   private final TinyCluster cluster = new TinyCluster();
   private final TinyMember member = cluster.start();
-  private final ActorSystem<Void> application = Application.start("remote");
+  private final ActorSystem<Void> application = Application.withLongTimeouts();
   private final SampoClient client = SampoClient.create(application, member.address());
   private final SampoClient other = SampoClient.create(application, member.address());
   private final KeySpace<String, Long> stock = client.keySpace("stock/", Codec.UTF8, Codec.LONG);

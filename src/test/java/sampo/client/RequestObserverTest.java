@@ -8,20 +8,27 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sampo.api.ask.AskProtocol;
 import sampo.client.RequestObserver.Ended;
 
-@Timeout(60)
+@Timeout(120)
 final class RequestObserverTest {
 
   private final TinyCluster cluster = new TinyCluster();
   private final TinyMember one = cluster.start();
   private final TinyMember two = cluster.start();
-  private final ActorSystem<Void> application = Application.start("remote");
+  private final ClientTime time = new ClientTime();
+  private final ActorSystem<Void> application = time.start("remote");
   private final SampoClient client = SampoClient.create(application, one.address());
   private final List<Ended> ended = new CopyOnWriteArrayList<>();
+
+  @BeforeEach
+  void connect() {
+    time.connect(client);
+  }
 
   @AfterEach
   void stop() {
@@ -44,7 +51,7 @@ final class RequestObserverTest {
     assertThat(put.outcome()).isEqualTo("OK");
     assertThat(put.attempts()).isOne();
     assertThat(put.member()).isEqualTo("pekko://sampo@" + one.address());
-    assertThat(put.duration()).isPositive();
+    assertThat(put.duration()).isZero();
   }
 
   @Test
@@ -52,9 +59,13 @@ final class RequestObserverTest {
     client.observe(_ -> ended::add);
     client.put("a", "1").toCompletableFuture().join();
     one.guard = ask -> ask.kind() != AskProtocol.Kind.RANGE;
-    client.get("a").toCompletableFuture().join();
+    var read = client.get("a");
+    time.until(() -> one.count(AskProtocol.Kind.RANGE) == 1);
+    time.jump(Application.ATTEMPT);
+    time.get(read);
     var range = last("RANGE");
     assertThat(range.attempts()).isEqualTo(2);
+    assertThat(range.duration()).isGreaterThanOrEqualTo(Application.ATTEMPT);
     assertThat(range.member()).isEqualTo("pekko://sampo@" + two.address());
   }
 

@@ -3,12 +3,14 @@ package sampo.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static sampo.client.Application.ATTEMPT;
+import static sampo.client.Application.KNOCK;
+import static sampo.client.Application.TIMEOUT;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -29,15 +31,14 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// A client that has only remoting configured, with members on loopback. Only this class finds a
 /// wrong retry by the client, for each message that can be lost.
-@Timeout(60)
+@Timeout(120)
 public final class SampoClientTest {
-
-  private static final Duration KNOCK = Duration.ofMillis(300);
 
   private final TinyCluster cluster = new TinyCluster();
   private final TinyMember one = cluster.start();
   private final TinyMember two = cluster.start();
-  private final ActorSystem<Void> application = Application.start("remote");
+  private final ClientTime time = new ClientTime();
+  private final ActorSystem<Void> application = time.start("remote");
 
   @AfterEach
   void stop() {
@@ -45,43 +46,38 @@ public final class SampoClientTest {
     cluster.close();
   }
 
-  private SampoClient client(TinyMember... contacts) {
-    return client(Duration.ofSeconds(10), contacts);
+  private ClientSettings settings(TinyMember... contacts) {
+    var addresses = Arrays.stream(contacts).map(TinyMember::address).toArray(String[]::new);
+    return ClientSettings.of(application.settings().config()).withContactPoints(addresses);
   }
 
-  private SampoClient client(Duration timeout, TinyMember... contacts) {
-    var addresses = Arrays.stream(contacts).map(TinyMember::address).toList();
-    return SampoClient.create(
-        application,
-        new ClientSettings(
-            addresses, timeout, Duration.ofMillis(500), KNOCK, Duration.ofMillis(20), 50));
+  private SampoClient client(TinyMember... contacts) {
+    return SampoClient.create(application, settings(contacts));
   }
 
   /// A client that sends each write once.
   private SampoClient once(TinyMember... contacts) {
-    var addresses = Arrays.stream(contacts).map(TinyMember::address).toArray(String[]::new);
-    return SampoClient.create(
-        application,
-        ClientSettings.of(application.settings().config())
-            .withContactPoints(addresses)
-            .withTimeout(Duration.ofSeconds(2))
-            .withRepeatWrites(false));
+    return SampoClient.create(application, settings(contacts).withRepeatWrites(false));
   }
 
-  /// A client whose requests time out soon. It is connected already, because the first connection
-  /// can take longer than that on a slow machine.
-  private SampoClient impatient(TinyMember... contacts) {
-    SampoClient client = client(Duration.ofSeconds(2), contacts);
-    await().ignoreExceptions().until(() -> get(client.delete("nothing")).getDeleted() == 0);
+  /// A client that has reached all members.
+  private SampoClient connected(TinyMember... contacts) {
+    var client = client(contacts);
+    time.connect(client);
     return client;
   }
 
-  private static <T> T get(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().join();
+  /// Lets a timeout pass once the members have received so many requests of a kind in all.
+  private void passAfter(int requests, AskProtocol.Kind kind, Duration timeout) {
+    time.until(() -> one.count(kind) + two.count(kind) >= requests);
+    time.jump(timeout);
   }
 
-  private static AbstractThrowableAssert<?, ? extends Throwable> failureOf(
-      CompletionStage<?> stage) {
+  private <T> T get(CompletionStage<T> stage) {
+    return time.get(stage);
+  }
+
+  private AbstractThrowableAssert<?, ? extends Throwable> failureOf(CompletionStage<?> stage) {
     return assertThatThrownBy(() -> get(stage)).isInstanceOf(CompletionException.class).cause();
   }
 
@@ -104,24 +100,14 @@ public final class SampoClientTest {
   @Test
   void aClientGoesOnWithMembersThatWereAddedAfterItsStart() {
     cluster.remove(two);
-    var settings =
-        new ClientSettings(
-            List.of(one.address()),
-            Duration.ofSeconds(10),
-            Duration.ofMillis(500),
-            Duration.ofMillis(100),
-            Duration.ofMillis(20),
-            50);
-    try (var client = SampoClient.create(application, settings)) {
+    try (var client = client(one)) {
       get(client.put("a", "1"));
       var added = cluster.start();
-      await("the client asks the added member")
-          .until(
-              () ->
-                  get(client.get("a")).getCount() == 1
-                      && added.count(AskProtocol.Kind.MEMBER_LIST) > 0);
+      time.jump(KNOCK.multipliedBy(11));
+      get(client.get("a"));
+      time.until(() -> client.inner().route().describe().contains(added.address()));
       cluster.remove(one);
-      assertThat(get(client.get("a")).getKvs(0).getValue()).isEqualTo(bytes("1"));
+      assertThat(time.getAfterTimeouts(client.get("a")).getKvs(0).getValue()).isEqualTo(bytes("1"));
       get(client.put("b", "2"));
     }
   }
@@ -158,11 +144,12 @@ public final class SampoClientTest {
       assertThat(two.count(AskProtocol.Kind.PUT) + one.count(AskProtocol.Kind.PUT)).isEqualTo(1);
       await().untilAsserted(() -> assertAnswers(client, 2));
       cluster.elect(1);
+      time.jump(KNOCK.plusMillis(1));
       await().untilAsserted(() -> assertAnswers(client, 1));
     }
   }
 
-  private static void assertAnswers(SampoClient client, long id) {
+  private void assertAnswers(SampoClient client, long id) {
     assertThat(get(client.get("a")).getHeader().getMemberId()).isEqualTo(id);
   }
 
@@ -171,17 +158,18 @@ public final class SampoClientTest {
     try (var client = client(one)) {
       get(client.put("a", "1"));
       one.close();
-      assertThat(get(client.get("a")).getKvs(0).getValue()).isEqualTo(bytes("1"));
+      assertThat(time.getAfterTimeouts(client.get("a")).getKvs(0).getValue()).isEqualTo(bytes("1"));
       assertAnswers(client, 2);
     }
   }
 
   @Test
   void aReadIsRepeatedIfTheLeaderDoesNotAnswer() {
-    try (var client = client(one)) {
-      get(client.put("a", "1"));
+    try (var client = connected(one)) {
       one.guard = ask -> ask.kind() != AskProtocol.Kind.RANGE;
-      assertAnswers(client, 2);
+      var read = client.get("a");
+      passAfter(1, AskProtocol.Kind.RANGE, ATTEMPT);
+      assertThat(get(read).getHeader().getMemberId()).isEqualTo(2);
     }
   }
 
@@ -197,12 +185,14 @@ public final class SampoClientTest {
 
   @Test
   void aReadThatAllMembersRefuseFailsWithTheLastError() {
-    try (var client = impatient(one, two)) {
+    try (var client = connected(one, two)) {
       for (var member : cluster.members) {
         member.guard =
             ask -> ask.kind() != AskProtocol.Kind.RANGE || refuse(ask, EtcdError.TIMEOUT);
       }
-      failureOf(client.get("a"))
+      var read = client.get("a");
+      passAfter(2, AskProtocol.Kind.RANGE, TIMEOUT);
+      failureOf(read)
           .isInstanceOfSatisfying(
               EtcdException.class,
               refused -> assertThat(refused.error()).isEqualTo(EtcdError.TIMEOUT));
@@ -211,13 +201,15 @@ public final class SampoClientTest {
 
   @Test
   void aTimeoutAfterARefusalFailsWithThatError() {
-    try (var client = impatient(one)) {
+    try (var client = connected(one)) {
       one.guard =
           ask ->
               ask.kind() != AskProtocol.Kind.RANGE
                   || (one.count(AskProtocol.Kind.RANGE) == 1 && refuse(ask, EtcdError.TIMEOUT));
       two.guard = ask -> ask.kind() != AskProtocol.Kind.RANGE;
-      failureOf(client.get("a"))
+      var read = client.get("a");
+      passAfter(2, AskProtocol.Kind.RANGE, TIMEOUT);
+      failureOf(read)
           .isInstanceOfSatisfying(
               EtcdException.class,
               refused -> assertThat(refused.error()).isEqualTo(EtcdError.TIMEOUT));
@@ -226,32 +218,40 @@ public final class SampoClientTest {
 
   @Test
   void aReadWithoutAnswerTimesOut() {
-    try (var client = impatient(one, two)) {
+    try (var client = connected(one, two)) {
       for (var member : cluster.members) {
         member.guard = ask -> ask.kind() != AskProtocol.Kind.RANGE;
       }
-      failureOf(client.get("a")).isInstanceOf(ClientException.TimedOut.class);
+      var read = client.get("a");
+      passAfter(1, AskProtocol.Kind.RANGE, ATTEMPT);
+      passAfter(2, AskProtocol.Kind.RANGE, TIMEOUT);
+      failureOf(read).isInstanceOf(ClientException.TimedOut.class);
     }
   }
 
   @Test
   void aWriteWithoutNumberIsNotSentAgain() {
     try (var client = once(one, two)) {
-      await().ignoreExceptions().until(() -> get(client.delete("nothing")).getDeleted() == 0);
+      time.connect(client);
       for (var member : cluster.members) {
         member.guard = ask -> ask.kind() != AskProtocol.Kind.PUT;
       }
-      failureOf(client.put("a", "1"))
+      var write = client.put("a", "1");
+      passAfter(1, AskProtocol.Kind.PUT, ATTEMPT);
+      // A second attempt would reach a member before these requests do.
+      time.connect(client);
+      time.jump(TIMEOUT);
+      failureOf(write)
           .isInstanceOf(ClientException.OutcomeUnknown.class)
           .hasMessageContaining("PUT is unknown")
-          .hasMessageContaining("did not answer within 2000 ms");
+          .hasMessageContaining("did not answer within %d ms", TIMEOUT.toMillis());
       assertThat(one.count(AskProtocol.Kind.PUT) + two.count(AskProtocol.Kind.PUT)).isEqualTo(1);
     }
   }
 
   @Test
   void aWriteWhoseAnswerIsLostTakesEffectOnce() {
-    try (var client = client(one, two)) {
+    try (var client = connected(one, two)) {
       for (var member : cluster.members) {
         member.guard =
             ask -> {
@@ -263,7 +263,11 @@ public final class SampoClientTest {
             };
       }
       for (int i = 1; i <= 5; i++) {
-        assertThat(get(client.put("a", "1")).getHeader().getRevision()).isEqualTo(i + 1);
+        var write = client.put("a", "1");
+        long revision = i + 1;
+        time.until(() -> cluster.store.view().revision() == revision);
+        time.jump(ATTEMPT);
+        assertThat(get(write).getHeader().getRevision()).isEqualTo(revision);
       }
       assertThat(get(client.get("a")).getKvs(0).getVersion()).isEqualTo(5);
       assertThat(puts()).isEqualTo(10);
@@ -276,12 +280,13 @@ public final class SampoClientTest {
 
   @Test
   void aWriteOfUnknownOutcomeNeverTakesEffectAfterALaterOne() {
-    try (var client = impatient(one)) {
+    try (var client = connected(one)) {
       var delayed = new CopyOnWriteArrayList<AskProtocol.Ask>();
       one.guard = ask -> ask.kind() != AskProtocol.Kind.PUT || !delayed.add(ask);
       two.guard = one.guard;
       var later =
           client
+              .withTimeout(ATTEMPT)
               .put("a", "first")
               .handle(
                   (_, failure) -> {
@@ -291,6 +296,8 @@ public final class SampoClientTest {
                     return client.put("a", "second");
                   })
               .thenCompose(second -> second);
+      time.until(() -> !delayed.isEmpty());
+      time.jump(ATTEMPT);
       get(later);
       delayed.forEach(one::serveWithoutAnswer);
       assertThat(get(client.get("a")).getKvs(0).getValue()).isEqualTo(bytes("second"));
@@ -299,11 +306,7 @@ public final class SampoClientTest {
 
   @Test
   void aClientThatTheMembersHaveForgottenRegistersAgain() {
-    // The write waits until the follower has applied the registrations. It must not be sent twice.
-    var wait = Duration.ofSeconds(50);
-    var settings =
-        new ClientSettings(List.of(one.address()), wait, wait, wait, Duration.ofMillis(20), 50);
-    try (var client = SampoClient.create(application, settings)) {
+    try (var client = client(one)) {
       get(client.put("a", "1"));
       cluster.forgetWriters();
       assertThat(get(client.put("a", "2")).getHeader().getRevision()).isEqualTo(3);
@@ -315,15 +318,16 @@ public final class SampoClientTest {
   /// time.
   @Test
   void noWriteThatWasSentSeemsUnsent() {
-    try (var client = impatient(one, two)) {
-      client.put("a", "0").toCompletableFuture().join();
+    try (var client = connected(one, two)) {
+      get(client.put("a", "0"));
       for (var member : cluster.members) {
         member.guard = ask -> ask.kind() != AskProtocol.Kind.PUT;
       }
       var writes = new ArrayList<CompletionStage<?>>();
       for (int i = 0; i < 49; i++) {
-        writes.add(client.put("a", "1"));
+        writes.add(client.withTimeout(ATTEMPT.plusMillis(i % 2)).put("a", "1"));
       }
+      passAfter(50, AskProtocol.Kind.PUT, ATTEMPT.plusMillis(1));
       for (var write : writes) {
         failureOf(write).isInstanceOf(ClientException.OutcomeUnknown.class);
       }
@@ -333,7 +337,7 @@ public final class SampoClientTest {
   @Test
   void aWriteThatTimesOutInTheMemberHasAnUnknownOutcome() {
     try (var client = once(one)) {
-      await().ignoreExceptions().until(() -> get(client.delete("nothing")).getDeleted() == 0);
+      time.connect(client);
       one.guard = ask -> ask.kind() != AskProtocol.Kind.PUT || refuse(ask, EtcdError.TIMEOUT);
       failureOf(client.put("a", "1"))
           .isInstanceOf(ClientException.OutcomeUnknown.class)
@@ -346,12 +350,13 @@ public final class SampoClientTest {
 
   @Test
   void aWriteGoesToAnotherMemberIfOneIsDown() {
-    try (var client = client(one)) {
+    try (var client = connected(one)) {
       get(client.put("a", "1"));
-      long heard = System.nanoTime();
       one.close();
-      await().until(() -> System.nanoTime() - heard > KNOCK.toNanos());
-      assertThat(get(client.put("a", "2")).getHeader().getMemberId()).isEqualTo(2);
+      time.jump(KNOCK);
+      var write = client.put("a", "2");
+      time.jump(KNOCK);
+      assertThat(get(write).getHeader().getMemberId()).isEqualTo(2);
     }
   }
 
@@ -361,7 +366,7 @@ public final class SampoClientTest {
       two.close();
       get(client.put("a", "1"));
       var again = cluster.restart(one);
-      assertThat(get(client.get("a")).getKvs(0).getValue()).isEqualTo(bytes("1"));
+      assertThat(time.getAfterTimeouts(client.get("a")).getKvs(0).getValue()).isEqualTo(bytes("1"));
       get(client.put("a", "2"));
       assertThat(again.count(AskProtocol.Kind.PUT)).isEqualTo(1);
     }
@@ -369,10 +374,16 @@ public final class SampoClientTest {
 
   /// Remoting drops the messages to a member that has stopped in good order, and soon closes its
   /// connections. No member opens a connection to a client by itself. Nothing tells the test when
-  /// the connections are closed; a member that returned earlier would be found in any case.
+  /// the connections are closed; a member that returned earlier would be found in any case. This
+  /// client runs in real time, and so tests the timeouts at Pekko's scheduler.
   @Test
   void aMemberIsFoundAgainWhenRemotingHasGivenUpItsConnections() {
-    var early = Map.of("pekko.remote.artery.advanced.stop-quarantined-after-idle", "1 ms");
+    var early =
+        Map.of(
+            "pekko.remote.artery.advanced.stop-quarantined-after-idle",
+            "1 ms",
+            "sampo.client.timeout",
+            "90 s");
     var ownSystem = Application.start("remote", "patient", early);
     two.close();
     try (var client = SampoClient.create(ownSystem, one.address())) {

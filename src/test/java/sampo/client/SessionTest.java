@@ -6,7 +6,6 @@ import static sampo.client.SampoClientTest.bytes;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,7 +13,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sampo.api.ask.AskProtocol;
@@ -28,30 +26,16 @@ import sampo.service.request.Caller;
 
 /// Leases, sessions, locks and elections of a client, with a member on loopback whose leases end
 /// only when the test revokes them.
-@Timeout(60)
+@Timeout(120)
 final class SessionTest {
 
-  private static final Duration LONG = Duration.ofSeconds(50);
+  private static final Duration LONG = Application.TIMEOUT.multipliedBy(100);
 
   private final TinyCluster cluster = new TinyCluster();
   private final TinyMember member = cluster.start();
-  private final ActorSystem<Void> application = Application.start("remote");
-  private final SampoClient client =
-      SampoClient.create(
-          application,
-          new ClientSettings(
-              List.of(member.address()),
-              Duration.ofSeconds(2),
-              Duration.ofSeconds(1),
-              Duration.ofSeconds(1),
-              Duration.ofMillis(10),
-              100));
-
-  /// On a busy machine the first request takes longer than the timeout of this client.
-  @BeforeEach
-  void connect() {
-    RecipeRules.await(() -> get(client.put("first", "").handle((_, failure) -> failure == null)));
-  }
+  private final ClientTime time = new ClientTime();
+  private final ActorSystem<Void> application = time.start("remote");
+  private final SampoClient client = SampoClient.create(application, member.address());
 
   @AfterEach
   void stop() {
@@ -59,15 +43,15 @@ final class SessionTest {
     cluster.close();
   }
 
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get();
+  private <T> T get(CompletionStage<T> stage) {
+    return time.get(stage);
   }
 
-  private Session session() throws Exception {
+  private Session session() {
     return get(client.openSession(LONG));
   }
 
-  private long keysOf(String name) throws Exception {
+  private long keysOf(String name) {
     var prefix = bytes(name + "/");
     var all =
         RangeRequest.newBuilder().setKey(prefix).setRangeEnd(KeyRange.endOfPrefix(prefix)).build();
@@ -75,7 +59,7 @@ final class SessionTest {
   }
 
   @Test
-  void aLeaseIsGrantedRenewedAndRevokedWithItsKeys() throws Exception {
+  void aLeaseIsGrantedRenewedAndRevokedWithItsKeys() {
     var lease = get(client.grantLease(Duration.ofMillis(49_001)));
     assertThat(lease.getTTL()).isEqualTo(50);
     get(client.put(PutRequest.newBuilder().setKey(bytes("a")).setLease(lease.getID()).build()));
@@ -89,7 +73,7 @@ final class SessionTest {
   }
 
   @Test
-  void aLockGoesFromOneSessionToTheNextWithAHigherToken() throws Exception {
+  void aLockGoesFromOneSessionToTheNextWithAHigherToken() {
     var first = get(session().lock("job", LONG));
     var second = session().lock("job", LONG).toCompletableFuture();
     Awaitility.await().until(() -> keysOf("job") == 2);
@@ -101,7 +85,7 @@ final class SessionTest {
   }
 
   @Test
-  void theLockOfAnEndedSessionIsFree() throws Exception {
+  void theLockOfAnEndedSessionIsFree() {
     var owner = session();
     var lock = get(owner.lock("job", LONG));
     var next = session().lock("job", LONG);
@@ -114,15 +98,16 @@ final class SessionTest {
   }
 
   @Test
-  void aSessionEndsWhenItsLeaseIsGone() throws Exception {
-    var session = get(client.openSession(Duration.ofSeconds(3)));
+  void aSessionEndsWhenItsLeaseIsGone() {
+    var session = get(client.openSession(Duration.ofHours(3)));
     get(client.revokeLease(session.lease()));
+    time.jump(Duration.ofHours(1));
     get(session.ended());
     assertThat(session.isAlive()).isFalse();
   }
 
   @Test
-  void aWaitThatTimesOutOrIsCancelledLeavesTheQueue() throws Exception {
+  void aWaitThatTimesOutOrIsCancelledLeavesTheQueue() {
     var first = get(session().lock("job", LONG));
     var impatient = session();
     assertThatThrownBy(() -> get(impatient.lock("job", Duration.ofMillis(100))))
@@ -137,7 +122,7 @@ final class SessionTest {
   }
 
   @Test
-  void aSessionCannotHaveALockTwice() throws Exception {
+  void aSessionCannotHaveALockTwice() {
     var session = session();
     var lock = get(session.lock("job", LONG));
     assertThatThrownBy(() -> get(session.lock("job", LONG)))
@@ -148,18 +133,24 @@ final class SessionTest {
 
   /// The first transaction of each step is lost, so its outcome is unknown to the client.
   @Test
-  void lostMessagesNeitherBlockNorDoubleALock() throws Exception {
+  void lostMessagesNeitherBlockNorDoubleALock() {
     var session = session();
     var lost = new AtomicBoolean();
     member.guard = ask -> ask.kind() != AskProtocol.Kind.TXN || lost.getAndSet(true);
-    var lock = get(session.lock("job", LONG));
+    var locked = session.lock("job", LONG);
+    time.until(lost::get);
+    time.jump(Application.ATTEMPT);
+    var lock = get(locked);
     lost.set(false);
-    get(lock.release());
+    var released = lock.release();
+    time.until(lost::get);
+    time.jump(Application.ATTEMPT);
+    get(released);
     assertThat(keysOf("job")).isZero();
   }
 
   @Test
-  void aLockThatNoMemberGrantsIsNotReportedAsTakenAndLeavesNoKey() throws Exception {
+  void aLockThatNoMemberGrantsIsNotReportedAsTakenAndLeavesNoKey() {
     var session = session();
     member.guard =
         ask -> {
@@ -170,6 +161,8 @@ final class SessionTest {
         };
     var tried = session.tryLock("job");
     var timed = session.lock("other", Duration.ZERO);
+    time.until(() -> member.count(AskProtocol.Kind.TXN) == 2);
+    time.jump(Application.TIMEOUT);
     assertThat(RecipeRules.failureOf(tried))
         .isInstanceOf(ClientException.class)
         .isNotInstanceOf(ClientException.NotFree.class);
@@ -178,7 +171,7 @@ final class SessionTest {
         .hasMessageContaining("no member could grant it")
         .hasCauseInstanceOf(ClientException.class);
     member.guard = _ -> true;
-    RecipeRules.await(() -> session.queues().all().findAny().isEmpty());
+    time.getAfterTimeouts(CompletableFuture.runAsync(() -> awaitLeft(session)));
     assertThat(keysOf("job") + keysOf("other")).isZero();
   }
 
@@ -186,14 +179,13 @@ final class SessionTest {
   void aSessionThatNobodyWaitsForAnyMoreIsClosed() {
     var cancelled = new CompletableFuture<Void>();
     member.guard = _ -> cancelled.thenApply(_ -> true).join();
-    var patient = client.withTimeout(LONG);
-    assertThat(patient.openSession(LONG).toCompletableFuture().cancel(false)).isTrue();
+    assertThat(client.openSession(LONG).toCompletableFuture().cancel(false)).isTrue();
     cancelled.complete(null);
-    RecipeRules.await(() -> member.count(AskProtocol.Kind.LEASE_REVOKE) > 0);
+    time.until(() -> member.count(AskProtocol.Kind.LEASE_REVOKE) > 0);
   }
 
   @Test
-  void clientsOfTheLockServiceShareTheLock() throws Exception {
+  void clientsOfTheLockServiceShareTheLock() {
     var caller = Caller.inside(Runnable::run);
     var locks = member.services().locks();
     var request = LockRequest.newBuilder().setName(bytes("job")).setLease(session().lease());
@@ -206,7 +198,7 @@ final class SessionTest {
   }
 
   @Test
-  void aCallerThatGivesUpLeavesTheKeyOfTheLockService() throws Exception {
+  void aCallerThatGivesUpLeavesTheKeyOfTheLockService() {
     var owner = get(session().lock("job", LONG));
     var session = session();
     var other = lockByService(session);
@@ -220,7 +212,7 @@ final class SessionTest {
   }
 
   @Test
-  void anAbandonedCallOfTheLockServiceDoesNotEndTheWaitOfItsSession() throws Exception {
+  void anAbandonedCallOfTheLockServiceDoesNotEndTheWaitOfItsSession() {
     var owner = get(session().lock("job", LONG));
     var session = session();
     var other = lockByService(session);
@@ -250,7 +242,7 @@ final class SessionTest {
   }
 
   @Test
-  void observersSeeEachLeaderAndItsLatestValue() throws Exception {
+  void observersSeeEachLeaderAndItsLatestValue() {
     var leaders =
         client
             .observeLeader("boss")

@@ -1,11 +1,13 @@
 package sampo.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import process.fixture.Ports;
+import sampo.api.ask.WatchPoll;
 import sampo.fixture.JvmCluster;
 import sampo.fixture.JvmMember;
 import sampo.fixture.ManualTime;
@@ -84,6 +86,18 @@ public final class TinyCluster implements AutoCloseable {
   /// Makes member `id` the leader of a later term.
   void elect(long id) {
     raft.elect(member(id));
+  }
+
+  /// Advances the time of the members, which is not that of their clients.
+  void advance(Duration duration) {
+    raft.first().time().advance(duration);
+  }
+
+  /// Makes member 1 respond to the polls of watches that wait for events, if there are any.
+  void endPolls() {
+    if (hub.watchers() > 0) {
+      advance(WatchPoll.MAX_WAIT);
+    }
   }
 
   void loseLeader() {

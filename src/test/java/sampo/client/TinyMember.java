@@ -47,7 +47,8 @@ public final class TinyMember implements AutoCloseable {
     this.system = ActorSystem.create(Behaviors.empty(), "sampo", config);
     member = cluster.publish(id, "http://" + address());
     member.readInline();
-    var keeper = AskServer.create(services(), cluster.memory.calls(), FRAME - (4 << 10));
+    var keeper =
+        AskServer.create(services(), cluster.memory.calls(), FRAME - (4 << 10), member.time());
     var _ = system.systemActorOf(guarded(keeper), AskProtocol.NAME, Props.empty());
   }
 

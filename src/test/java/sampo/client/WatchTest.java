@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static sampo.client.SampoClientTest.bytes;
 
 import com.google.protobuf.ByteString;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -17,10 +15,10 @@ import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.stream.javadsl.Source;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sampo.api.ask.AskProtocol;
+import sampo.api.ask.WatchPoll;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
@@ -31,21 +29,14 @@ import sampo.etcd.mvccpb.KeyValue;
 import sampo.service.request.Caller;
 
 /// Watches of members that share a store, over real remoting.
-@Timeout(60)
+@Timeout(120)
 final class WatchTest {
 
   private final TinyCluster cluster = new TinyCluster();
-  private final ActorSystem<Void> application = Application.start("remote");
+  private final ClientTime time = new ClientTime();
+  private final ActorSystem<Void> application = time.start("remote");
   private final TinyMember member = cluster.start();
-  private final SampoClient client = client(Duration.ofSeconds(1));
-
-  /// On a busy machine the first connection takes longer than the requests of a watch may.
-  @BeforeEach
-  void connect() throws Exception {
-    try (var first = client(Duration.ofSeconds(1))) {
-      get(first.status());
-    }
-  }
+  private final SampoClient client = SampoClient.create(application, member.address());
 
   @AfterEach
   void stop() {
@@ -53,24 +44,11 @@ final class WatchTest {
     cluster.close();
   }
 
-  private SampoClient client(Duration attempt) {
-    return SampoClient.create(
-        application,
-        new ClientSettings(
-            List.of(member.address()),
-            Duration.ofSeconds(10),
-            attempt,
-            Duration.ofSeconds(1),
-            Duration.ofMillis(10),
-            100));
+  private <T> T get(CompletionStage<T> stage) {
+    return time.get(stage);
   }
 
-  /// Fails with an [ExecutionException], and ends when the test times out.
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get();
-  }
-
-  private void put(TinyMember member, String key, int size) throws Exception {
+  private void put(TinyMember member, String key, int size) {
     var put =
         PutRequest.newBuilder()
             .setKey(bytes(key))
@@ -83,12 +61,26 @@ final class WatchTest {
     return source.runWith(Sink.queue(1), application);
   }
 
-  private static WatchUpdate next(SinkQueueWithCancel<WatchUpdate> updates) throws Exception {
+  private WatchUpdate next(SinkQueueWithCancel<WatchUpdate> updates) {
     return get(updates.pull()).orElseThrow();
   }
 
+  /// The next update of a watch without events.
+  private WatchUpdate afterPoll(SinkQueueWithCancel<WatchUpdate> updates) {
+    return time.get(updates.pull(), cluster::endPolls).orElseThrow();
+  }
+
+  /// The next news from a member that has restarted.
+  private WatchUpdate afterRestart(SinkQueueWithCancel<WatchUpdate> updates) {
+    WatchUpdate update;
+    do {
+      update = time.getAfterTimeouts(updates.pull()).orElseThrow();
+    } while (update instanceof WatchUpdate.Progress || update instanceof WatchUpdate.Interrupted);
+    return update;
+  }
+
   /// The next update that tells more than that there are no changes.
-  private static WatchUpdate news(SinkQueueWithCancel<WatchUpdate> updates) throws Exception {
+  private WatchUpdate news(SinkQueueWithCancel<WatchUpdate> updates) {
     WatchUpdate update;
     do {
       update = next(updates);
@@ -100,8 +92,7 @@ final class WatchTest {
     return pairs.stream().map(pair -> pair.getKey().toStringUtf8()).toList();
   }
 
-  private static List<Event> take(SinkQueueWithCancel<WatchUpdate> updates, int count)
-      throws Exception {
+  private List<Event> take(SinkQueueWithCancel<WatchUpdate> updates, int count) {
     List<Event> events = new ArrayList<>();
     while (events.size() < count) {
       events.addAll(((WatchUpdate.Events) news(updates)).events());
@@ -116,7 +107,7 @@ final class WatchTest {
         .setStartRevision(start);
   }
 
-  private void putTogether(int count, int size) throws Exception {
+  private void putTogether(int count, int size) {
     var txn = TxnRequest.newBuilder();
     for (int i = 0; i < count; i++) {
       var put =
@@ -129,7 +120,7 @@ final class WatchTest {
   }
 
   @Test
-  void changesAfterTheStartAreDelivered() throws Exception {
+  void changesAfterTheStartAreDelivered() {
     get(client.put("a", "before"));
     var updates = run(client.watch("a"));
     assertThat(next(updates)).isEqualTo(new WatchUpdate.Progress(2));
@@ -142,7 +133,7 @@ final class WatchTest {
   }
 
   @Test
-  void filtersPreviousPairsAndTheStartRevisionAreThoseOfEtcd() throws Exception {
+  void filtersPreviousPairsAndTheStartRevisionAreThoseOfEtcd() {
     get(client.put("a", "1"));
     get(client.put("a", "2"));
     get(client.delete("a"));
@@ -154,16 +145,16 @@ final class WatchTest {
   }
 
   @Test
-  void aWatchWithoutChangesReportsProgress() throws Exception {
+  void aWatchWithoutChangesReportsProgress() {
     var updates = run(client.watch("a"));
     next(updates);
     get(client.put("b", "1"));
-    Awaitility.await().until(() -> next(updates).equals(new WatchUpdate.Progress(2)));
+    Awaitility.await().until(() -> afterPoll(updates).equals(new WatchUpdate.Progress(2)));
   }
 
   /// Remoting drops messages above its frame size, which is 256 KiB in this application.
   @Test
-  void aTransactionLargerThanAFrameArrivesInParts() throws Exception {
+  void aTransactionLargerThanAFrameArrivesInParts() {
     putTogether(100, 10_000);
     get(client.put("z", "1"));
     var updates = run(client.watch(all(2).build()));
@@ -176,19 +167,25 @@ final class WatchTest {
   }
 
   @Test
-  void anEventLargerThanAFrameArrives() throws Exception {
+  void anEventLargerThanAFrameArrives() {
     put(member, "a", 300_000);
     var updates = run(client.watch(all(2).build()));
     assertThat(take(updates, 1).getFirst().getKv().getValue().size()).isEqualTo(300_000);
   }
 
   @Test
-  void aConsumerThatDoesNotReadCostsTheMemberNothing() throws Exception {
+  void aConsumerThatDoesNotReadCostsTheMemberNothing() {
     var updates = run(client.watch(all(2).build()));
     for (int i = 0; i < 50; i++) {
       get(client.put("a", "" + i));
     }
-    Awaitility.await().until(() -> cluster.hub.streams() == 0);
+    Awaitility.await()
+        .until(
+            () -> {
+              boolean isIdle = cluster.hub.streams() == 0;
+              cluster.endPolls();
+              return isIdle;
+            });
     long polls = member.count(AskProtocol.Kind.WATCH);
     get(client.put("a", "50"));
     assertThat(cluster.hub.streams()).isZero();
@@ -200,7 +197,7 @@ final class WatchTest {
   }
 
   @Test
-  void aCompactionOfMissedChangesIsToldAndAFreshListFollows() throws Exception {
+  void aCompactionOfMissedChangesIsToldAndAFreshListFollows() {
     putTogether(100, 1);
     get(client.put("k000", "2"));
     get(client.delete("k001"));
@@ -220,7 +217,7 @@ final class WatchTest {
   }
 
   @Test
-  void aListContinuesWithTheChangesAfterIt() throws Exception {
+  void aListContinuesWithTheChangesAfterIt() {
     get(client.put("a/1", "1"));
     get(client.put("b", "1"));
     var updates = run(client.listAndWatch("a/"));
@@ -232,7 +229,7 @@ final class WatchTest {
   }
 
   @Test
-  void pagesLargerThanAFrameArrive() throws Exception {
+  void pagesLargerThanAFrameArrive() {
     for (int i = 0; i < 10; i++) {
       get(client.put("a/" + i, "x".repeat(100_000)));
     }
@@ -247,20 +244,21 @@ final class WatchTest {
   }
 
   @Test
-  void anotherMemberContinuesAWatch() throws Exception {
+  void anotherMemberContinuesAWatch() {
     var second = cluster.start();
-    get(client.members());
+    time.connect(client);
     var updates = run(client.watch(all(2).build()));
     get(client.put("a", "1"));
     take(updates, 1);
     member.close();
     cluster.elect(second.id);
     put(second, "a", 1);
+    time.jump(Application.ATTEMPT);
     assertThat(take(updates, 1).getFirst().getKv().getModRevision()).isEqualTo(3);
   }
 
   @Test
-  void aWatchListsAgainWhenTheClusterHasALowerRevisionThanItHasSeen() throws Exception {
+  void aWatchListsAgainWhenTheClusterHasALowerRevisionThanItHasSeen() {
     for (int i = 0; i < 3; i++) {
       put(member, "a/lost", 1);
     }
@@ -272,29 +270,34 @@ final class WatchTest {
       var fresh = PutRequest.newBuilder().setKey(bytes("a/new")).build();
       get(restored.member(member.id).kv().put(fresh));
       restored.members.add(new TinyMember(restored, member.id, TinyMember.config("remote", port)));
-      assertThat(GrpcClientRules.news(updates)).isEqualTo(new WatchUpdate.Compacted(1));
-      var listed = (WatchUpdate.Listed) GrpcClientRules.news(updates);
+      assertThat(afterRestart(updates)).isEqualTo(new WatchUpdate.Compacted(1));
+      var listed = (WatchUpdate.Listed) afterRestart(updates);
       assertThat(keys(listed.pairs())).containsExactly("a/new");
     }
   }
 
   @Test
-  void aWatchWithoutMembersSaysSoAndGoesOnLater() throws Exception {
-    var fast = client(Duration.ofMillis(300));
-    var updates = run(fast.watch(all(2).build()));
-    assertThat(next(updates)).isInstanceOf(WatchUpdate.Progress.class);
+  void aWatchWithoutMembersSaysSoAndGoesOnLater() {
+    var updates = run(client.watch(all(2).build()));
+    assertThat(afterPoll(updates)).isInstanceOf(WatchUpdate.Progress.class);
     cluster.loseLeader();
+    long polls = member.count(AskProtocol.Kind.WATCH);
+    cluster.endPolls();
+    // The second poll shows that the client has received the rejection of the first one.
+    time.until(() -> member.count(AskProtocol.Kind.WATCH) >= polls + 2);
+    time.jump(Application.ATTEMPT.multipliedBy(3));
     assertThat(news(updates))
         .isInstanceOfSatisfying(
             WatchUpdate.Interrupted.class,
             interrupted -> assertThat(interrupted.cause()).hasMessageContaining("no leader"));
     cluster.elect(1);
     get(client.put("a", "1"));
+    time.jump(WatchPoll.MAX_WAIT);
     assertThat(take(updates, 1)).hasSize(1);
   }
 
   @Test
-  void closingTheClientEndsItsWatches() throws Exception {
+  void closingTheClientEndsItsWatches() {
     var updates = run(client.watch("a"));
     next(updates);
     client.close();

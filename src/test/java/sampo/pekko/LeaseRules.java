@@ -20,15 +20,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import sampo.client.Application;
 import sampo.client.ClientSettings;
+import sampo.client.ClientTime;
 import sampo.client.SampoClient;
 
 /// The tests of the lease of Pekko Coordination, for any cluster.
 @Timeout(120)
 abstract class LeaseRules {
 
-  private final ActorSystem<Void> application = Application.start("remote");
+  private final ClientTime time = new ClientTime();
+  private final ActorSystem<Void> application = time.start("remote");
   private final List<Optional<Throwable>> losses = new CopyOnWriteArrayList<>();
 
   /// The name of the lease, which differs from test to test.
@@ -61,15 +62,15 @@ abstract class LeaseRules {
 
   private SampoLease lease(String owner, String timeout) {
     var config =
-        ConfigFactory.parseString("lease-operation-timeout = " + timeout)
+        ConfigFactory.parseString("heartbeat-timeout = 2 h, lease-operation-timeout = " + timeout)
             .withFallback(
                 application.settings().config().getConfig("pekko.coordination.lease.sampo"))
             .withFallback(application.settings().config().getConfig("pekko.coordination.lease"));
     return new SampoLease(LeaseSettings.apply(config, name, owner), client, application);
   }
 
-  private static <T> T get(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().join();
+  private <T> T get(CompletionStage<T> stage) {
+    return time.get(stage);
   }
 
   private Consumer<Optional<Throwable>> noteLoss() {
@@ -150,10 +151,9 @@ abstract class LeaseRules {
   void aLeaseWithoutAnAnswerIsNeitherHeldNorRefused() {
     get(client.get("a"));
     silenceMembers();
-    long began = System.nanoTime();
+    var acquired = lease("one", "1 h").acquire();
+    time.jump(Duration.ofHours(1));
 
-    assertThatThrownBy(() -> get(lease("one", "3 s").acquire()))
-        .hasCauseInstanceOf(LeaseException.class);
-    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(20));
+    assertThatThrownBy(() -> get(acquired)).hasCauseInstanceOf(LeaseException.class);
   }
 }

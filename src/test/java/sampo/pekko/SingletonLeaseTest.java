@@ -20,6 +20,7 @@ import org.apache.pekko.cluster.typed.SingletonActor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import sampo.client.Application;
 import sampo.client.TinyCluster;
 import sampo.client.TinyMember;
 
@@ -48,13 +49,27 @@ final class SingletonLeaseTest {
     var config =
         ConfigFactory.parseMap(
                 Map.of(
-                    "pekko.actor.provider", "cluster",
-                    "pekko.remote.artery.canonical.hostname", "127.0.0.1",
-                    "pekko.remote.artery.canonical.port", 0,
-                    "pekko.cluster.jmx.multi-mbeans-in-same-jvm", "on",
-                    "pekko.cluster.singleton.lease-retry-interval", "200 ms",
-                    "pekko.loggers", List.of("org.apache.pekko.event.slf4j.Slf4jLogger"),
-                    "sampo.client.contact-points", List.of(member.address())))
+                    "pekko.actor.provider",
+                    "cluster",
+                    "pekko.remote.artery.canonical.hostname",
+                    "127.0.0.1",
+                    "pekko.remote.artery.canonical.port",
+                    0,
+                    "pekko.cluster.jmx.multi-mbeans-in-same-jvm",
+                    "on",
+                    "pekko.cluster.singleton.lease-retry-interval",
+                    "200 ms",
+                    "pekko.coordination.lease.sampo.heartbeat-timeout",
+                    "10 m",
+                    "pekko.coordination.lease.sampo.lease-operation-timeout",
+                    "60 s",
+                    "pekko.coordinated-shutdown.phases.cluster-exiting.timeout",
+                    "60 s",
+                    "pekko.loggers",
+                    List.of("org.apache.pekko.event.slf4j.Slf4jLogger"),
+                    "sampo.client.contact-points",
+                    List.of(member.address())))
+            .withFallback(ConfigFactory.parseMap(Application.LONG_TIMEOUTS))
             .withFallback(Applications.documented("The lease of a Pekko cluster"))
             .withFallback(ConfigFactory.defaultReference())
             .resolve();

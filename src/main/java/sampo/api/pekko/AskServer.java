@@ -43,9 +43,11 @@ import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.memory.MemoryBudget;
 import sampo.remoting.OlderReleases;
+import sampo.remoting.SchedulerTime;
 import sampo.service.request.Caller;
 import sampo.util.LimitExceeded;
 import sampo.util.threads.Failures;
+import sampo.util.time.Time;
 
 /// The actor that serves requests from other actor systems: the same services as over gRPC, for
 /// [sampo.client.SampoClient].
@@ -65,23 +67,25 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
       ActorContext<AskProtocol.Ask> context,
       MemberServices services,
       MemoryBudget memory,
-      int maxAnswerBytes) {
+      int maxAnswerBytes,
+      Time time) {
     super(context);
     this.services = services;
     this.maxAnswerBytes = maxAnswerBytes;
-    var threads = context.getExecutionContext();
-    var scheduler = context.getSystem().scheduler();
-    this.executor = threads;
-    this.openAsks =
-        new OpenAsks(
-            memory, maxAnswerBytes, (delay, task) -> scheduler.scheduleOnce(delay, task, threads));
+    this.executor = context.getExecutionContext();
+    this.openAsks = new OpenAsks(memory, maxAnswerBytes, time, executor);
   }
 
   /// Starts the actor of a member at [AskProtocol#PATH]. Call this once for each actor system.
   public static void start(ActorSystem<?> system, MemberServices services, MemoryBudget memory) {
     var _ =
         system.systemActorOf(
-            Behaviors.supervise(create(services, memory, FrameLimit.of(system).maxPayload()))
+            Behaviors.supervise(
+                    create(
+                        services,
+                        memory,
+                        FrameLimit.of(system).maxPayload(),
+                        SchedulerTime.of(system)))
                 .onFailure(SupervisorStrategy.resume()),
             AskProtocol.NAME,
             Props.empty());
@@ -92,8 +96,9 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
   /// @param memory counts the responses that wait for their clients
   /// @param maxAnswerBytes the largest response that fits a frame of remoting
   public static Behavior<AskProtocol.Ask> create(
-      MemberServices services, MemoryBudget memory, int maxAnswerBytes) {
-    return Behaviors.setup(context -> new AskServer(context, services, memory, maxAnswerBytes));
+      MemberServices services, MemoryBudget memory, int maxAnswerBytes, Time time) {
+    return Behaviors.setup(
+        context -> new AskServer(context, services, memory, maxAnswerBytes, time));
   }
 
   /// Responses are sent from Pekko's own threads, on which the [Interceptor] completes them.

@@ -9,15 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.etcd.EtcdError;
 import sampo.memory.MemoryBudget;
 import sampo.remoting.Receiver;
 import sampo.service.request.Caller;
+import sampo.util.time.Time;
 
 /// The requests whose clients have said how long they wait, and that they take chunks ([Receiver]).
 /// Thread-safe.
@@ -37,7 +38,8 @@ final class OpenAsks {
 
   private final MemoryBudget memory;
   private final int maxAnswerBytes;
-  private final BiConsumer<Duration, Runnable> timer;
+  private final Time time;
+  private final Executor sweeps;
   private final Set<OpenAsk> withDeadline = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isSweeping = new AtomicBoolean();
 
@@ -47,11 +49,12 @@ final class OpenAsks {
   private final SecureRandom ids = new SecureRandom();
 
   /// @param maxAnswerBytes the largest response that fits a frame of remoting
-  /// @param timer runs a task once, after a time
-  OpenAsks(MemoryBudget memory, int maxAnswerBytes, BiConsumer<Duration, Runnable> timer) {
+  /// @param sweeps runs the checks of the deadlines
+  OpenAsks(MemoryBudget memory, int maxAnswerBytes, Time time, Executor sweeps) {
     this.memory = memory;
     this.maxAnswerBytes = maxAnswerBytes;
-    this.timer = timer;
+    this.time = time;
+    this.sweeps = sweeps;
   }
 
   /// Begins a request, which the caller must end by [OpenAsk#respond] or [OpenAsk#end].
@@ -69,7 +72,7 @@ final class OpenAsks {
   private void sweepSoon() {
     if (!withDeadline.isEmpty() && isSweeping.compareAndSet(false, true)) {
       try {
-        timer.accept(SWEEP_INTERVAL, this::sweep);
+        time.schedule(SWEEP_INTERVAL, sweeps, this::sweep);
       } catch (IllegalStateException systemEnded) {
         // No client gets a response any more.
       }
@@ -78,7 +81,7 @@ final class OpenAsks {
 
   private void sweep() {
     try {
-      long now = System.nanoTime();
+      long now = time.nanoTime();
       withDeadline.stream().filter(ask -> now - ask.deadlineNanos > 0).forEach(OpenAsk::end);
     } finally {
       isSweeping.set(false);
@@ -110,7 +113,7 @@ final class OpenAsks {
       this.timeout = receiver.timeout();
       this.chunkBytes =
           Math.min(receiver.chunkBytes(), Math.min(maxAnswerBytes, Receiver.MAX_CHUNK_BYTES));
-      this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+      this.deadlineNanos = time.nanoTime() + timeout.toNanos();
     }
 
     @Override
@@ -176,7 +179,7 @@ final class OpenAsks {
         sent += Math.min(chunkBytes, kept.size() - offset);
         chunk = new AskProtocol.Chunk(id, kept.size(), kept.substring(offset, sent));
         if (sent < kept.size()) {
-          deadlineNanos = System.nanoTime() + Math.min(timeout.toNanos(), MAX_KEEP.toNanos());
+          deadlineNanos = time.nanoTime() + Math.min(timeout.toNanos(), MAX_KEEP.toNanos());
           withDeadline.add(this);
           sweepSoon();
           return chunk;

@@ -3,6 +3,7 @@ package sampo.client.transport;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
@@ -17,6 +18,7 @@ import sampo.api.ask.AskProtocol.Announcement;
 import sampo.api.ask.FrameLimit;
 import sampo.remoting.OlderReleases;
 import sampo.remoting.Receiver;
+import sampo.remoting.SchedulerTime;
 
 /// Sends questions to actors of other processes. Each answer reaches the question that it belongs
 /// to, or none. Thread-safe.
@@ -25,6 +27,8 @@ import sampo.remoting.Receiver;
 /// process. A process that restarts at the same address would therefore take a late answer to its
 /// predecessor for the answer to a question of its own. Here the names have a random part too.
 final class Asker {
+
+  private static final Duration NEVER = Duration.ofDays(20);
 
   private final ExtendedActorSystem system;
   private final ClientThreads threads;
@@ -41,7 +45,7 @@ final class Asker {
   ///
   /// @param takesReceiver whether the question may have a [Receiver]; otherwise it gets null
   /// @param question creates the question, given the receiver of the answer and its properties
-  /// @return the answer; fails with an [java.util.concurrent.TimeoutException] after `timeout`
+  /// @return the answer; fails with an [TimeoutException] after `timeout`
   CompletionStage<Object> ask(
       ActorRef to,
       boolean takesReceiver,
@@ -60,14 +64,25 @@ final class Asker {
   /// also after its restart, except those to a selection.
   ///
   /// @param path the path of the actor, with its address
-  /// @return the answer; fails with an [java.util.concurrent.TimeoutException] after `timeout`
+  /// @return the answer; fails with an [TimeoutException] after `timeout`
   CompletionStage<ActorIdentity> identify(String path, Duration timeout) {
     var answer = receiver(path, prefix, timeout);
     system.actorSelection(path).tell(new Identify(Announcement.REQUESTED), answer);
     return threads.stageOf(answer.result().future()).thenApply(ActorIdentity.class::cast);
   }
 
+  /// A receiver always has a timer at Pekko's scheduler. Only another time needs a second one.
   private PromiseActorRef receiver(Object to, String name, Duration timeout) {
+    if (threads.time() instanceof SchedulerTime) {
+      return promise(to, name, timeout);
+    }
+    var receiver = promise(to, name, NEVER);
+    var timer = threads.after(timeout, () -> receiver.result().tryFailure(new TimeoutException()));
+    threads.stageOf(receiver.result().future()).whenComplete((answer, failure) -> timer.cancel());
+    return receiver;
+  }
+
+  private PromiseActorRef promise(Object to, String name, Duration timeout) {
     return PromiseActorRef.apply(
         system.provider(),
         Timeout.create(timeout),

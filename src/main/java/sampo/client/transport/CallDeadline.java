@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import sampo.util.time.Time;
 
 /// The time of one request: how much is left, how much one attempt may take, and the backoff after
 /// an overload. It runs from its creation. The steps of a request use it one after another.
@@ -12,13 +13,16 @@ public final class CallDeadline {
   /// The backoff after an overload grows to 16 times `retry-pause`.
   private static final int MAX_DOUBLINGS = 4;
 
-  private final long begunNanos = System.nanoTime();
+  private final Time time;
+  private final long begunNanos;
   private final Duration timeout;
   private final Duration attemptTimeout;
   private final Map<MemberConnection, Duration> longerAttempts = new HashMap<>(0);
   private int overloads;
 
-  public CallDeadline(Duration timeout, Duration attemptTimeout) {
+  public CallDeadline(Time time, Duration timeout, Duration attemptTimeout) {
+    this.time = time;
+    this.begunNanos = time.nanoTime();
     this.timeout = timeout;
     this.attemptTimeout = attemptTimeout;
   }
@@ -29,7 +33,7 @@ public final class CallDeadline {
   }
 
   public Duration elapsed() {
-    return Duration.ofNanos(System.nanoTime() - begunNanos);
+    return Duration.ofNanos(time.nanoTime() - begunNanos);
   }
 
   /// At least a millisecond.
@@ -43,7 +47,7 @@ public final class CallDeadline {
   }
 
   private long nanosLeft() {
-    return timeout.toNanos() - (System.nanoTime() - begunNanos);
+    return timeout.toNanos() - (time.nanoTime() - begunNanos);
   }
 
   /// The timeout of one attempt at a member, for a request that may be sent again.

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
+import sampo.util.time.Time;
 
 /// Runs the callbacks of an application. They may block, also until another callback has run: when
 /// callbacks wait and none has begun for a while, there are more threads. Callbacks that are only
@@ -45,13 +45,15 @@ final class CallbackThreads implements Executor, AutoCloseable {
   }
 
   private final Pool pool;
-  private final BiConsumer<Duration, Runnable> timer;
+  private final Time time;
+  private final Executor checks;
   private final AtomicBoolean isWatched = new AtomicBoolean();
 
-  /// @param timer runs a task once, after a time
-  CallbackThreads(String system, BiConsumer<Duration, Runnable> timer) {
+  /// @param checks runs the checks for stalled callbacks
+  CallbackThreads(String system, Time time, Executor checks) {
     this.pool = new Pool(system);
-    this.timer = timer;
+    this.time = time;
+    this.checks = checks;
   }
 
   @Override
@@ -64,7 +66,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
     if (!pool.getQueue().isEmpty() && isWatched.compareAndSet(false, true)) {
       long before = pool.begun.get();
       try {
-        timer.accept(STALLED, () -> check(before));
+        time.schedule(STALLED, checks, () -> check(before));
       } catch (IllegalStateException systemEnded) {
         isWatched.set(false);
       }

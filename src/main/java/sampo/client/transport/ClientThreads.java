@@ -6,12 +6,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.pekko.actor.AbstractExtensionId;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.dispatch.MessageDispatcher;
 import org.jspecify.annotations.Nullable;
+import sampo.remoting.SchedulerTime;
+import sampo.util.time.Time;
 import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;
 
@@ -40,12 +41,14 @@ public final class ClientThreads implements Extension {
 
   private final ExtendedActorSystem system;
   private final MessageDispatcher own;
+  private final Time time;
   private final CallbackThreads callbacks;
 
   private ClientThreads(ExtendedActorSystem system) {
     this.system = system;
+    this.time = SchedulerTime.of(system);
     this.own = system.dispatchers().lookup(DISPATCHER);
-    this.callbacks = new CallbackThreads(system.name(), this::after);
+    this.callbacks = new CallbackThreads(system.name(), time, own);
     atEnd(callbacks::close);
     // Here, because it is needed once for each actor system.
     SystemConfig.warnIfSectionIsIgnored(system.settings().config());
@@ -64,6 +67,11 @@ public final class ClientThreads implements Extension {
     return ID.get(system);
   }
 
+  /// The only clock and scheduler of the clients.
+  public Time time() {
+    return time;
+  }
+
   /// Runs steps of the client, which do not block.
   public Executor own() {
     return own;
@@ -77,8 +85,8 @@ public final class ClientThreads implements Extension {
   /// Runs a step of the client once.
   ///
   /// @throws IllegalStateException if the actor system has ended
-  public Cancellable after(Duration delay, Runnable step) {
-    return system.scheduler().scheduleOnce(delay, step, own);
+  public Time.Timer after(Duration delay, Runnable step) {
+    return time.schedule(delay, own, step);
   }
 
   /// Completes after a time.

@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
-import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.WatchPoll;
@@ -37,6 +36,7 @@ import sampo.net.HostNameResolver;
 import sampo.net.RetryPolicy;
 import sampo.raft.WriteId;
 import sampo.tls.ClientContext;
+import sampo.util.time.Time;
 
 /// A member of any etcd cluster, over gRPC. Its answers have the types of the ask protocol, so that
 /// the client treats both kinds of members alike.
@@ -141,7 +141,7 @@ public final class GrpcMember
             : answer.equals(new AskProtocol.Refused(EtcdError.NO_LEADER));
     return isLeaderless
         ? new MemberConnection.Unreachable("knows no leader")
-        : new MemberConnection.Reachable(this);
+        : new MemberConnection.Reachable(this, threads.time().nanoTime());
   }
 
   private boolean hasLeader(ByteString status) {
@@ -224,7 +224,7 @@ public final class GrpcMember
   }
 
   @Override
-  public Cancellable after(Duration delay, Runnable step) {
+  public Time.Timer after(Duration delay, Runnable step) {
     return threads.after(delay, step);
   }
 
@@ -292,7 +292,7 @@ public final class GrpcMember
       Duration silence,
       Duration total) {
     var answer = new CompletableFuture<AskProtocol.Answer>();
-    var sent = new SentCall(System::nanoTime, threads::after);
+    var sent = new SentCall(threads.time(), threads.own());
     var message = method.parseRequest(request.newInput());
     var call = channel.newCall(method, within(total).withStreamTracerFactory(sent));
     call.start(
@@ -338,6 +338,7 @@ public final class GrpcMember
     return request instanceof RangeRequest range && range.getSerializable();
   }
 
+  /// gRPC tells the member this deadline, and enforces it with its own timers, in real time.
   static CallOptions within(Duration timeout) {
     return CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }

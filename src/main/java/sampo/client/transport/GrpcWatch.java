@@ -10,7 +10,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.WatchPoll;
@@ -21,6 +20,7 @@ import sampo.etcd.etcdserverpb.WatchProgressRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
+import sampo.util.time.Time;
 
 /// A watcher of an etcd member, over gRPC. It has one stream, which answers all requests of a
 /// client for the next events ([WatchPoll]), so that etcd reads the history once:
@@ -41,7 +41,7 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
   /// The member of a stream.
   interface Member {
     /// Runs a step once.
-    Cancellable after(Duration delay, Runnable step);
+    Time.Timer after(Duration delay, Runnable step);
 
     /// Asks whether the member has a leader.
     CompletionStage<AskProtocol.Answer> status(Duration timeout);

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.etcd.EtcdError;
 import sampo.raft.WriteId;
+import sampo.util.time.Time;
 
 /// The connection of a client to one member, over Pekko remoting ([RemotingMember]) or gRPC
 /// ([GrpcMember]). Thread-safe.
@@ -94,12 +95,8 @@ public final class MemberConnection {
 
   /// The member is reachable.
   ///
-  /// @param answeredNanos the time of its last answer, in [System#nanoTime] units
-  record Reachable(Server server, long answeredNanos) implements State {
-    Reachable(Server server) {
-      this(server, System.nanoTime());
-    }
-  }
+  /// @param answeredNanos the time of its last answer, in [Time#nanoTime] units
+  record Reachable(Server server, long answeredNanos) implements State {}
 
   /// The prospects of a member that is not reachable.
   public enum Outlook {
@@ -129,6 +126,7 @@ public final class MemberConnection {
   private final Transport transport;
   private final Duration knockTimeout;
   private final ClientLogin login;
+  private final Time time;
   private volatile String refusal = "";
   private volatile boolean wasReachable;
   private volatile @Nullable Unreachable reason;
@@ -138,11 +136,13 @@ public final class MemberConnection {
   private final AtomicReference<@Nullable CompletableFuture<Boolean>> checking =
       new AtomicReference<>();
 
-  public MemberConnection(Transport transport, Duration knockTimeout, ClientLogin login) {
+  public MemberConnection(
+      Transport transport, Duration knockTimeout, ClientLogin login, Time time) {
+    this.time = time;
     this.transport = transport;
     this.login = login;
     this.knockTimeout = knockTimeout;
-    this.explainedNanos = System.nanoTime() - (PAUSES + 1) * knockTimeout.toNanos();
+    this.explainedNanos = time.nanoTime() - (PAUSES + 1) * knockTimeout.toNanos();
   }
 
   public boolean isReachable() {
@@ -172,7 +172,7 @@ public final class MemberConnection {
   /// @return completes with whether it is reachable; never fails
   public CompletionStage<Boolean> ready() {
     return state.get() instanceof Reachable reachable
-            && System.nanoTime() - reachable.answeredNanos < knockTimeout.toNanos()
+            && time.nanoTime() - reachable.answeredNanos < knockTimeout.toNanos()
         ? CompletableFuture.completedFuture(true)
         : check();
   }
@@ -212,7 +212,7 @@ public final class MemberConnection {
 
   /// Finds the reason while requests go on trying.
   private void explain() {
-    long now = System.nanoTime();
+    long now = time.nanoTime();
     if (now - explainedNanos > PAUSES * knockTimeout.toNanos()
         && isExplaining.compareAndSet(false, true)) {
       explainedNanos = now;
@@ -311,7 +311,7 @@ public final class MemberConnection {
   }
 
   private void answered(Server server) {
-    var now = new Reachable(server);
+    var now = new Reachable(server, time.nanoTime());
     state.updateAndGet(
         known -> known instanceof Reachable other && !other.server.equals(server) ? known : now);
   }

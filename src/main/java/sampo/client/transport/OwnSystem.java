@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.remoting.SchedulerTime;
 
 /// The actor system of a client whose application does not know Pekko. It ends with the client, and
 /// only then. Its threads do not keep the JVM alive.
@@ -72,9 +73,10 @@ public final class OwnSystem implements AutoCloseable {
           .getWhenTerminated()
           .toCompletableFuture()
           .get(SYSTEM_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-      long deadline = System.nanoTime() + THREADS_TIMEOUT.toNanos();
+      var time = SchedulerTime.of(system);
+      long deadline = time.nanoTime() + THREADS_TIMEOUT.toNanos();
       for (var thread : otherThreads()) {
-        TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
+        TimeUnit.NANOSECONDS.timedJoin(thread, deadline - time.nanoTime());
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -158,7 +158,9 @@ public final class RemotingMember implements MemberConnection.Transport {
             && announced.capabilities().contains(Capability.RECEIVER_IN_REQUEST);
     return server
         .<MemberConnection.State>map(
-            actor -> new MemberConnection.Reachable(new Server(asker, actor, takesReceiver)))
+            actor ->
+                new MemberConnection.Reachable(
+                    new Server(asker, actor, takesReceiver), threads.time().nanoTime()))
         .orElseGet(
             () ->
                 new MemberConnection.Unreachable(

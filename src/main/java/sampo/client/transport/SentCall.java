@@ -3,28 +3,26 @@ package sampo.client.transport;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import java.time.Duration;
-import java.util.function.BiFunction;
-import java.util.function.LongSupplier;
-import org.apache.pekko.actor.Cancellable;
+import java.util.concurrent.Executor;
+import sampo.util.time.Time;
 
 /// Follows the bytes of a call: whether it has left this process, and whether its response is
 /// arriving. A write that has not left is safe to send again.
 final class SentCall extends ClientStreamTracer.Factory {
 
-  private final LongSupplier nanoTime;
-  private final BiFunction<Duration, Runnable, Cancellable> timers;
+  private final Time time;
+  private final Executor steps;
   private volatile boolean isSent;
   private volatile boolean isOver;
-  private volatile Cancellable timer = Cancellable.alreadyCancelled();
+  private volatile Time.Timer timer = () -> {};
 
   /// The time of the last bytes of the response, or else of the start.
   private volatile long heardNanos;
 
-  /// @param timers runs a step once after a delay
-  SentCall(LongSupplier nanoTime, BiFunction<Duration, Runnable, Cancellable> timers) {
-    this.nanoTime = nanoTime;
-    this.timers = timers;
-    this.heardNanos = nanoTime.getAsLong();
+  SentCall(Time time, Executor steps) {
+    this.time = time;
+    this.steps = steps;
+    this.heardNanos = time.nanoTime();
   }
 
   @Override
@@ -38,7 +36,7 @@ final class SentCall extends ClientStreamTracer.Factory {
 
       @Override
       public void inboundWireSize(long bytes) {
-        heardNanos = nanoTime.getAsLong();
+        heardNanos = time.nanoTime();
       }
     };
   }
@@ -52,9 +50,9 @@ final class SentCall extends ClientStreamTracer.Factory {
     if (isOver) {
       return;
     }
-    var left = silence.minusNanos(nanoTime.getAsLong() - heardNanos);
+    var left = silence.minusNanos(time.nanoTime() - heardNanos);
     if (left.compareTo(Duration.ZERO) > 0) {
-      timer = timers.apply(left, () -> whenSilent(silence, step));
+      timer = time.schedule(left, steps, () -> whenSilent(silence, step));
     } else {
       step.run();
     }

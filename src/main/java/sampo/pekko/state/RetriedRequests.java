@@ -3,10 +3,9 @@ package sampo.pekko.state;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,11 +14,12 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.net.RetryPolicy;
 import sampo.util.threads.Failures;
+import sampo.util.time.Time;
 
 /// Retries idempotent requests, so that an entity does not fail because of an election or a burst.
 ///
 /// @param retryFor no attempt starts later than this after the first one
-record RetriedRequests(ActorSystem system, Duration retryFor) {
+record RetriedRequests(Time time, Executor executor, Duration retryFor) {
 
   private static final Logger LOG = LoggerFactory.getLogger(RetriedRequests.class);
 
@@ -28,7 +28,7 @@ record RetriedRequests(ActorSystem system, Duration retryFor) {
 
   /// @return fails with [ClientException.OutcomeUnknown] if any attempt has, and none has succeeded
   <R> CompletionStage<R> send(Supplier<CompletionStage<R>> request) {
-    return send(request, System.nanoTime(), FIRST_BACKOFF_MILLIS, null);
+    return send(request, time.nanoTime(), FIRST_BACKOFF_MILLIS, null);
   }
 
   private <R> CompletionStage<R> send(
@@ -41,7 +41,7 @@ record RetriedRequests(ActorSystem system, Duration retryFor) {
               var reported = earlier instanceof ClientException.OutcomeUnknown ? earlier : failure;
               var delay = Duration.ofMillis(ThreadLocalRandom.current().nextLong(backoff) + 1);
               if (!isTransient(failure)
-                  || delay.plusNanos(System.nanoTime() - start).compareTo(retryFor) > 0) {
+                  || delay.plusNanos(time.nanoTime() - start).compareTo(retryFor) > 0) {
                 return CompletableFuture.failedFuture(reported);
               }
               // The cause may be a wrong setting, which the application should not wait for.
@@ -49,7 +49,9 @@ record RetriedRequests(ActorSystem system, Duration retryFor) {
                 LOG.warn("retrying a request for a durable state: {}", failure.getMessage());
               }
               long next = Math.min(2 * backoff, MAX_BACKOFF_MILLIS);
-              return Patterns.after(delay, system, () -> send(request, start, next, reported));
+              var due = new CompletableFuture<Void>();
+              time.schedule(delay, executor, () -> due.complete(null));
+              return due.thenCompose(passed -> send(request, start, next, reported));
             });
   }
 

@@ -10,6 +10,7 @@ import org.apache.pekko.persistence.state.scaladsl.DurableStateStore;
 import org.apache.pekko.serialization.SerializationExtension;
 import sampo.config.InvalidSettings;
 import sampo.pekko.ClientSystem;
+import sampo.remoting.SchedulerTime;
 
 /// The durable state store as a plugin of Pekko Persistence, on the client of [ClientSystem].
 ///
@@ -37,7 +38,9 @@ public final class SampoStateStoreProvider implements DurableStateStoreProvider 
     }
     var client = ClientSystem.get(system).client();
     var codec = new StateCodec(prefix, SerializationExtension.get(system));
-    var requests = new RetriedRequests(system, settings.getDuration("retry-for"));
+    var requests =
+        new RetriedRequests(
+            SchedulerTime.of(system), system.dispatcher(), settings.getDuration("retry-for"));
     var states = new States(client, requests, codec, SampoStateStoreProvider::rejectedDeletion);
     var queries = new StateQueries(client, requests, codec);
     var order = new CallOrder(system.dispatcher());

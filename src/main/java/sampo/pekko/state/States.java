@@ -92,13 +92,13 @@ final class States {
             });
   }
 
-  private static StoredState next(String id, long revision, String tag, @Nullable Payload payload) {
+  private StoredState next(String id, long revision, String tag, @Nullable Payload payload) {
     if (revision < 1) {
       throw new IllegalArgumentException(
           "cannot write revision %d of %s: revisions begin with 1".formatted(revision, id));
     }
     var write = UUID.randomUUID().toString();
-    return new StoredState(revision, write, System.currentTimeMillis(), tag, payload);
+    return new StoredState(revision, write, requests.time().millis(), tag, payload);
   }
 
   private CompletionStage<Optional<StoredState>> read(String id) {

@@ -33,6 +33,7 @@ import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.fixture.ManualTime;
 import sampo.memory.MemoryBudget;
 
 /// The actor with real services, on a store in memory.
@@ -47,7 +48,9 @@ final class AskServerTest {
           ConfigFactory.parseString("pekko.actor.provider = local")
               .withFallback(ApplicationConf.load()));
   private final ActorRef<AskProtocol.Ask> keeper =
-      kit.spawn(AskServer.create(services, new MemoryBudget(() -> Long.MAX_VALUE), MAX_ANSWER));
+      kit.spawn(
+          AskServer.create(
+              services, new MemoryBudget(() -> Long.MAX_VALUE), MAX_ANSWER, new ManualTime()));
   private final TestProbe<AskProtocol.Answer> asker = kit.createTestProbe();
 
   @AfterEach

@@ -20,7 +20,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
-import org.apache.pekko.actor.Cancellable;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -36,6 +35,7 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.util.time.Time;
 
 /// Streams that behave as those of Sampo's members never do, but those of some versions of etcd, or
 /// behind proxies and broken networks.
@@ -47,8 +47,8 @@ final class GrpcWatchTest {
   private static final GrpcWatch.Member MEMBER =
       new GrpcWatch.Member() {
         @Override
-        public Cancellable after(Duration delay, Runnable step) {
-          return Cancellable.alreadyCancelled();
+        public Time.Timer after(Duration delay, Runnable step) {
+          return () -> {};
         }
 
         @Override

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.AskProtocol.Ask;
 import sampo.client.Application;
+import sampo.fixture.ManualTime;
 import sampo.remoting.OlderReleases;
 import sampo.remoting.Receiver;
 
@@ -64,7 +65,8 @@ final class RemotingMemberTest {
         new MemberConnection(
             new RemotingMember(application, member.address()),
             Duration.ofSeconds(10),
-            new ClientLogin(null));
+            new ClientLogin(null),
+            new ManualTime());
     Awaitility.await()
         .atMost(TIMEOUT.multipliedBy(2))
         .until(() -> connection.check().toCompletableFuture().join());

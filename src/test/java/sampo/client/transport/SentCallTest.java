@@ -5,41 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import java.time.Duration;
-import java.util.TreeMap;
-import org.apache.pekko.actor.Cancellable;
 import org.junit.jupiter.api.Test;
+import sampo.fixture.ManualTime;
 
 /// The silence of a call, in virtual time.
 final class SentCallTest {
 
-  private final TreeMap<Long, Runnable> timers = new TreeMap<>();
-  private long now;
+  private final ManualTime time = new ManualTime();
+  private final long start = time.nanoTime();
   private long givenUpAt;
-
-  private Cancellable after(Duration delay, Runnable step) {
-    timers.put(now + delay.toNanos(), step);
-    return Cancellable.alreadyCancelled();
-  }
-
-  private void advanceTo(long time) {
-    while (!timers.isEmpty() && timers.firstKey() <= time) {
-      now = timers.firstKey();
-      timers.pollFirstEntry().getValue().run();
-    }
-    now = time;
-  }
 
   @Test
   void aCallIsGivenUpOnlyWhenItsBytesHaveStopped() {
-    var call = new SentCall(() -> now, this::after);
+    var call = new SentCall(time, Runnable::run);
     var info = ClientStreamTracer.StreamInfo.newBuilder().build();
     var stream = call.newClientStreamTracer(info, new Metadata());
-    call.whenSilent(Duration.ofNanos(3), () -> givenUpAt = now);
-    for (long time = 2; time <= 20; time += 2) {
-      advanceTo(time);
+    call.whenSilent(Duration.ofNanos(3), () -> givenUpAt = time.nanoTime() - start);
+    for (int i = 0; i < 10; i++) {
+      time.advance(Duration.ofNanos(2));
       stream.inboundWireSize(1);
     }
-    advanceTo(100);
+    time.advance(Duration.ofNanos(100));
     assertThat(givenUpAt).isEqualTo(23);
   }
 }

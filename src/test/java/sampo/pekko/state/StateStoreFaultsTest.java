@@ -46,7 +46,7 @@ final class StateStoreFaultsTest {
     settings.put("sampo.client.repeat-writes", false);
     settings.put("sampo.client.timeout", "120 s");
     settings.put("sampo.client.attempt-timeout", "60 s");
-    settings.put("sampo.client.knock-timeout", "20 s");
+    settings.put("sampo.client.knock-timeout", "30 s");
     return new StoreApplication(settings);
   }
 

@@ -86,7 +86,7 @@ abstract class StateStoreRules {
           """
           pekko.actor.serializers.note = "%s"
           pekko.actor.serialization-bindings { "%s" = note }
-          sampo.client { timeout = 60 s, attempt-timeout = 20 s, knock-timeout = 20 s }
+          sampo.client { timeout = 60 s, attempt-timeout = 30 s, knock-timeout = 30 s }
           other = ${pekko.persistence.state.sampo} { prefix = "other/" }
           unprefixed = ${pekko.persistence.state.sampo} { prefix = "" }
           """
