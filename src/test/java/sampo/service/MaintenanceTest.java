@@ -142,7 +142,8 @@ final class MaintenanceTest {
     var moved = maintenance.moveLeader(to(OTHER), CALLER);
     assertThat(moved).isNotDone();
     member.goOn();
-    assertThat(moved.join().hasHeader()).isTrue();
+    member.time().advance(Duration.ofMillis(100));
+    assertThat(moved.resultNow().hasHeader()).isTrue();
     assertThat(other.context().isLeader()).isTrue();
   }
 
