@@ -84,18 +84,20 @@ final class HeavyClientTest {
         call.halfClose();
       }
       var port = HostAndPort.fromString(member.endpoint()).getPort();
+      var finding = client + " has waited [\\d,]+ ms for memory for large responses";
       try (var http = new TestHttpClient(port)) {
         // The doctor reports a wait of 1 s or more.
         var metric =
             "sampo_client_delay_seconds\\{client=\"%s\",queue=\"response-memory\",user=\"\"} [1-9]"
                 .formatted(client);
         await().untilAsserted(() -> assertThat(delays(http)).containsPattern(metric));
+        assertThat(http.get("/dashboard/api/health").body()).containsPattern(finding);
       }
       assertThat(run("top"))
           .contains("DELAYED CLIENTS")
           .containsPattern(client + " .* memory for large responses");
-      assertThat(run("doctor"))
-          .containsPattern(client + " has waited [\\d,]+ ms for memory for large responses");
+      // On a busy machine the disk seems slow, and the doctor names only that cause of the delay.
+      assertThat(run("doctor")).containsPattern(finding + "|\\(slow-disk\\)");
       var modest = KVGrpc.newBlockingStub(member.channel());
       assertThat(modest.range(list.setLimit(1).build()).getKvsCount()).isEqualTo(1);
     } finally {
