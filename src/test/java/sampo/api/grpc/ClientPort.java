@@ -122,7 +122,7 @@ public final class ClientPort implements AutoCloseable {
       SlowCalls slow,
       boolean withHttp) {
     this.member = member;
-    inFlight = new InFlightCalls(member.time());
+    inFlight = new InFlightCalls(member.context().time());
     grpcMetrics = new GrpcMetrics(metrics, true, slow);
     var context = member.context();
     MemberMetrics.register(metrics, context, member.raftRequests(), member.pending());
@@ -157,7 +157,7 @@ public final class ClientPort implements AutoCloseable {
                 timeout,
                 limits.idleTimeout()),
             memory,
-            member.time());
+            member.context().time());
     server = start(max, timeout, tls, withHttp ? http : null);
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.port())
@@ -239,7 +239,7 @@ public final class ClientPort implements AutoCloseable {
   ///
   /// @param grace how long calls in flight may take
   void shutdown(Duration grace) throws InterruptedException {
-    long deadline = member.time().nanoTime() + grace.toNanos();
+    long deadline = member.context().time().nanoTime() + grace.toNanos();
     server.shutdown();
     http.shutdown();
     inFlight.closeStreams();
