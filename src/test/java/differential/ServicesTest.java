@@ -1,12 +1,7 @@
 package differential;
 
-import differential.step.ComparedSystem;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,28 +32,11 @@ final class ServicesTest {
               Service.AUTH)
           .toList();
 
-  /// Each service has a member of its own, and all are compared at the same time, because etcd
-  /// often answers only with its next tick.
+  /// The services share one member, whose startup needs more CPU time than a script.
   @RegisterExtension
-  static final Cluster etcd =
-      EtcdCluster.newest(SERVICES.size()).separate().inMemory().with(Service.FLAGS);
+  static final Cluster etcd = EtcdCluster.newest(1).inMemory().with(Service.FLAGS);
 
-  @RegisterExtension
-  static final Cluster sampo =
-      Cluster.of(SERVICES.size()).separate().inMemory().with(Service.FLAGS);
-
-  private static final Map<Service, CompletableFuture<Void>> comparisons =
-      new EnumMap<>(Service.class);
-
-  @BeforeAll
-  static void compareAll() {
-    for (Service service : SERVICES) {
-      comparisons.put(
-          service,
-          CompletableFuture.runAsync(
-              () -> compare(service), task -> Thread.ofVirtual().start(task)));
-    }
-  }
+  @RegisterExtension static final Cluster sampo = Cluster.of(1).inMemory().with(Service.FLAGS);
 
   static Stream<Service> services() {
     return SERVICES.stream();
@@ -67,13 +45,8 @@ final class ServicesTest {
   @ParameterizedTest
   @MethodSource("services")
   void aMemberAnswersAsEtcdDoes(Service service) {
-    comparisons.get(service).join();
-  }
-
-  private static void compare(Service service) {
-    int member = SERVICES.indexOf(service);
-    try (var real = new ComparedSystem(List.of(etcd.member(member)));
-        var candidate = new ComparedSystem(List.of(sampo.member(member)))) {
+    try (var real = ComparisonRun.party(etcd);
+        var candidate = ComparisonRun.party(sampo)) {
       Comparison comparison = Comparison.of(real, candidate);
       ComparisonRun.run(
           service + " of one member", comparison, service.script(ComparisonRun.SEED), STEPS);
