@@ -61,12 +61,8 @@ final class HttpServices implements AutoCloseable {
     var access = access(parts, member);
     var memory = member.memory();
     var routes = routes(parts, member, services);
-    var observing =
-        new HttpConnections(
-            new HttpConnections.Site(routes.observing(), StreamEndpoint.NONE, access),
-            limits,
-            memory,
-            member.time());
+    var monitoring = new HttpConnections.Site(routes.observing(), StreamEndpoint.NONE, access);
+    var observing = new HttpConnections(monitoring, limits, memory, member.time());
     var jsonReader =
         Executors.newSingleThreadExecutor(new DefaultThreadFactory("json-requests", true));
     if (!settings.gateway()) {
