@@ -220,7 +220,16 @@ final class BusyClientTest {
     var isLost = new AtomicBoolean();
     member.guard = ask -> ask.kind() != Kind.CHUNK || isLost.getAndSet(true);
     try (var client = builder().attemptTimeout(SHORT).connect()) {
-      assertAreValues(get(client.get(LIST)).getKvsList());
+      var read = client.get(LIST).toCompletableFuture();
+      // The retry waits for the memory of the first response.
+      until(
+          () -> {
+            if (memory.waiting() > 0) {
+              cluster.advance(SHORT.dividedBy(3));
+            }
+            return read.isDone();
+          });
+      assertAreValues(get(read).getKvsList());
       assertThat(isLost).isTrue();
       until(
           () -> {
