@@ -96,6 +96,16 @@ final class ProposalQueueTest {
   }
 
   @Test
+  void anAbandonedProposalDoesNotReleaseThoseInFlightBeforeIt() {
+    flood(3);
+    assertThat(take()).hasSize(3);
+    submit("abandoned").cancel(false);
+    assertThat(take()).isEmpty();
+    IntStream.range(0, WINDOW).forEach(_ -> submit("k", HEAVY, new ProposalCost(Priority.BULK, 1)));
+    assertThat(take()).hasSize(WINDOW - 3);
+  }
+
+  @Test
   void aBatchIsOverOnceNobodyWaitsForAnyOfIt() {
     var a = submit("a");
     var b = submit("b");
@@ -151,6 +161,21 @@ final class ProposalQueueTest {
     queue.noteRead();
     batch.forEach(this::apply);
     assertThat(take().size()).isLessThan(2 * WINDOW);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0, 30", "true, 0, 8", "true, 2999, 8", "true, 3000, 30"})
+  void batchesStaySmallForThreeSecondsAfterARead(boolean reads, long millisLater, int batch) {
+    nanos.set(SECOND);
+    IntStream.range(0, 90).forEach(i -> submit("k", new Flow("", i % 30), SMALL));
+    take().forEach(this::apply);
+    if (reads) {
+      queue.noteRead();
+    }
+    queue.sweep();
+    nanos.addAndGet(Duration.ofMillis(millisLater).toNanos());
+    queue.sweep();
+    assertThat(take()).hasSize(batch);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package sampo.raft.proposal;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -30,6 +32,26 @@ final class ProposalWindowTest {
   void opensSoonAfterTheLeaderHasMovedFarAway() {
     rounds(1, Duration.ofMillis(2));
     assertThat(rounds(12, Duration.ofMillis(110))).isGreaterThanOrEqualTo(16 * MINIMUM);
+  }
+
+  @Test
+  void oneRoundAfterEach64ProbesWithTheMinimum() {
+    var latency = Duration.ofMillis(2);
+    for (int probe = 0; probe < 3; probe++) {
+      assertThat(rounds(1, latency)).isEqualTo(MINIMUM);
+      assertThat(rounds(64, latency)).isEqualTo(128 * MINIMUM);
+    }
+  }
+
+  /// The window keeps its size only at twice the base latency, which is 10 ms before the probe.
+  @ParameterizedTest
+  @CsvSource({"5, 5", "15, 15", "1000, 20"})
+  void aProbeSetsTheBaseLatencyButAtMostDoublesIt(int probeMillis, int baseMillis) {
+    rounds(5, Duration.ofMillis(10));
+    int steady = rounds(60, Duration.ofMillis(20));
+    assertThat(steady).isStrictlyBetween(MINIMUM, 128 * MINIMUM);
+    rounds(1, Duration.ofMillis(probeMillis));
+    assertThat(rounds(5, Duration.ofMillis(2L * baseMillis))).isEqualTo(steady);
   }
 
   @Test
