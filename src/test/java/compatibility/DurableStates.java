@@ -36,6 +36,7 @@ public final class DurableStates implements AutoCloseable {
       pekko.persistence.state.plugin = "pekko.persistence.state.sampo"
       pekko.persistence.state.sampo.retry-for = 60 s
       sampo.client { endpoints = ["http://127.0.0.1:%s"], timeout = 60 s }
+      sampo.client { attempt-timeout = 30 s, knock-timeout = 30 s }
       """;
 
   record Cart(String items) {}

@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigFactory;
 import io.grpc.Channel;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -165,15 +164,11 @@ final class KeepRelease {
     archive.describe("outputs", Outputs.of(words -> command(member, words)));
   }
 
-  private static Commands.Output command(Member member, List<String> words) {
-    var all = Program.client();
-    all.addAll(words);
-    all.add("--endpoints=127.0.0.1:" + member.flags().clientPort());
-    var result = Processes.run(Map.of(), "", all);
-    // The result has one character for each byte.
-    var out =
-        new String(result.out().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
-    return new Commands.Output(result.exitCode(), out);
+  /// Commands run in this JVM, which has the classes of the release too.
+  private static Commands.Output command(Member member, List<String> words) throws Exception {
+    var all = new ArrayList<>(words);
+    all.addAll(List.of("--dial-timeout=60s", "--command-timeout=60s"));
+    return KeptHistory.run(member.endpoint(), all);
   }
 
   @Test
@@ -313,7 +308,7 @@ final class KeepRelease {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"archive", "encrypted-archive"})
+  @ValueSource(strings = {"archive", "encrypted-archive", KeptHistory.TIMELINES})
   void keepAMemberWithItsContinuousArchive(String name) throws Exception {
     var kept = new KeptHistory(Files.createDirectories(folder.resolve(name)));
     if (name.startsWith("encrypted")) {
@@ -327,6 +322,9 @@ final class KeepRelease {
     Instant time = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
     Files.writeString(kept.time(), time.toString());
     Awaitility.await().until(() -> Instant.now().isAfter(time.plusMillis(1)));
+    if (name.equals(KeptHistory.TIMELINES)) {
+      beginSecondTimeline(member, kept);
+    }
     changeKeys(member);
     succeed(member, List.of("user", "add", KeptHistory.ADMIN));
     succeed(member, List.of("user", "grant-role", "admin", "root"));
@@ -344,12 +342,32 @@ final class KeepRelease {
     archive.describe(name, awaitContents(alone("newest")));
     succeed(reader, kept.restore(folder.resolve("then"), "--to", "TIME"));
     archive.describe(name + "-at-time", awaitContents(alone("then")));
+    if (name.equals(KeptHistory.TIMELINES)) {
+      succeed(reader, kept.restore(folder.resolve("parent"), "--timeline", "PARENT"));
+      archive.describe(name + "-parent", awaitContents(alone("parent")));
+    }
   }
 
-  private static Commands.Output succeed(Member member, List<String> words) {
-    var all = new ArrayList<>(words);
-    all.addAll(List.of("--dial-timeout=60s", "--command-timeout=60s"));
-    var output = command(member, all);
+  /// Restores the member to the kept time, after a write that only the first timeline then has.
+  private static void beginSecondTimeline(Member member, KeptHistory kept) throws Exception {
+    var _ = member.kv(Member.TIMEOUT).put(put("app/a", "only in the parent", 0));
+    awaitArchived(member, kept, KeptHistory.REVISION_AT_TIME + 1);
+    member.terminate();
+    member.awaitExit();
+    Folders.delete(member.flags().dataDir());
+    succeed(member, kept.restore(member.flags().dataDir(), "--to", "TIME"));
+    var status = kept.expand(List.of("snapshot", "status", "SAVED"));
+    Files.writeString(
+        kept.parent(), KeptHistory.timelines(succeed(member, status).out()).getFirst());
+    member.start();
+    member.awaitServing();
+    // The later changes are to be in segments, and not in the first backup.
+    Awaitility.await()
+        .until(() -> KeptHistory.timelines(command(member, status).out()).size() == 2);
+  }
+
+  private static Commands.Output succeed(Member member, List<String> words) throws Exception {
+    var output = command(member, words);
     assertThat(output.exitCode()).as("%s: %s", words, output).isZero();
     return output;
   }
@@ -359,6 +377,7 @@ final class KeepRelease {
     var status = kept.expand(List.of("snapshot", "status", "SAVED"));
     Awaitility.await()
         .atMost(Member.TIMEOUT)
+        .ignoreException(AssertionError.class) // before the first backup
         .until(() -> command(member, status).out().contains("(revision " + revision + ")"));
   }
 
@@ -404,6 +423,7 @@ final class KeepRelease {
     var acknowledged = new ConcurrentSkipListMap<String, Long>();
     var config =
         ConfigFactory.parseString("pekko.remote.artery.canonical.hostname = 127.0.0.1")
+            .withFallback(ConfigFactory.parseString("sampo.client.timeout = 90 s"))
             .withFallback(SampoClient.config());
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "writer", config);
     try (var client = SampoClient.create(system, "127.0.0.1:" + member.flags().peerPort())) {

@@ -3,25 +3,19 @@ package compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import sampo.junit.Sampo;
 
 /// Scripts and files that were written for a release find the settings, commands, options,
 /// variables, metrics and HTTP routes that they name.
-@Sampo
 final class NamesTest {
 
-  private final URI member;
-
-  NamesTest(URI member) {
-    this.member = member;
-  }
+  @RegisterExtension static final SingleMember member = new SingleMember();
 
   static List<Archive> releases() throws IOException {
     return Archive.all();

@@ -28,9 +28,9 @@ import process.fixture.Ports;
 import sampo.SampoNode;
 import sampo.cli.Commands;
 import sampo.config.InvalidSettings;
-import sampo.config.flags.Flags;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.fixture.Nodes;
 
 /// Data that a release has stored opens whole. [KeepRelease] has written it.
 final class ReleasedDataTest {
@@ -52,6 +52,14 @@ final class ReleasedDataTest {
             each -> Stream.of(arguments(each, "archive"), arguments(each, "encrypted-archive")));
   }
 
+  static List<Archive> releasesWithTimelines() throws IOException {
+    return Archive.since(4);
+  }
+
+  static Stream<Arguments> archivesWithTwoTimelines() throws IOException {
+    return releasesWithTimelines().stream().map(each -> arguments(each, KeptHistory.TIMELINES));
+  }
+
   @AfterEach
   void close() {
     nodes.forEach(SampoNode::close);
@@ -71,7 +79,7 @@ final class ReleasedDataTest {
   }
 
   private SampoNode start(MemberFlags flags) throws InterruptedException {
-    var node = SampoNode.start(Flags.parse(flags.words().toArray(String[]::new)));
+    var node = Nodes.start(flags);
     nodes.add(node);
     node.whenReady().toCompletableFuture().join();
     return node;
@@ -143,7 +151,7 @@ final class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @MethodSource("continuousArchives")
+  @MethodSource({"continuousArchives", "archivesWithTwoTimelines"})
   void anArchiveIsRestoredWholeAndToATime(Archive release, String name) throws Exception {
     var kept = unpackHistory(release, name);
     assertThat(restored(kept)).isEqualTo(release.description(name));
@@ -151,16 +159,12 @@ final class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @MethodSource("continuousArchives")
+  @MethodSource({"continuousArchives", "archivesWithTwoTimelines"})
   void revisionsKeepTheirTimesAndUsers(Archive release, String name) throws Exception {
     var kept = unpackHistory(release, name);
     var flags = flags("m1", KeepRelease.PEER_URL);
     var _ = start(flags);
-    Outputs.Program program =
-        words ->
-            words.getFirst().equals("snapshot")
-                ? new Commands.Output(0, run(words))
-                : Commands.output("127.0.0.1:" + flags.clientPort(), words);
+    Outputs.Program program = words -> KeptHistory.run(flags.endpoint(), words);
     assertThat(kept.outputs(program)).containsSubsequence(release.description(name + "-outputs"));
   }
 
@@ -172,7 +176,7 @@ final class ReleasedDataTest {
     var flags = flags("m1", KeepRelease.PEER_URL).with(kept.flags());
     var _ = start(flags);
     var put = kept.expand(List.of("put", "app/e", "after the upgrade", "ROOT"));
-    assertThat(Commands.output("127.0.0.1:" + flags.clientPort(), put).exitCode()).isZero();
+    assertThat(Commands.output(flags.endpoint(), put).exitCode()).isZero();
     var status = kept.expand(List.of("snapshot", "status", "SAVED"));
     var oneSpan = "restorable: \\S+ \\(revision 1\\) to \\S+ \\(revision %d\\)";
     Awaitility.await()
@@ -182,6 +186,37 @@ final class ReleasedDataTest {
             () ->
                 assertThat(run(status))
                     .containsPattern(oneSpan.formatted(KeptHistory.LAST_REVISION + 1)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithTimelines")
+  void aTimelineThatHasEndedIsRestoredByItsId(Archive release) throws Exception {
+    var kept = unpackHistory(release, KeptHistory.TIMELINES);
+    assertThat(restored(kept, "--timeline", "PARENT"))
+        .isEqualTo(release.description("timelines-parent"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithTimelines")
+  void anUpgradedMemberSavesBackupsOnItsTimeline(Archive release) throws Exception {
+    var kept = unpackHistory(release, KeptHistory.TIMELINES);
+    var status = kept.expand(List.of("snapshot", "status", "SAVED"));
+    var before = KeptHistory.timelines(run(status));
+    var flags = flags("m1", KeepRelease.PEER_URL).with(kept.flags());
+    try (var _ = start(flags)) {
+      var now =
+          kept.expand(
+              List.of(
+                  "snapshot",
+                  "now",
+                  "ROOT",
+                  "--endpoints=" + flags.endpoint(),
+                  "--dial-timeout=60s",
+                  "--command-timeout=60s"));
+      assertThat(run(now))
+          .contains("Saved revision %d as %s".formatted(KeptHistory.LAST_REVISION, kept.saved()));
+    }
+    assertThat(KeptHistory.timelines(run(status))).hasSize(2).isEqualTo(before);
   }
 
   @ParameterizedTest

@@ -39,22 +39,12 @@ import process.fixture.ReleasedJar;
 @Tag("long")
 final class ReleasedTestsTest {
 
-  private static final ReleasedJar RELEASE = ReleasedJar.V0_3_0;
+  private static final ReleasedJar RELEASE = ReleasedJar.V0_4_0;
   private static final Path DIFFERENCES = Path.of("src/test/resources/released-tests.patch");
 
   /// Their subpackages test classes that are not public.
   private static final List<String> PACKAGES =
       List.of("sampo/cli", "sampo/client", "sampo/junit", "sampo/pekko", "sampo/pekko/state");
-
-  /// The packages, not public, that these tests import and that have moved since the release.
-  private static final Map<String, String> MOVED =
-      Map.of(
-          "archive|bolt|destination|history|undo", "backup.$1",
-          "state\\.backup", "backup.file",
-          "audit|insight|metrics", "monitoring.$1",
-          "text|threads", "util.$1",
-          "protocol", "util",
-          "cli\\.connect(?=\\.Connection;)|tools\\.probe(?=\\.Login;)", "tools.client");
 
   private static final Pattern HAS_TESTS =
       Pattern.compile("@(Test|ParameterizedTest|TestFactory)\\b");
@@ -79,9 +69,6 @@ final class ReleasedTestsTest {
         "this clone has no commit " + RELEASE.commit());
     extract();
     var files = filesWithTests();
-    for (Path file : files) {
-      correctImports(file);
-    }
     compile(files);
     var wanted = Pattern.compile(System.getProperty("released.tests", "")).asPredicate();
     var tests =
@@ -144,15 +131,6 @@ final class ReleasedTestsTest {
       }
     }
     return found;
-  }
-
-  private static void correctImports(Path test) throws IOException {
-    String source = Files.readString(test);
-    for (var move : MOVED.entrySet()) {
-      String name = "(?<=import (?:static )?sampo\\.)(" + move.getKey() + ")(?=\\.)";
-      source = source.replaceAll(name, move.getValue());
-    }
-    Files.writeString(test, source);
   }
 
   private String className(Path test) {

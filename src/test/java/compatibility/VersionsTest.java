@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannelBuilder;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -13,9 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import sampo.cli.Commands;
 import sampo.config.IntegritySettings.FeatureGate;
 import sampo.config.SampoVersion;
 import sampo.config.flags.Flags;
@@ -26,18 +25,12 @@ import sampo.etcd.etcdserverpb.MoveLeaderRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.StatusRequest;
-import sampo.junit.Sampo;
 
 /// A member reports its own version and the additions of etcd 3.8, but not where a program that was
 /// written for etcd 3.7 could stumble over them.
-@Sampo
 final class VersionsTest {
 
-  private final URI member;
-
-  VersionsTest(URI member) {
-    this.member = member;
-  }
+  @RegisterExtension static final SingleMember member = new SingleMember();
 
   private String http(HttpRequest.Builder request) throws Exception {
     try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
@@ -57,7 +50,7 @@ final class VersionsTest {
   }
 
   private String command(String words) throws Exception {
-    var output = Commands.output(member.getAuthority(), List.of(words.split(" ")));
+    var output = member.command(List.of(words.split(" ")));
     assertThat(output.exitCode()).isZero();
     return output.out();
   }
@@ -70,6 +63,7 @@ final class VersionsTest {
         "samples/ask/pom.xml",
         "samples/cache/pom.xml",
         "samples/embed/pom.xml",
+        "samples/entities/pom.xml",
         "samples/spring/pom.xml",
         "src/test/applications/spring-without-parent.xml",
         "samples/singleton/pom.xml"
@@ -98,7 +92,7 @@ final class VersionsTest {
 
   @Test
   void grpcResponsesNameTheLeader() {
-    var channel = ManagedChannelBuilder.forTarget(member.getAuthority()).usePlaintext().build();
+    var channel = ManagedChannelBuilder.forTarget(member.endpoint()).usePlaintext().build();
     try {
       var maintenance = MaintenanceGrpc.newBlockingStub(channel);
       long leader = maintenance.status(StatusRequest.getDefaultInstance()).getLeader();

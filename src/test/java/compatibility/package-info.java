@@ -11,10 +11,10 @@
 /// - `process.UpgradeTest` replaces the members of each release under load
 /// - `ops/build/PublicClasses.java` compares the public classes
 ///
-/// To add a release, here number 4:
+/// To add a release, here number 5:
 ///
-/// 1. Add its new commands to the end of the list in [Outputs], and its new stored formats to
-///    [KeepRelease] and [ReleasedDataTest].
+/// 1. Add its new commands to the end of the list in [Outputs] or to [KeptHistory], and its new
+///    stored formats to [KeepRelease] and [ReleasedDataTest].
 /// 2. At the commit of the release, let [KeepRelease] write its files with the commands below. It
 ///    needs `age`. Only `routes.txt` is made by hand: a copy of the last one, with the new routes.
 /// 3. Add the number to `ApplicationConfTest`, the commit to `process.fixture.ReleasedJar` and
@@ -24,7 +24,7 @@
 ///
 /// ```
 /// mvn -q -Dfast -DskipTests package
-/// mvn -q -Dfast -Dtest=KeepRelease -Drelease=4 -Dprocess.aot=false \
+/// mvn -q -Dfast -Dtest=KeepRelease -Drelease=5 -Dprocess.aot=false \
 ///   -Dprocess.classpath=target/sampo.jar test
 /// ```
 @NullMarked

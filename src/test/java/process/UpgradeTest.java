@@ -2,10 +2,12 @@ package process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,13 +33,63 @@ import sampo.config.SampoVersion;
 /// If this build writes a format that a release cannot read, the way back ends here, and
 /// docs/reference/compatibility.md says so.
 @Tag("process")
-@Tag("slow")
 final class UpgradeTest {
 
+  private static final Program LAST_RELEASE = Program.SAMPO_0_4_0;
   private static final int SOME_PUTS = 100;
 
+  /// No step depends on which member leads or on how long a request takes.
   @Nested
+  final class OneWay {
+    /// On a busy machine, a member could withdraw and reject the calls of the test.
+    @RegisterExtension
+    static final Cluster cluster =
+        Cluster.ofRelease(LAST_RELEASE, 3).with("--withdraw-when-impaired=false");
+
+    @Test
+    @Tag("smoke")
+    void aRollingUpgradeKeepsAllAcknowledgedWrites() {
+      cluster.moveLeadership(cluster.member(2));
+      underLoad(
+          cluster,
+          load -> {
+            for (Member member : cluster.members()) {
+              member.terminate();
+              member.awaitExit();
+              member.runNext(Program.SAMPO);
+              member.start();
+              member.awaitServing();
+              load.awaitMore(SOME_PUTS);
+              if (member == cluster.member(0)) {
+                // It has followed the release. Now its quorum needs a follower of the release.
+                cluster.moveLeadership(member);
+                load.awaitMore(SOME_PUTS);
+              }
+            }
+          });
+      assertThat(cluster.members())
+          .extracting(member -> member.status().getSampoVersion())
+          .containsOnly(SampoVersion.CURRENT);
+    }
+  }
+
+  @Nested
+  @Tag("slow")
   final class WithTheLastRelease {
+    @RegisterExtension
+    static final Cluster cluster = ShortLogs.of(Cluster.ofRelease(LAST_RELEASE, 3));
+
+    @Test
+    void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
+      upgradeAndGoBackWithTransfers(cluster, LAST_RELEASE, "m2 and m3: 0.4.0");
+    }
+  }
+
+  /// Members of 0.3.0 announce no capabilities, and need `sampo.remoting.OlderReleases`. Their
+  /// stores have no timeline, and they serve reports only over HTTP.
+  @Nested
+  @Tag("long")
+  final class WithTheThirdRelease {
     @RegisterExtension
     static final Cluster cluster = ShortLogs.of(Cluster.ofRelease(Program.SAMPO_0_3_0, 3));
 
@@ -104,7 +156,16 @@ final class UpgradeTest {
       load.awaitMore(SOME_PUTS);
       steps.accept(load);
       var acknowledged = load.stop();
-      cluster.members().forEach(member -> acknowledged.assertKeptBy(member, "upgrade"));
+      for (Member member : cluster.members()) {
+        // An election can fail the read. A response that lacks a write fails the test at once.
+        Awaitility.await(member + " responds to a read")
+            .ignoreException(StatusRuntimeException.class)
+            .until(
+                () -> {
+                  acknowledged.assertKeptBy(member, "upgrade");
+                  return true;
+                });
+      }
     }
   }
 
@@ -140,8 +201,10 @@ final class UpgradeTest {
     member.awaitServing();
     cluster.moveLeadership(member);
     load.awaitMore(SOME_PUTS);
-    cluster.moveLeadership(cluster.member(2));
-    load.awaitMore(SOME_PUTS);
+    if (member != cluster.member(2)) {
+      cluster.moveLeadership(cluster.member(2));
+      load.awaitMore(SOME_PUTS);
+    }
   }
 
   private static String doctor(Program program, Member member) {
