@@ -48,6 +48,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- ops/test runs the static checks in another directory, beside the tests. -->
+    <output.directory>target</output.directory>
 
     <!--
       The packages of sampo-client and sampo-pekko, which run on the Java of the application. The two
@@ -121,6 +123,7 @@
   </properties>
 
   <build>
+    <directory>${output.directory}</directory>
     <pluginManagement>
       <plugins>
         <plugin>

@@ -16,33 +16,23 @@
 
   <properties>
     <!--
-      JUnit tags:
-        process   starts other processes: members, etcd, etcdctl
-        torture   faults under load
-        seeds     many runs of the simulator; ops/test with all tests gives them one JVM of their own
-        slow      left out by ops/test without options
-        long      repeats others with more requests, clients or data: run before a release only,
-                  or when the class is named with -Dtest
-      The first property is for the phase `test`, the second for the tests of processes, which run
-      after the jar has been built, and only in ops/test.
+      docs/internals/testing.md explains the tags. The phase `test` runs the tests without processes;
+      ops/test selects others for each of its stages.
     -->
     <excludedGroups>process,torture,long</excludedGroups>
-    <processes.excludedGroups>torture,slow,long</processes.excludedGroups>
-    <processes.forks>2</processes.forks>
+    <!-- The temporary files of tests: a directory below target, which Surefire creates and deletes. -->
+    <tempDir>surefire</tempDir>
     <!--
       More options for the JVMs that run tests. The optimizing compiler (C2) would take a third of
       their processor time, so it compiles only what is very busy.
     -->
-    <late.c2>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</late.c2>
-    <test.jvm>${late.c2}</test.jvm>
-    <seeds.skip>true</seeds.skip>
-    <processes.skip>true</processes.skip>
+    <test.jvm>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jvm>
 
     <!-- The classes of @Sampo that run in the JVM of an application's tests. -->
     <junit.classes>sampo/junit/Sampo*,sampo/junit/Shared*,sampo/junit/TestMember.*,sampo/junit/Child*,sampo/junit/Jdks.*,sampo/junit/package-info.*</junit.classes>
     <module.documented>sampo/*.java,sampo/client/*.java,sampo/config/**,sampo/etcd/*.java,sampo/junit/*.java,sampo/pekko/**</module.documented>
     <!-- The documented classes use others, which are not on the class path of Javadoc. -->
-    <module.sourcepath>${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/protobuf${path.separator}${project.basedir}/../client/target/generated-sources/protobuf</module.sourcepath>
+    <module.sourcepath>${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/protobuf${path.separator}${project.basedir}/../client/${output.directory}/generated-sources/protobuf</module.sourcepath>
   </properties>
 
   <dependencyManagement>
@@ -108,37 +98,6 @@
   </dependencyManagement>
 
   <dependencies>
-    <!--
-      This artifact contains the classes of sampo-client and sampo-pekko, so that applications need no
-      other. These two only make Maven build the other modules first, and add nothing to a class path.
-    -->
-    <dependency>
-      <groupId>sampo</groupId>
-      <artifactId>sampo-pekko</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>sampo</groupId>
-      <artifactId>sampo-java</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-
     <!-- actors -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -560,7 +519,7 @@
   </dependencies>
 
   <build>
-    <directory>../../target</directory>
+    <directory>../../${output.directory}</directory>
     <sourceDirectory>../../src/main/java</sourceDirectory>
     <testSourceDirectory>../../src/test/java</testSourceDirectory>
     <resources>
@@ -578,13 +537,13 @@
         <filtering>true</filtering>
       </resource>
       <resource>
-        <directory>../client/target/classes</directory>
+        <directory>../client/${output.directory}/classes</directory>
         <includes>
           <include>**/*.class</include>
         </includes>
       </resource>
       <resource>
-        <directory>../pekko/target/classes</directory>
+        <directory>../pekko/${output.directory}/classes</directory>
         <includes>
           <include>**/*.class</include>
         </includes>
@@ -715,47 +674,13 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <workingDirectory>../..</workingDirectory>
-          <!-- Temporary files stay below target: the folder is one that Surefire makes for its own. -->
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm} -Djava.io.tmpdir=${project.build.directory}/surefire</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm} -Djava.io.tmpdir=${project.build.directory}/${tempDir}</argLine>
           <trimStackTrace>true</trimStackTrace>
         </configuration>
         <executions>
           <execution>
             <id>default-test</id>
             <phase>test</phase>
-          </execution>
-          <!-- The simulator needs the C2 compiler, and each further JVM would compile it again. -->
-          <execution>
-            <id>seeds</id>
-            <phase>test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skipTests>${seeds.skip}</skipTests>
-              <groups>seeds</groups>
-              <excludedGroups>long</excludedGroups>
-              <forkCount>1</forkCount>
-              <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC ${late.c2} -Djava.io.tmpdir=${project.build.directory}/surefire</argLine>
-            </configuration>
-          </execution>
-          <execution>
-            <id>processes</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skipTests>${processes.skip}</skipTests>
-              <groups>process,torture</groups>
-              <excludedGroups>${processes.excludedGroups}</excludedGroups>
-              <!-- Each JVM starts a cluster. The members need the processors more than the C2 compiler does. -->
-              <forkCount>${processes.forks}</forkCount>
-              <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.io.tmpdir=${project.build.directory}/surefire</argLine>
-              <systemPropertyVariables>
-                <process.classpath>${project.build.directory}/sampo.jar</process.classpath>
-              </systemPropertyVariables>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -786,23 +711,23 @@
               <artifacts>
                 <artifact>
                   <classifier>client</classifier>
-                  <file>../client/target/sampo-client-${project.version}.jar</file>
+                  <file>../client/${output.directory}/sampo-client-${project.version}.jar</file>
                 </artifact>
                 <artifact>
                   <classifier>client-sources</classifier>
-                  <file>../client/target/sampo-client-${project.version}-sources.jar</file>
+                  <file>../client/${output.directory}/sampo-client-${project.version}-sources.jar</file>
                 </artifact>
                 <artifact>
                   <classifier>pekko</classifier>
-                  <file>../pekko/target/sampo-pekko-${project.version}.jar</file>
+                  <file>../pekko/${output.directory}/sampo-pekko-${project.version}.jar</file>
                 </artifact>
                 <artifact>
                   <classifier>pekko-sources</classifier>
-                  <file>../pekko/target/sampo-pekko-${project.version}-sources.jar</file>
+                  <file>../pekko/${output.directory}/sampo-pekko-${project.version}-sources.jar</file>
                 </artifact>
                 <artifact>
                   <classifier>java</classifier>
-                  <file>../java/target/sampo-java-${project.version}.jar</file>
+                  <file>../java/${output.directory}/sampo-java-${project.version}.jar</file>
                 </artifact>
               </artifacts>
             </configuration>
@@ -979,6 +904,47 @@
   </build>
 
   <profiles>
+    <!--
+      This artifact contains the classes of sampo-client and sampo-pekko, so that applications need no
+      other. These two only make Maven build the other modules first, and add nothing to a class path.
+      With -Dbuilt, this module alone runs compiled tests: mvn -Dbuilt -pl modules/server surefire:test
+    -->
+    <profile>
+      <id>build-order</id>
+      <activation>
+        <property>
+          <name>!built</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>sampo</groupId>
+          <artifactId>sampo-pekko</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>sampo</groupId>
+          <artifactId>sampo-java</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- Tests that open LevelDB without a member leave it to LevelDB JNI to find its library. -->
     <profile>
       <id>linux-arm64</id>
@@ -1060,7 +1026,7 @@
             <executions>
               <execution>
                 <id>format-check</id>
-                <phase>verify</phase>
+                <phase>prepare-package</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>

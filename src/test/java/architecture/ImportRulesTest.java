@@ -171,7 +171,7 @@ final class ImportRulesTest {
           + "|java\\.lang\\.Math\\.random\\(.*"
           + "|java\\.util\\.UUID\\.randomUUID\\(.*";
 
-  private static final JavaClasses OURS = handWrittenClasses();
+  static final JavaClasses OURS = handWrittenClasses();
 
   private static final JavaClasses ROLES = OURS.that(nameMatching(ROLE));
 

@@ -23,7 +23,7 @@ import process.fixture.Program;
 /// older files in `ops/dev/lint/exempt.txt`. Each tool also gets a file with a planted fault, so
 /// that a tool that checks nothing fails the test.
 @Tag("process")
-@Tag("slow")
+@Tag("lint")
 final class LintTest {
 
   private static final Path SETTINGS = Path.of("ops/dev/lint");
@@ -86,7 +86,14 @@ final class LintTest {
       Files.copy(SETTINGS.resolve(name), TOOLS.resolve(name), REPLACE_EXISTING);
     }
     var npm =
-        run(List.of(), "npm", "install", "--prefix=" + TOOLS, "--ignore-scripts", "--no-audit");
+        run(
+            List.of(),
+            "npm",
+            "install",
+            "--prefix=" + TOOLS,
+            "--ignore-scripts",
+            "--no-audit",
+            "--prefer-offline");
     assertThat(npm.exitCode()).as(npm.err()).isZero();
   }
 

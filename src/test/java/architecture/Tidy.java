@@ -140,7 +140,8 @@ final class Tidy {
   }
 
   /// Finds calls of `Thread.sleep` and `TimeUnit.sleep`, waits for a condition that is always true,
-  /// and `parkNanos` in a class of tests. A fixture may pace its load with that.
+  /// and `parkNanos` in a class of tests. A fixture may pace its load with that, and `time.sleep`
+  /// waits for a `ManualTime`.
   static List<String> sleeps(Source source) {
     return scan(
         source,
@@ -153,7 +154,9 @@ final class Tidy {
 
   private static boolean isSleep(Tree tree) {
     return switch (tree) {
-      case MethodInvocationTree call -> nameOf(call).equals("sleep");
+      case MethodInvocationTree call ->
+          nameOf(call).matches("sleep(Uninterruptibly)?")
+              && !call.getMethodSelect().toString().equals("time.sleep");
       case MemberReferenceTree reference -> reference.getName().contentEquals("sleep");
       default -> false;
     };

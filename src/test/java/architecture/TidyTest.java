@@ -116,6 +116,16 @@ final class TidyTest {
         .isEmpty();
   }
 
+  /// A test is skipped only for something that the machine lacks.
+  @Test
+  void noTestIsDisabled() {
+    assertThat(
+            test.stream()
+                .filter(source -> source.text().contains("@" + "Disabled"))
+                .map(Source::path))
+        .isEmpty();
+  }
+
   /// A package of both trees needs one description only.
   @Test
   void everyPackageIsDescribed() {
@@ -201,7 +211,10 @@ final class TidyTest {
     void sleepsOfEveryKind() {
       String body = "Thread.sleep(1); TimeUnit.DAYS.sleep(1); sleep(1); run(Thread::sleep);";
       assertThat(Tidy.sleeps(source("class A { void f() { " + body + " } }"))).hasSize(4);
-      assertThat(Tidy.sleeps(source("class A { void f() { asleep(); } }"))).isEmpty();
+      assertThat(Tidy.sleeps(source("class A { void f() { asleep(); time.sleep(d); } }")))
+          .isEmpty();
+      assertThat(Tidy.sleeps(source("class A { void f() { sleepUninterruptibly(d); } }")))
+          .hasSize(1);
     }
 
     @Test

@@ -1,0 +1,153 @@
+package runner;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import runner.Stage.Tier;
+
+/// The command line of `ops/test`. It does not change after its constructor.
+final class Options {
+
+  private static final String USAGE =
+      """
+      Builds Sampo and tests it. A run continues after a failure, and ends with a summary.
+
+        ops/test               the gate, which every change must pass
+        ops/test --all         also the second tier
+        ops/test --release     also the packages, the tests with the tag long, and larger sizes
+        ops/test --stage A,B   only these stages; gate names all stages of the gate
+        ops/test -Dtest=NAME   only these test classes, whatever their tags are
+
+      To find flaky tests:
+
+        --repeat N      runs the tests N times, and counts the failures of each
+        --busy          keeps one core busy meanwhile
+        --locale NAME   uses a locale such as de_DE.UTF-8, for the JVM and the C library
+        --suspend       suspends the JVMs of units, simulator and -Dtest for 2 s at random
+
+      Without a selection, --suspend runs units and simulator, and the others units and slow.
+      Other options are for Maven. Logs are in target/test-logs. Tests that need root or a
+      missing program are skipped and listed. The stages and their tiers:
+
+      """;
+
+  /// The selected stages and their prerequisites.
+  final Set<Stage> stages = EnumSet.noneOf(Stage.class);
+
+  final List<String> forMaven = new ArrayList<>();
+  Optional<String> namedTests = Optional.empty();
+  Optional<String> locale = Optional.empty();
+  int rounds = 1;
+  boolean isBusy;
+  boolean suspends;
+  private Tier requested = Tier.NONE;
+  private boolean repeats;
+
+  /// @throws IllegalArgumentException with a message for the user
+  Options(String... arguments) {
+    var rest = new ArrayDeque<>(List.of(arguments));
+    while (!rest.isEmpty()) {
+      read(rest.remove(), rest);
+    }
+    if (stages.isEmpty()) {
+      stages.addAll(defaultStages());
+    }
+    List.copyOf(stages).forEach(stage -> stages.addAll(stage.prerequisites()));
+  }
+
+  private void read(String word, ArrayDeque<String> rest) {
+    switch (word) {
+      case "--all" -> requested = isRelease() ? Tier.RELEASE : Tier.ALL;
+      case "--release" -> requested = Tier.RELEASE;
+      case "--busy" -> isBusy = true;
+      case "--suspend" -> suspends = true;
+      case "--stage" -> {
+        for (String name : Objects.requireNonNullElse(rest.poll(), "").split(",", -1)) {
+          stages.addAll(named(name.strip().toLowerCase(Locale.ROOT)));
+        }
+      }
+      case "--repeat" -> {
+        rounds = Integer.parseInt(value(word, rest, "[1-9]\\d{0,5}", "a number such as 20"));
+        repeats = true;
+      }
+      case "--locale" ->
+          locale =
+              Optional.of(
+                  value(word, rest, "[a-z]{2,3}_[A-Z]{2}\\.[-\\w]+", "a name such as de_DE.UTF-8"));
+      case String _ when word.matches("--(stage|repeat|locale)=.*") ->
+          List.of(word.split("=", 2)).reversed().forEach(rest::push);
+      case String _ when word.startsWith("-Dtest=") -> {
+        namedTests = Optional.of(word);
+        stages.add(Stage.NAMED);
+      }
+      case String _ when !word.startsWith("-") && forMaven.isEmpty() ->
+          throw new IllegalArgumentException(
+              "\"%s\" is no option: select tests with --stage A,B or -Dtest=NAME".formatted(word));
+      default -> forMaven.add(word);
+    }
+  }
+
+  private static String value(String flag, Queue<String> rest, String pattern, String expected) {
+    String value = Objects.requireNonNullElse(rest.poll(), "");
+    if (!value.matches(pattern)) {
+      throw new IllegalArgumentException(
+          "%s takes %s, not \"%s\"".formatted(flag, expected, value));
+    }
+    return value;
+  }
+
+  private static List<Stage> named(String name) {
+    if (name.equals("gate")) {
+      return Stage.upTo(Tier.GATE);
+    }
+    var all = Stage.upTo(Tier.RELEASE);
+    var found = all.stream().filter(stage -> stage.toString().equals(name)).toList();
+    if (found.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--stage takes gate or some of %s, not \"%s\"".formatted(all, name));
+    }
+    return found;
+  }
+
+  private List<Stage> defaultStages() {
+    if (requested != Tier.NONE) {
+      return Stage.upTo(requested);
+    }
+    if (suspends) {
+      return List.of(Stage.UNITS, Stage.SIMULATOR);
+    }
+    return repeats || isBusy || locale.isPresent()
+        ? List.of(Stage.UNITS, Stage.SLOW)
+        : Stage.upTo(Tier.GATE);
+  }
+
+  boolean isRelease() {
+    return requested == Tier.RELEASE;
+  }
+
+  /// The tier whose programs the selected tests may need.
+  Tier tier() {
+    return isRelease()
+        ? Tier.RELEASE
+        : stages.stream()
+            .map(stage -> stage == Stage.NAMED ? Tier.ALL : stage.tier)
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
+  }
+
+  static String help() {
+    var text = new StringBuilder(USAGE);
+    for (var stage : Stage.upTo(Tier.RELEASE)) {
+      String tier = stage.tier.name().toLowerCase(Locale.ROOT);
+      text.append("  %-11s %-8s %s%n".formatted(stage, tier, stage.description));
+    }
+    return text.toString();
+  }
+}

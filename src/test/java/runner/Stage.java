@@ -1,0 +1,83 @@
+package runner;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/// The units in which tests are selected, run and reported.
+enum Stage {
+  SETUP(Tier.NONE, "installs the programs that tests use"),
+  BUILD(Tier.NONE, "compiles and packages, and compares the public classes with the releases"),
+  CHECKS(Tier.GATE, "Error Prone, NullAway, the format, the rules for dependencies, and go vet"),
+  UNITS(Tier.GATE, "units, models, architecture rules, and the released data and interfaces"),
+  SIMULATOR(Tier.GATE, "100 seeds of the simulator, and a share of that for each other workload"),
+  LINT(Tier.GATE, "ShellCheck, ESLint and tsc"),
+  SMOKE(Tier.GATE, "the shipped program, one cluster at a time"),
+  NAMED(Tier.NONE, "the classes of -Dtest"),
+  TOOLS(Tier.NONE, "builds the newest etcd and other programs with Go"),
+  SLOW(Tier.ALL, "tests without processes that are costly or need real time"),
+  SEEDS(Tier.ALL, "500 seeds of the simulator, and the mutations that it must find"),
+  PROCESSES(Tier.ALL, "members as processes: clients, attacks, backups, upgrades, the web page"),
+  TORTURE(Tier.ALL, "members under load and faults, and power cuts"),
+  AOT(Tier.NONE, "trains the JVM for the members that scripts start"),
+  GO(Tier.ALL, "etcd's Go client and robustness tests, the alerts and the chart"),
+  SCRIPTS(Tier.ALL, "ops/cluster, the setup, and the commands of the manual"),
+  SAMPLES(Tier.ALL, "the samples, and applications with other versions of libraries"),
+  PACKAGES(Tier.RELEASE, "the archive, the Debian package and the image"),
+  KUBERNETES(Tier.ALL, "the chart on a Kubernetes node");
+
+  /// Each tier includes those before it. A stage of `NONE` runs only when a run needs it.
+  enum Tier {
+    NONE,
+    GATE,
+    ALL,
+    RELEASE
+  }
+
+  /// Stages that run one after the other, and those that use the second core meanwhile.
+  record Phase(List<Stage> stages, List<Stage> beside) {}
+
+  static final List<Phase> PHASES =
+      List.of(
+          new Phase(List.of(SETUP), List.of()),
+          new Phase(List.of(BUILD, UNITS, SIMULATOR), List.of(CHECKS, TOOLS)),
+          new Phase(List.of(SMOKE), List.of(LINT)),
+          new Phase(List.of(NAMED, SLOW, SEEDS, PROCESSES, TORTURE, AOT), List.of()),
+          new Phase(List.of(GO, SAMPLES), List.of(SCRIPTS)),
+          new Phase(List.of(PACKAGES, KUBERNETES), List.of()));
+
+  final Tier tier;
+  final String description;
+
+  Stage(Tier tier, String description) {
+    this.tier = tier;
+    this.description = description;
+  }
+
+  static List<Stage> upTo(Tier last) {
+    return Arrays.stream(values())
+        .filter(stage -> stage.tier != Tier.NONE && stage.tier.compareTo(last) <= 0)
+        .toList();
+  }
+
+  /// The stages that prepare this one. If one of them fails, this one does not run.
+  List<Stage> prerequisites() {
+    return switch (this) {
+      case SETUP, BUILD, CHECKS, TOOLS -> List.of();
+      case UNITS, SIMULATOR, LINT, SMOKE, NAMED, SEEDS, AOT, SAMPLES, PACKAGES, KUBERNETES ->
+          List.of(SETUP, BUILD);
+      case SLOW, PROCESSES, TORTURE -> List.of(SETUP, BUILD, TOOLS);
+      case GO, SCRIPTS -> List.of(SETUP, BUILD, TOOLS, AOT);
+    };
+  }
+
+  /// Whether `--repeat` runs it again. The others depend only on the sources.
+  boolean isRepeated() {
+    return this == NAMED || (tier != Tier.NONE && this != CHECKS && this != LINT);
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

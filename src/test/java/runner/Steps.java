@@ -1,0 +1,225 @@
+package runner;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import runner.Step.Command;
+import runner.Step.Role;
+
+/// The commands of each stage. They run in the root of the checkout.
+record Steps(Options options) {
+
+  static final Path TARGET = Path.of("target").toAbsolutePath();
+
+  /// The optimizing compiler (C2) would take half of the CPU time of short programs.
+  private static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
+
+  /// Programs that run briefly are built faster without inlining and without data for debuggers.
+  private static final String GO_FLAGS =
+      "GOFLAGS=%s '-gcflags=all=-l -dwarf=false' '-ldflags=-s -w'"
+          .formatted(System.getenv().getOrDefault("GOFLAGS", ""));
+
+  private static final String GATE_SIZES =
+      "-Dsimulation.seeds=100 -Ddifferential.requests=1000 -Ddifferential.steps=100";
+  private static final String RELEASE_SIZES =
+      "-Dsimulation.seeds=5000 -Dleases=100000 -Dtorture.minutes=5 -Ddifferential.requests=5000"
+          + " -Ddifferential.steps=5000 -Ddifferential.member-changes=300 -Dflips.count=40";
+
+  /// A program of the module `src/test/go`, and the property by which tests find it.
+  private record Tool(String name, String source, String property) {
+    String path() {
+      return TARGET.resolve("test-tools", name).toString();
+    }
+  }
+
+  private static final Tool ETCD =
+      new Tool("etcd", "go.etcd.io/etcd/server/v3", "process.newest-etcd");
+  private static final List<Tool> TOOLS =
+      List.of(
+          ETCD,
+          new Tool("etcdctl", "go.etcd.io/etcd/etcdctl/v3", "process.newest-etcdctl"),
+          new Tool("etcdutl", "go.etcd.io/etcd/etcdutl/v3", "process.newest-etcdutl"),
+          new Tool("rows", "./rows", "process.bolt-rows"),
+          new Tool("links", "./links/command", "torture.links"));
+
+  List<Step> of(Stage stage) {
+    return switch (stage) {
+      case SETUP -> setup();
+      case BUILD -> build();
+      // In a directory of its own, so that tests need not wait for Error Prone.
+      case CHECKS ->
+          List.of(
+              maven(
+                  Role.TEST, "clean prepare-package -DskipTests -Doutput.directory=target/checks"),
+              go(Role.TEST, "go vet", List.of(), split("vet ./...")));
+      case UNITS -> List.of(junit(stage, 2, "!(slow|long|seeds|process|torture)"));
+      case SIMULATOR -> List.of(junit(stage, 1, "seeds&!(slow|long)"));
+      case LINT -> List.of(junit(stage, 1, "lint"));
+      case SMOKE -> List.of(junit(stage, 1, "smoke&!(slow|long)"), goSmokeTests());
+      case NAMED -> List.of(junit(stage, 2, "any()|none()"));
+      case TOOLS -> TOOLS.stream().map(Steps::buildTool).toList();
+      case SLOW -> List.of(junit(stage, 2, "(slow|long)&!(seeds|process|torture)"));
+      case SEEDS -> List.of(junit(stage, 1, "seeds"));
+      case PROCESSES -> List.of(junit(stage, 2, "process&!(torture|lint)"));
+      case TORTURE -> List.of(junit(stage, 2, "torture"));
+      case AOT -> List.of(prepare("ops/dev/aot", "--quick"));
+      case GO -> goTests();
+      case SCRIPTS ->
+          List.of(
+              script("setup"),
+              script("cluster"),
+              script("etcd"),
+              script("disasters"),
+              script("moving", hasGo() ? ETCD.path() : "etcd"));
+      case SAMPLES -> List.of(script("samples", options.isRelease() ? "--release" : "--all"));
+      case PACKAGES -> List.of(script("package"));
+      case KUBERNETES -> List.of(script("kubernetes", "-test.short=" + !options.isRelease()));
+    };
+  }
+
+  private List<Step> setup() {
+    var steps = new ArrayList<Step>();
+    steps.add(prepare("ops/dev/test-tools", options.tier().name().toLowerCase(Locale.ROOT)));
+    options.locale.ifPresent(
+        name -> steps.add(prepare("ops/dev/test-locale", name, TARGET + "/locales")));
+    // The gate compiles everything: Maven overlooks some changes of the client.
+    if (options.stages.containsAll(Stage.upTo(Stage.Tier.GATE))) {
+      steps.add(prepare("rm", "-f", "target/.built-pom"));
+    }
+    steps.add(prepare("bash", "-ec", "source ops/lib.sh; forget_other_builds"));
+    steps.add(prepare("rm", "-rf", "target/process", "target/surefire-reports"));
+    return steps;
+  }
+
+  private List<Step> build() {
+    var withoutJar = List.of(Stage.UNITS, Stage.SIMULATOR, Stage.LINT, Stage.SLOW, Stage.SEEDS);
+    if (options.stages.stream()
+        .allMatch(stage -> stage.tier == Stage.Tier.NONE || withoutJar.contains(stage))) {
+      return List.of(maven(Role.PREPARATION, "test-compile -Dfast"));
+    }
+    String goal =
+        options.stages.contains(Stage.SAMPLES)
+            ? "deploy -DaltDeploymentRepository=tests::file:target/repository"
+            : "verify";
+    return List.of(
+        // Running members keep the jar that they have opened. Maven would write into that file.
+        prepare("rm", "-rf", "target/sampo.jar", "target/repository"),
+        maven(Role.PREPARATION, goal + " -Dfast -DskipTests"),
+        prepare("touch", "target/.built"));
+  }
+
+  /// @param forks the number of JVMs, which take the classes from one queue
+  /// @param tags a tag expression of JUnit
+  private Command junit(Stage stage, int forks, String tags) {
+    boolean withLong = options.isRelease() || stage == Stage.NAMED;
+    var words = new ArrayList<String>();
+    options.locale.ifPresent(
+        name ->
+            words.addAll(
+                List.of("env", "LOCPATH=" + TARGET + "/locales", "LC_ALL=" + name, "LANGUAGE=")));
+    words.addAll(mavenWords("surefire:test -pl modules/server -Dbuilt -Dfast -DfailIfNoTests"));
+    words.addAll(List.of("-Dgroups=" + tags, "-DexcludedGroups=" + (withLong ? "none" : "long")));
+    // This order begins with the longest classes.
+    words.addAll(List.of("-DforkCount=" + forks, "-Dsurefire.runOrder=reversealphabetical"));
+    words.addAll(properties(stage));
+    words.addAll(options.forMaven);
+    return new Command(Role.JUNIT, "mvn surefire:test", words);
+  }
+
+  private List<String> properties(Stage stage) {
+    var words = new ArrayList<String>();
+    boolean usesJar = List.of(Stage.SMOKE, Stage.PROCESSES, Stage.TORTURE).contains(stage);
+    boolean needsC2 = List.of(Stage.SEEDS, Stage.NAMED).contains(stage) || options.isRelease();
+    if (usesJar) {
+      words.add("-Dprocess.classpath=" + TARGET.resolve("sampo.jar"));
+    }
+    if (usesJar || !needsC2) {
+      words.add("-Dtest.jvm=-XX:+UseSerialGC " + WITHOUT_C2);
+    }
+    if (stage == Stage.LINT) {
+      words.add("-DtempDir=surefire-lint"); // it runs beside another Surefire
+    }
+    if (stage == Stage.NAMED) {
+      words.add(options.namedTests.orElseThrow());
+    }
+    if (stage.tier == Stage.Tier.GATE) {
+      words.addAll(split(GATE_SIZES + " -Dprocess.aot=false -Dsurefire.timeout=3600"));
+      return words;
+    }
+    if (options.isRelease()) {
+      words.addAll(split(RELEASE_SIZES));
+    }
+    TOOLS.stream()
+        .filter(tool -> Files.exists(Path.of(tool.path())))
+        .forEach(tool -> words.add("-D" + tool.property() + "=" + tool.path()));
+    return words;
+  }
+
+  private Command maven(Role role, String arguments) {
+    return new Command(role, "mvn " + arguments, concat(mavenWords(arguments), options.forMaven));
+  }
+
+  /// Two runs of Maven may download the same library. Without resumption they share no file.
+  private static List<String> mavenWords(String arguments) {
+    return split("mvn -B -ntp -Daether.connector.resumeDownloads=false " + arguments);
+  }
+
+  private static Step buildTool(Tool tool) {
+    var arguments = List.of("build", "-o", tool.path(), tool.source());
+    return go(Role.PREPARATION, "go build " + tool.source(), List.of(), arguments);
+  }
+
+  private static Step goSmokeTests() {
+    return go(
+        Role.TEST,
+        "src/test/go/clients",
+        List.of("SAMPO_AOT=off", "SAMPO_JAVA_OPTS=" + WITHOUT_C2),
+        split("test -count=1 -short -run ^TestSmoke ./clients"));
+  }
+
+  private List<Step> goTests() {
+    var variables =
+        options.isRelease() ? List.<String>of() : List.of("SAMPO_JAVA_OPTS=" + WITHOUT_C2);
+    String test = "test -vet=off -count=1 -timeout=45m -short=" + !options.isRelease();
+    var steps = new ArrayList<Step>();
+    for (String name : split("verdict links bench clients robustness alerts helm")) {
+      steps.add(go(Role.TEST, "src/test/go/" + name, variables, split(test + " ./" + name)));
+    }
+    return steps;
+  }
+
+  private static Step go(Role role, String name, List<String> variables, List<String> arguments) {
+    if (!hasGo()) {
+      return new Step.Skip(name, "Go is not installed");
+    }
+    var environment = concat(List.of("env", GO_FLAGS), variables);
+    return new Command(
+        role, name, concat(environment, concat(split("go -C src/test/go"), arguments)));
+  }
+
+  private static boolean hasGo() {
+    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+        .anyMatch(directory -> Files.isExecutable(Path.of(directory, "go")));
+  }
+
+  private static Command script(String name, String... arguments) {
+    String path = "src/test/sh/" + name;
+    return new Command(Role.TEST, path, concat(List.of("env", GO_FLAGS, path), List.of(arguments)));
+  }
+
+  private static Command prepare(String... words) {
+    return new Command(Role.PREPARATION, String.join(" ", words), List.of(words));
+  }
+
+  private static List<String> split(String words) {
+    return List.of(words.split(" "));
+  }
+
+  private static List<String> concat(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+}

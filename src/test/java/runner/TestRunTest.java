@@ -1,0 +1,127 @@
+package runner;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import runner.Step.Role;
+
+/// Runs whose stages are short shell commands.
+final class TestRunTest {
+
+  @TempDir Path target;
+  private final Map<Stage, List<Step>> steps = new EnumMap<>(Stage.class);
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+  private void stage(Stage stage, Role role, String... scripts) {
+    steps.put(
+        stage,
+        Stream.of(scripts)
+            .<Step>map(
+                text -> new Step.Command(role, "sh", List.of("sh", "-c", text, target.toString())))
+            .toList());
+  }
+
+  private boolean passes(String... arguments) throws Exception {
+    var out = new PrintStream(output, true, UTF_8);
+    return new TestRun(
+            new Options(arguments), stage -> steps.getOrDefault(stage, List.of()), target, out)
+        .passes();
+  }
+
+  private static String verdict(String kind) {
+    return "printf '" + kind + "\\tkills\\ta reason\\n' >>\"$SAMPO_VERDICTS\";";
+  }
+
+  @Test
+  void aRunContinuesAfterAFailureAndDoesNotRetry() throws Exception {
+    stage(Stage.UNITS, Role.TEST, "echo ran >>\"$0/runs\"; exit 3", "true");
+    stage(Stage.KUBERNETES, Role.TEST, "true");
+    assertThat(passes("--all")).isFalse();
+    assertThat(target.resolve("runs")).hasContent("ran");
+    assertThat(output.toString(UTF_8))
+        .contains("sh: exit code 3")
+        .endsWith("\n2 passed, 1 failed, 0 skipped\n");
+  }
+
+  @Test
+  void aStageBesideTheOthersFailsTheRun() throws Exception {
+    stage(Stage.CHECKS, Role.TEST, "false");
+    assertThat(passes()).isFalse();
+  }
+
+  @Test
+  void aJvmThatDiesWithoutAFailedTestFailsTheRun() throws Exception {
+    stage(Stage.UNITS, Role.JUNIT, "kill -9 $$");
+    assertThat(passes()).isFalse();
+  }
+
+  @Test
+  void aCommandThatCannotStartFailsTheRun() throws Exception {
+    steps.put(Stage.UNITS, List.of(new Step.Command(Role.TEST, "x", List.of("./missing"))));
+    assertThat(passes()).isFalse();
+  }
+
+  @Test
+  void nothingTestsAFailedBuild() throws Exception {
+    stage(Stage.BUILD, Role.PREPARATION, "false", "touch \"$0/ran\"");
+    stage(Stage.SMOKE, Role.TEST, "touch \"$0/ran\"");
+    assertThat(passes()).isFalse();
+    assertThat(target.resolve("ran")).doesNotExist();
+    assertThat(output.toString(UTF_8)).contains("smoke: build has failed");
+  }
+
+  @Test
+  void skippedTestsAreListedAndDoNotCountAsPassed() throws Exception {
+    stage(Stage.SMOKE, Role.TEST, "printf 'skipped: any reason'");
+    assertThat(passes()).isTrue();
+    assertThat(output.toString(UTF_8))
+        .contains("skipped:\n  sh: any reason")
+        .endsWith("\n0 passed, 0 failed, 1 skipped\n");
+  }
+
+  @Test
+  void inconclusiveAttemptsAreCounted() throws Exception {
+    stage(Stage.TORTURE, Role.TEST, verdict("INCONCLUSIVE").repeat(2) + verdict("PASS"));
+    assertThat(passes("--stage", "torture")).isTrue();
+    assertThat(output.toString(UTF_8))
+        .contains("kills (2 times): a reason", "1 pass, 0 violation, 2 inconclusive");
+  }
+
+  @Test
+  void aViolationFailsTheRunWhateverFollows() throws Exception {
+    stage(Stage.TORTURE, Role.TEST, verdict("VIOLATION") + verdict("PASS"));
+    assertThat(passes("--stage", "torture")).isFalse();
+  }
+
+  @Test
+  void aLaterRoundDoesNotHideAFailure() throws Exception {
+    stage(Stage.BUILD, Role.PREPARATION, "mkdir \"$0/once\"");
+    stage(Stage.UNITS, Role.TEST, "! mkdir \"$0/first\"");
+    assertThat(passes("--repeat", "3")).isFalse();
+    assertThat(output.toString(UTF_8)).endsWith("\n2 passed, 1 failed, 0 skipped\n");
+  }
+
+  @Test
+  void filesThatTestsLeaveFailTheRun() throws Exception {
+    stage(Stage.SMOKE, Role.TEST, "mkdir -p \"$0/process/member\"");
+    assertThat(passes()).isFalse();
+    assertThat(output.toString(UTF_8)).contains("member: tests have left it behind");
+  }
+
+  /// The child ends only when it is continued.
+  @Test
+  void suspensionsReachTheChildrenOfACommand() throws Exception {
+    String child = "trap \"exit 0\" CONT; for i in $(seq 600); do sleep 0.1; done; exit 1";
+    stage(Stage.UNITS, Role.TEST, "sh -c '" + child + "' && true");
+    assertThat(passes("--suspend")).isTrue();
+  }
+}
