@@ -15,7 +15,6 @@ import org.apache.pekko.persistence.testkit.PersistenceTestKitPlugin;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
 import org.apache.pekko.persistence.testkit.javadsl.SnapshotTestKit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.raft.Entry;
@@ -27,7 +26,6 @@ import sampo.raft.journal.JournalEvent;
 /// random messages: writes of entries of all sizes, some of which replace others, reads of all
 /// parts of the log, compactions and restarts. The simulator therefore tests members with the
 /// journal that they have.
-@Tag("slow")
 final class JournalModelTest {
 
   private static final int SEEDS = Integer.getInteger("journal.seeds", 40);
