@@ -21,6 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.util.threads.Threads;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// TLS for one side of a member: its clients or its peers. Certificate, key, CAs and revocation
 /// lists are reloaded when their files change, and apply to every connection that is opened after
@@ -55,7 +56,7 @@ public final class LiveTls implements AutoCloseable {
     this.clock = clock;
     this.lastRead = Contexts.FileContents.of(material.paths());
     this.contexts = material.load().apply(lastRead);
-    this.reloader = Worker.start("tls-" + side);
+    this.reloader = Worker.start("tls-" + side, Time.SYSTEM);
     this.handshakes = Threads.pool("tls-handshakes-" + side, options.handshakeThreads());
   }
 

@@ -33,6 +33,7 @@ import sampo.tools.proxy.EndpointPool;
 import sampo.tools.proxy.GrpcProxy;
 import sampo.tools.proxy.ProxyPort;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// `sampo grpc-proxy start`: etcd's `grpc-proxy`, as far as it forwards requests. It has no flags
 /// that would change them, such as `--namespace`.
@@ -181,7 +182,7 @@ public final class GrpcProxyCommand implements Callable<Integer> {
     LiveTls tls = tls();
     try (var port = options.listen(new GrpcProxy(pool, tls, TIMEOUT));
         var _ = listenForMetrics(pool, tls);
-        var worker = Worker.start("endpoints")) {
+        var worker = Worker.start("endpoints", Time.SYSTEM)) {
       if (syncInterval.isPositive()) {
         var _ =
             worker.every("the update of the endpoints", syncInterval, () -> update(pool, secure));

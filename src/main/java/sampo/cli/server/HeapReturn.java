@@ -4,6 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// Returns the heap that a load has left to the operating system, once the member is quiet.
 ///
@@ -67,7 +68,9 @@ final class HeapReturn {
   static void start() {
     if (Boolean.getBoolean(CONCURRENT)) {
       var tended = new HeapReturn(new OfJvm());
-      var _ = Worker.start("heap-return").every("the return of memory", INTERVAL, tended::tick);
+      var _ =
+          Worker.start("heap-return", Time.SYSTEM)
+              .every("the return of memory", INTERVAL, tended::tick);
     }
   }
 

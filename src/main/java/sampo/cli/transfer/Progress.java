@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import sampo.cli.process.ProgressBar;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// The progress of long work: a bar on a terminal, and in a log a line every ten seconds.
 final class Progress implements AutoCloseable {
@@ -50,7 +51,7 @@ final class Progress implements AutoCloseable {
   synchronized void follow(String work, LongSupplier bytes) {
     clear();
     say(work);
-    var thread = Worker.start("progress");
+    var thread = Worker.start("progress", Time.SYSTEM);
     follower = thread;
     var _ = thread.every(work, interval.dividedBy(10), () -> report(thread, work, bytes));
   }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.util.threads.Worker;
+import sampo.util.time.Time;
 
 /// The audit log of a member. Clients never wait for it: if its disk is full or too slow, lines are
 /// lost, and counted. Thread-safe.
@@ -36,7 +37,7 @@ public final class AuditLog implements AutoCloseable {
     this.settings = settings;
     this.member = member;
     this.file = file;
-    this.worker = file == null ? null : Worker.start("audit-log");
+    this.worker = file == null ? null : Worker.start("audit-log", Time.SYSTEM);
     if (worker != null) {
       var _ = worker.every("the audit log", PAUSE, this::write);
     }

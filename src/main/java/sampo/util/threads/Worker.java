@@ -32,11 +32,6 @@ public final class Worker implements Executor, AutoCloseable {
     this.time = time;
   }
 
-  /// Starts a worker on [Time#SYSTEM].
-  public static Worker start(String name) {
-    return start(name, Time.SYSTEM);
-  }
-
   /// Starts a worker.
   ///
   /// @param name the name of the thread

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -182,6 +183,7 @@ final class CopyTest extends ImportFixture {
 
   /// The first lease is older than its TTL when the second one has expired.
   @Test
+  @Tag("slow") // the lease expires in real time
   void aLeaseLivesAtTheTargetAsLongAsAtTheSource() {
     try (var client = new ClusterClient("the source", new Traffic().to(source.endpoint));
         var copy = begin(false)) {
