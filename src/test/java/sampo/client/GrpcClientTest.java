@@ -222,6 +222,21 @@ final class GrpcClientTest extends GrpcClientRules {
     }
   }
 
+  /// Here the client has time left for another attempt, which would succeed.
+  @Test
+  void aWriteThatTimesOutAtTheMemberIsSentOnce() {
+    try (var client = SampoClient.create(application, settings())) {
+      get(client.put("a", "1"));
+      port.member().fallSilent();
+      var write = client.put("a", "2");
+      time.until(() -> port.member().heldProposals() > 0);
+      port.member().loseHeldProposals();
+      port.member().goOn();
+      assertThatThrownBy(() -> get(write)).hasCauseInstanceOf(ClientException.OutcomeUnknown.class);
+      assertThat(started("Put")).endsWith(" 2");
+    }
+  }
+
   /// The keys are in PKCS#1, as those of many clusters.
   @Test
   void bothSidesShowTheirCertificates(@TempDir Path folder) {
