@@ -1,5 +1,7 @@
 package sampo.node.components;
 
+import sampo.state.mvcc.View;
+import java.util.function.Consumer;
 import actors.Applier;
 import actors.Guardian;
 import actors.Raft;
@@ -42,11 +44,8 @@ public final class StoreTransfers implements AutoCloseable {
       ReceivedStore received,
       CommitLatency commits) {
     this.parts = parts;
-    this.sent =
-        new SentFiles(
-            parts.config().memberDir(),
-            task -> actors.applier().tell(new Applier.Sync(task)),
-            parts.time());
+    Consumer<Consumer<View>> afterSync = task -> actors.applier().tell(new Applier.Sync(task));
+    this.sent = new SentFiles(parts.config().memberDir(), afterSync, parts.time());
     var file = parts.config().file();
     var store = parts.state().store();
     MemberId self = parts.settings().memberId();
