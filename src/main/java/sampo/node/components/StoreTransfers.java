@@ -1,7 +1,5 @@
 package sampo.node.components;
 
-import sampo.state.mvcc.View;
-import java.util.function.Consumer;
 import actors.Applier;
 import actors.Guardian;
 import actors.Raft;
@@ -19,6 +17,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -27,6 +26,7 @@ import sampo.node.datadir.ReceivedStore;
 import sampo.node.datadir.SentFiles;
 import sampo.raft.MemberId;
 import sampo.remoting.Capability;
+import sampo.state.mvcc.View;
 
 /// Connects [SnapshotTransfer] to the store, the log, the data directory and the metrics.
 public final class StoreTransfers implements AutoCloseable {
