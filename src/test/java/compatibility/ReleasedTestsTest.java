@@ -28,9 +28,10 @@ import process.fixture.ReleasedJar;
 /// what it does, because today's tests change with it.
 ///
 /// 1. It takes the sources and documents of the release from git, and gives them today's `ops`.
-/// 2. It applies [#DIFFERENCES], which changes the expectations of corrected wrong results.
-/// 3. It compiles the files that have tests, and lets them replace today's in a copy of the test
-///    classes. The fixtures stay today's, because they are built from classes that are not public.
+/// 2. It applies [#DIFFERENCES], which changes the expectations of corrected wrong results, and the
+///    calls of changed classes that are not public.
+/// 3. It compiles the tests with the release's own fixtures and resources, so today's fixtures are
+///    free to change.
 /// 4. It runs the tests. All must pass.
 ///
 /// `-Dreleased.tests=REGEX` selects classes by a part of their names. After a failure, the
@@ -46,8 +47,7 @@ final class ReleasedTestsTest {
   private static final List<String> PACKAGES =
       List.of("sampo/cli", "sampo/client", "sampo/junit", "sampo/pekko", "sampo/pekko/state");
 
-  private static final Pattern HAS_TESTS =
-      Pattern.compile("@(Test|ParameterizedTest|TestFactory)\\b");
+  private static final String RUNNER = "src/test/java/compatibility/ReleasedTestRunner.java";
 
   private static final int JVMS = Integer.getInteger("released.jvms", 2);
 
@@ -68,7 +68,7 @@ final class ReleasedTestsTest {
         Processes.run(Map.of(), "", commit).exitCode() == 0,
         "this clone has no commit " + RELEASE.commit());
     extract();
-    var files = filesWithTests();
+    var files = sourceFiles();
     compile(files);
     var wanted = Pattern.compile(System.getProperty("released.tests", "")).asPredicate();
     var tests =
@@ -93,8 +93,7 @@ final class ReleasedTestsTest {
   private void extract() throws IOException {
     Path archive = Files.createDirectories(directory).resolve("source.tar");
     succeed("git", "archive", "--output=" + archive, RELEASE.commit());
-    // Today's fixtures read today's documents, which may have other paths.
-    succeed("cp", "-a", "ops", "docs", directory.toString());
+    succeed("cp", "-a", "ops", directory.toString());
     succeed("tar", "-xf", archive.toString(), "-C", directory.toString(), "--exclude=ops");
     succeed("git", "-C", directory.toString(), "init", "--quiet");
     succeed(
@@ -106,26 +105,24 @@ final class ReleasedTestsTest {
         DIFFERENCES.toAbsolutePath().toString());
     Files.createDirectories(directory.resolve("target/surefire"));
     Files.createSymbolicLink(directory.resolve(AOT_CACHE), AOT_CACHE.toAbsolutePath());
-    succeed("cp", "-a", "target/test-classes", compiled.toString());
+    succeed("cp", "-a", directory.resolve("src/test/resources").toString(), compiled.toString());
   }
 
-  /// The files with tests in the packages, and those for members that run commands.
-  private List<Path> filesWithTests() throws IOException {
+  /// The files of the packages, and the tests of members that run commands.
+  private List<Path> sourceFiles() throws IOException {
     var files = new ArrayList<Path>();
     for (String name : PACKAGES) {
-      files.addAll(filesWithTests(name, ""));
+      files.addAll(sourceFiles(name, ""));
     }
-    files.addAll(filesWithTests("process", "Program.client()"));
+    files.addAll(sourceFiles("process", "Program.client()"));
     return files;
   }
 
-  private List<Path> filesWithTests(String name, String text) throws IOException {
+  private List<Path> sourceFiles(String name, String text) throws IOException {
     var found = new ArrayList<Path>();
     try (Stream<Path> files = Files.list(sources.resolve(name))) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-        String source = Files.readString(file);
-        boolean isTest = file.toString().endsWith("Test.java") || HAS_TESTS.matcher(source).find();
-        if (isTest && source.contains(text)) {
+        if (Files.readString(file).contains(text)) {
           found.add(file);
         }
       }
@@ -137,13 +134,26 @@ final class ReleasedTestsTest {
     return sources.relativize(test).toString().replace(".java", "").replace('/', '.');
   }
 
-  private void compile(List<Path> tests) {
+  private void compile(List<Path> files) throws IOException {
     var words =
         new ArrayList<>(List.of(JDK.resolve("javac").toString(), "-J-XX:TieredStopAtLevel=1"));
     words.addAll(List.of("-proc:none", "-parameters", "-nowarn", "-d", compiled.toString()));
-    words.addAll(List.of("-cp", classPath()));
-    tests.forEach(test -> words.add(test.toString()));
+    words.addAll(List.of("-cp", classPath(), "-sourcepath", sources.toString()));
+    words.add(RUNNER);
+    serviceProviders().forEach(file -> words.add(file.toString()));
+    files.forEach(file -> words.add(file.toString()));
     succeed(words.toArray(String[]::new));
+  }
+
+  /// JUnit loads these classes by their names, so the compiler does not find them from the tests.
+  private List<Path> serviceProviders() throws IOException {
+    var names = new ArrayList<String>();
+    try (Stream<Path> services = Files.list(compiled.resolve("META-INF/services"))) {
+      for (Path service : services.toList()) {
+        names.addAll(Files.readAllLines(service));
+      }
+    }
+    return names.stream().map(name -> sources.resolve(name.replace('.', '/') + ".java")).toList();
   }
 
   private String classPath() {
@@ -181,7 +191,6 @@ final class ReleasedTestsTest {
     words.addAll(
         List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
     words.add("-Djava.io.tmpdir=" + directory.resolve("target/surefire"));
-    words.add("-Dprocess.elections=true");
     System.getProperties().stringPropertyNames().stream()
         .filter(name -> name.startsWith("process."))
         .forEach(name -> words.add("-D" + name + "=" + System.getProperty(name)));
