@@ -1,6 +1,6 @@
 package runner;
 
-import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -194,16 +194,21 @@ record Steps(Options options) {
 
   private static Step go(Role role, String name, List<String> variables, List<String> arguments) {
     if (!hasGo()) {
-      return new Step.Skip(name, "Go is not installed");
+      return new Step.Skip(name, "Go is not installed in the version of src/test/go/go.mod");
     }
     var environment = concat(List.of("env", GO_FLAGS), variables);
     return new Command(
         role, name, concat(environment, concat(split("go -C src/test/go"), arguments)));
   }
 
+  /// Whether Go is installed, and has or can download the version that the module needs.
   private static boolean hasGo() {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, "go")));
+    try {
+      var version = new ProcessBuilder(split("go -C src/test/go version"));
+      return Children.start(version).onExit().join().exitValue() == 0;
+    } catch (IOException notInstalled) {
+      return false;
+    }
   }
 
   private static Command script(String name, String... arguments) {
