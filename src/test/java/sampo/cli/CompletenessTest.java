@@ -8,7 +8,6 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -161,10 +160,9 @@ final class CompletenessTest {
         .toList();
   }
 
-  /// `ops/test` may still be building the program.
   private String run(List<String> words, String last) {
     var all = with(with(List.of(program), words.toArray(String[]::new)), last);
-    var result = Processes.run(Map.of(), "", all, Duration.ofMinutes(10));
+    var result = Processes.run(Map.of(), "", all);
     assertThat(result.exitCode()).as("%s: %s", all, result.err()).isZero();
     return result.out();
   }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +24,9 @@ final class GeneratedCommandsTest {
   private static final String ETCDCTL = System.getProperty("process.newest-etcdctl", "");
   private static final int SEEDS = 6;
 
-  /// `ops/test` may still be building the program.
   private static Comparison comparison() throws Exception {
     assumeTrue(!ETCDCTL.isEmpty(), "-Dprocess.newest-etcdctl names no program");
-    var version = Processes.run(Map.of(), "", List.of(ETCDCTL, "version"), Duration.ofMinutes(10));
+    var version = Processes.run(Map.of(), "", List.of(ETCDCTL, "version"));
     assertThat(version.out()).contains("version: 3.7");
     return new Comparison(ETCDCTL);
   }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -62,12 +61,10 @@ final class SameAsEtcdctlTest {
     endpoint = member.getHost() + ":" + member.getPort();
   }
 
-  /// `ops/test` may still be building the program.
   @BeforeAll
-  static void awaitEtcdctl() {
+  static void checkTheVersionOfEtcdctl() {
     if (!ETCDCTL.isEmpty()) {
-      var version =
-          Processes.run(Map.of(), "", List.of(ETCDCTL, "version"), Duration.ofMinutes(10));
+      var version = Processes.run(Map.of(), "", List.of(ETCDCTL, "version"));
       assertThat(version.out()).contains("version: 3.7");
     }
   }
