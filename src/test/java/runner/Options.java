@@ -33,8 +33,9 @@ final class Options {
         --suspend       suspends the JVMs of units, simulator and -Dtest for 2 s at random
 
       Without a selection, --suspend runs units and simulator, and the others units and slow.
-      Other options are for Maven. Logs are in target/test-logs. Tests that need root or a
-      missing program are skipped and listed. The stages and their tiers:
+      Other options are for Maven. Logs are in target/test-logs. For root, a run first installs
+      the programs that tests use. Tests that lack root or a program are skipped and listed.
+      The stages and their tiers; setup, build, tools and aot run when a stage needs them:
 
       """;
 

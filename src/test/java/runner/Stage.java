@@ -7,7 +7,7 @@ import java.util.Locale;
 /// The units in which tests are selected, run and reported.
 enum Stage {
   SETUP(Tier.NONE, "installs the programs that tests use"),
-  BUILD(Tier.NONE, "compiles and packages, and compares the public classes with the releases"),
+  BUILD(Tier.NONE, "compiles; if a stage needs the jar, packages and checks the public classes"),
   CHECKS(Tier.GATE, "Error Prone, NullAway, the format, the rules for dependencies, and go vet"),
   UNITS(Tier.GATE, "units, models, architecture rules, and the released data and interfaces"),
   SIMULATOR(Tier.GATE, "100 seeds of the simulator, and a share of that for each other workload"),

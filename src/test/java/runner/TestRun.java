@@ -43,6 +43,7 @@ final class TestRun {
     Options options;
     try {
       options = new Options(arguments);
+      requireKnownToMaven(options.forMaven);
     } catch (IllegalArgumentException wrong) {
       System.err.println("test: " + wrong.getMessage());
       System.exit(2);
@@ -56,9 +57,24 @@ final class TestRun {
     System.exit(run.passes() ? 0 : 1);
   }
 
+  /// Otherwise a misspelled option of `ops/test` would look like a failed build.
+  static void requireKnownToMaven(List<String> words) throws IOException, InterruptedException {
+    var version = new ProcessBuilder("mvn", "--version").redirectErrorStream(true);
+    version.redirectOutput(ProcessBuilder.Redirect.DISCARD).command().addAll(words);
+    if (!words.isEmpty() && Children.start(version).waitFor() != 0) {
+      throw new IllegalArgumentException(
+          "neither ops/test nor Maven takes " + String.join(" ", words) + ": see ops/test --help");
+    }
+  }
+
   boolean passes() throws IOException, InterruptedException, ExecutionException {
     long begun = System.nanoTime();
-    Files.createDirectories(logs);
+    try (var earlier = Files.newDirectoryStream(Files.createDirectories(logs), "*.{log,tsv}")) {
+      for (Path file : earlier) {
+        Files.delete(file);
+      }
+    }
+    out.println("logs: " + logs);
     var older = Leftovers.find(target);
     for (int round = 1; round <= options.rounds; round++) {
       for (var phase : Stage.PHASES) {

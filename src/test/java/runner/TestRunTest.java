@@ -2,6 +2,7 @@ package runner;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -10,8 +11,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import process.fixture.Program;
 import runner.Step.Role;
 
 /// Runs whose stages are short shell commands.
@@ -115,6 +118,23 @@ final class TestRunTest {
     stage(Stage.SMOKE, Role.TEST, "mkdir -p \"$0/process/member\"");
     assertThat(passes()).isFalse();
     assertThat(output.toString(UTF_8)).contains("member: tests have left it behind");
+  }
+
+  @Test
+  void noLogOfAnEarlierRunStays() throws Exception {
+    assertThat(passes("--stage", "lint")).isTrue();
+    assertThat(target.resolve("test-logs/lint.log")).exists();
+    assertThat(passes("--stage", "units")).isTrue();
+    assertThat(target.resolve("test-logs/lint.log")).doesNotExist();
+  }
+
+  @Test
+  void anOptionThatMavenDoesNotKnowEitherIsRejected() throws Exception {
+    Assumptions.assumeTrue(Program.onPath("mvn"), "Maven is not on the PATH");
+    TestRun.requireKnownToMaven(List.of("--offline", "-Da=b"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> TestRun.requireKnownToMaven(List.of("--stages")))
+        .withMessageContaining("--stages");
   }
 
   /// The child ends only when it is continued.
