@@ -1,6 +1,7 @@
 package runner;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import runner.Step.Role;
 record Steps(Options options) {
 
   static final Path TARGET = Path.of("target").toAbsolutePath();
+  private static final Path GO_SOURCES = Path.of("src/test/go");
 
   /// The optimizing compiler (C2) would take half of the CPU time of short programs.
   private static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
@@ -50,12 +52,7 @@ record Steps(Options options) {
     return switch (stage) {
       case SETUP -> setup();
       case BUILD -> build();
-      // In a directory of its own, so that tests need not wait for Error Prone.
-      case CHECKS ->
-          List.of(
-              maven(
-                  Role.TEST, "clean prepare-package -DskipTests -Doutput.directory=target/checks"),
-              go(Role.TEST, "go vet", List.of(), split("vet ./...")));
+      case CHECKS -> checks();
       case UNITS -> List.of(junit(stage, 2, "!(slow|long|seeds|process|torture)"));
       case SIMULATOR -> List.of(junit(stage, 1, "seeds&!(slow|long)"));
       case LINT -> List.of(junit(stage, 1, "lint"));
@@ -92,6 +89,20 @@ record Steps(Options options) {
     }
     steps.add(prepare("bash", "-ec", "source ops/lib.sh; forget_other_builds"));
     steps.add(prepare("rm", "-rf", "target/process", "target/surefire-reports"));
+    return steps;
+  }
+
+  /// Maven builds in a directory of its own, so that tests need not wait for Error Prone.
+  private List<Step> checks() {
+    var steps = new ArrayList<Step>();
+    steps.add(
+        maven(Role.TEST, "clean prepare-package -DskipTests -Doutput.directory=target/checks"));
+    try (var modules = Files.find(GO_SOURCES, 2, (file, _) -> file.endsWith("go.mod"))) {
+      modules.forEach(
+          file -> steps.add(go(Role.TEST, file.getParent(), List.of(), split("vet ./..."))));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
     return steps;
   }
 
@@ -170,35 +181,35 @@ record Steps(Options options) {
 
   private static Step buildTool(Tool tool) {
     var arguments = List.of("build", "-o", tool.path(), tool.source());
-    return go(Role.PREPARATION, "go build " + tool.source(), List.of(), arguments);
+    return go(Role.PREPARATION, GO_SOURCES, List.of(), arguments);
   }
 
   private static Step goSmokeTests() {
     return go(
         Role.TEST,
-        "src/test/go/clients",
+        GO_SOURCES.resolve("clients"),
         List.of("SAMPO_AOT=off", "SAMPO_JAVA_OPTS=" + WITHOUT_C2),
-        split("test -count=1 -short -run ^TestSmoke ./clients"));
+        split("test -count=1 -short -run ^TestSmoke ."));
   }
 
   private List<Step> goTests() {
     var variables =
         options.isRelease() ? List.<String>of() : List.of("SAMPO_JAVA_OPTS=" + WITHOUT_C2);
-    String test = "test -vet=off -count=1 -timeout=45m -short=" + !options.isRelease();
-    var steps = new ArrayList<Step>();
-    for (String name : split("verdict links bench clients robustness alerts helm")) {
-      steps.add(go(Role.TEST, "src/test/go/" + name, variables, split(test + " ./" + name)));
-    }
-    return steps;
+    var test = split("test -vet=off -count=1 -timeout=45m -short=" + !options.isRelease() + " .");
+    return split("verdict links bench clients robustness alerts helm").stream()
+        .map(name -> go(Role.TEST, GO_SOURCES.resolve(name), variables, test))
+        .toList();
   }
 
-  private static Step go(Role role, String name, List<String> variables, List<String> arguments) {
+  private static Step go(
+      Role role, Path directory, List<String> variables, List<String> arguments) {
+    String name = "go " + arguments.getFirst() + " in " + directory;
     if (!hasGo()) {
       return new Step.Skip(name, "Go is not installed in the version of src/test/go/go.mod");
     }
     var environment = concat(List.of("env", GO_FLAGS), variables);
-    return new Command(
-        role, name, concat(environment, concat(split("go -C src/test/go"), arguments)));
+    var command = concat(List.of("go", "-C", directory.toString()), arguments);
+    return new Command(role, name, concat(environment, command));
   }
 
   /// Whether Go is installed, and has or can download the version that the module needs.
