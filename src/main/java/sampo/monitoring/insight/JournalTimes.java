@@ -69,8 +69,9 @@ public final class JournalTimes {
 
   /// The time that three quarters of the latest writes have at least taken, so that single slow
   /// ones do not count; 0 if there were too few.
-  public synchronized long usualMicros() {
-    long now = System.nanoTime();
+  ///
+  /// @param now in the units of [System#nanoTime]
+  public synchronized long usualMicros(long now) {
     long[] nanos =
         LongStream.range(Math.max(0, count - LATEST), count)
             .filter(number -> now - durable[slot(number)] < LATEST_NANOS)

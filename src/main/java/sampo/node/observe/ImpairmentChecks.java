@@ -84,7 +84,7 @@ public final class ImpairmentChecks {
         status.lastApplied(),
         status.diskStalls(),
         parts.withdrawal().isWithdrawn(),
-        parts.insight().journal().usualMicros(),
+        parts.insight().journal().usualMicros(parts.time().nanoTime()),
         settings.priorities().of(parts.settings().name()));
   }
 
