@@ -85,7 +85,8 @@ final class Bootstrapping extends ExtensibleBehavior<Message> {
     }
     bootstrapping.publish(
         bootstrapping.hasLostData
-            ? "has lost its journal, and waits until all others have answered"
+            ? "has lost its %s, and waits until all others have answered"
+                .formatted(recovered.lastApplied() == 0 ? "data" : "journal")
             : "has no data, asks the others");
     timers.startTimerWithFixedDelay(
         BootstrapTimer.ASK_TICK,

@@ -7,7 +7,6 @@ import actors.peers.PeerAddresses;
 import actors.peers.Peers;
 import actors.peers.RemotePeers;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -89,7 +88,7 @@ public final class Guardian {
   ///
   /// @param leader the leader as this member knows it now; null while it knows none
   /// @param fetchSnapshot fetches a snapshot of a member's store, unless one is being fetched
-  /// @param isNew whether the member has no data and has not taken part in the cluster yet
+  /// @param stake decides whether the member ends if peers reject it
   /// @param started called once, with the actors that receive requests from other threads
   /// @param assembled completes once the start creates no more actors. Until then the actor system
   ///   outlives a failure, so that the start gets far enough to repair its cause
@@ -99,7 +98,7 @@ public final class Guardian {
       Listeners listeners,
       Supplier<@Nullable MemberId> leader,
       Consumer<MemberId> fetchSnapshot,
-      BooleanSupplier isNew,
+      Supplier<Handshake.Stake> stake,
       Consumer<Started> started,
       CompletionStage<?> assembled,
       Consumer<Throwable> failed) {}
@@ -120,7 +119,7 @@ public final class Guardian {
           context.watch(raft);
           // On the thread of the sockets, its greetings wake no other one.
           context.watch(
-              context.spawn(handshake(identity, guardianContext.isNew()), Handshake.NAME, RAFT));
+              context.spawn(handshake(identity, guardianContext.stake()), Handshake.NAME, RAFT));
           var joiner = ClusterJoiner.create(identity.addresses(), guardianContext.leader());
           context.spawn(
               Behaviors.supervise(joiner).onFailure(SupervisorStrategy.restart()),
@@ -148,8 +147,9 @@ public final class Guardian {
     return Behaviors.same();
   }
 
-  private static Behavior<Handshake.Message> handshake(Identity identity, BooleanSupplier isNew) {
-    return Handshake.create(new Handshake.Context(identity.self(), identity.addresses(), isNew));
+  private static Behavior<Handshake.Message> handshake(
+      Identity identity, Supplier<Handshake.Stake> stake) {
+    return Handshake.create(new Handshake.Context(identity.self(), identity.addresses(), stake));
   }
 
   private static Behavior<Raft.Message> raft(Identity identity, Context guardianContext) {

@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
+import sampo.raft.EntryId;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 
@@ -62,6 +63,9 @@ public record RaftContext(
 
     /// The status may have changed.
     void status(RaftStatus status);
+
+    /// The journal has been read, and ends with this entry. Called before the first status.
+    default void recovered(EntryId last) {}
 
     /// Whether this member has lost its data, and may not vote yet. Called before each status.
     default void lostData(boolean isLost) {}

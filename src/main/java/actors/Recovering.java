@@ -57,6 +57,10 @@ public final class Recovering extends ExtensibleBehavior<Message> {
 
   private Behavior<Message> onRecovered(
       TypedActorContext<Message> context, Raft.Recovered recovered) {
+    var entries = recovered.entries();
+    raftContext
+        .listener()
+        .recovered(entries.isEmpty() ? recovered.start() : entries.getLast().id());
     var membership = recovered.membership(raftContext.membership());
     boolean hasPeers = !membership.peersOf(raftContext.self()).isEmpty();
     if (recovered.hasLostJournal() && !hasPeers) {

@@ -27,6 +27,7 @@ import sampo.config.Settings;
 import sampo.etcd.EtcdVersion;
 import sampo.node.Core;
 import sampo.node.Frontend;
+import sampo.node.MemberStartup;
 import sampo.node.PortCheck;
 import sampo.service.Kv;
 import sampo.service.Leases;
@@ -59,7 +60,9 @@ public final class SampoNode implements AutoCloseable {
   private static final int MAX_REPAIRS = 3;
 
   /// The parts of the member from one start to its end.
-  private record Running(Core core, Frontend frontend) {
+  ///
+  /// @param settings those with the decision of the startup
+  private record Running(Settings settings, Core core, Frontend frontend) {
 
     void close(Duration grace) {
       frontend.close(grace);
@@ -81,6 +84,9 @@ public final class SampoNode implements AutoCloseable {
   /// The parts that end because the member starts again; null before the first time.
   private volatile @Nullable Core replaced;
 
+  /// The thread that is in [#findCluster].
+  private volatile @Nullable Thread searching;
+
   private final AtomicInteger repairs = new AtomicInteger();
 
   /// Whether the member has left its cluster before it stopped.
@@ -99,7 +105,8 @@ public final class SampoNode implements AutoCloseable {
   ///
   /// 1. Checks that its libraries are new enough and all ports are free, before it touches any
   ///    data.
-  /// 2. Opens the data folder and starts the actors, which recover the journal.
+  /// 2. Finds its cluster if it has no data. Then opens the data directory and starts the actors,
+  ///    which recover the journal.
   /// 3. Compares its data with those of its peers, if that is configured.
   /// 4. Starts the services and opens the ports for clients. The member then publishes its name and
   ///    its client URLs in the member list.
@@ -125,7 +132,7 @@ public final class SampoNode implements AutoCloseable {
 
   private static SampoNode startOnThisThread(Settings settings) throws InterruptedException {
     PortCheck.requireFree(settings);
-    Running running = run(settings);
+    Running running = run(MemberStartup.run(settings));
     LOGGER.info(
         "{} runs Sampo {}, with the API of etcd {}",
         settings.name(),
@@ -151,7 +158,7 @@ public final class SampoNode implements AutoCloseable {
       core.awaitRecovery();
       if (!core.lacksSnapshot()) {
         core.checkData();
-        return new Running(core, Frontend.open(core));
+        return new Running(settings, core, Frontend.open(core));
       }
       LOGGER.warn(
           "{} has lost its store, and its log does not reach back to the first entry: it takes the"
@@ -166,6 +173,9 @@ public final class SampoNode implements AutoCloseable {
       throw interrupted;
     } catch (RuntimeException failed) {
       core.close(TERMINATION);
+      if (core.isInWrongCluster()) {
+        return run(MemberStartup.afterRejection(settings), repairs);
+      }
       if (repairs == 0 || !core.prepareRepair()) {
         throw core.status().reasonOf(failed);
       }
@@ -215,15 +225,29 @@ public final class SampoNode implements AutoCloseable {
       LOGGER.info("{} starts again {}", settings.name(), why);
       replaced = running.core();
       running.close(GRACE_AFTER_FAILURE);
-      running = run(settings);
+      running = run(running.core().isInWrongCluster() ? findCluster() : running.settings());
       watch(running);
     } catch (InterruptedException | RuntimeException failed) {
-      broken = true;
-      closing.set(true);
-      LOGGER.error(FATAL, "{} stops: {}", settings.name(), failed.getMessage());
+      if (closing.compareAndSet(false, true)) {
+        broken = true;
+        LOGGER.error(FATAL, "{} stops: {}", settings.name(), failed.getMessage());
+      }
       ended.countDown();
     } finally {
       changing.unlock();
+    }
+  }
+
+  /// May wait for other members without an end, so [#close] interrupts it.
+  private Settings findCluster() throws InterruptedException {
+    searching = Thread.currentThread();
+    try {
+      if (closing.get()) {
+        throw new InterruptedException();
+      }
+      return MemberStartup.afterRejection(settings);
+    } finally {
+      searching = null;
     }
   }
 
@@ -253,11 +277,17 @@ public final class SampoNode implements AutoCloseable {
 
   /// 1 if a failure has stopped the member, otherwise 0.
   public int exitCode() {
-    return !left && (broken || running.core().status().hasFailed()) ? 1 : 0;
+    return !left && (broken || (running.core() != replaced && running.core().status().hasFailed()))
+        ? 1
+        : 0;
   }
 
   private void onTerminated(Core core) {
     if (core == replaced) {
+      return;
+    }
+    if (core.isInWrongCluster()) {
+      startAgainLater("to ask the others for its cluster");
       return;
     }
     if (core.prepareRepair() && repairs.incrementAndGet() <= MAX_REPAIRS) {
@@ -324,9 +354,14 @@ public final class SampoNode implements AutoCloseable {
   }
 
   private void close(Duration grace) {
+    if (searching instanceof Thread thread) {
+      thread.interrupt();
+    }
     changing.lock();
     try {
-      running.close(grace);
+      if (running.core() != replaced) {
+        running.close(grace);
+      }
     } finally {
       changing.unlock();
       ended.countDown();

@@ -62,6 +62,7 @@ final class ImportRulesTest {
           List.of("sampo.node.observe", "sampo.node.tasks"),
           List.of("sampo.node.components"),
           List.of("sampo.node.datadir"),
+          List.of("sampo.node.startup"),
           List.of(
               "sampo.api.dashboard",
               "sampo.api.gateway",

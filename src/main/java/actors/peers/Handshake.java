@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -118,10 +118,25 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
     TICK
   }
 
+  /// The part that a member has taken in its cluster, which decides whether a refusal ends it.
+  public enum Stake {
+    /// It has no entry, and has assumed its ids. One peer of another cluster ends it, so that it
+    /// asks the others before it bootstraps a cluster beside them.
+    NOTHING,
+    /// It has no term yet. It ends if the peers that do not refuse it are too few for a quorum.
+    NO_TERM,
+    MEMBER;
+
+    public static Stake of(boolean hasAssumedAll, boolean hasNoTerm) {
+      if (hasAssumedAll) {
+        return NOTHING;
+      }
+      return hasNoTerm ? NO_TERM : MEMBER;
+    }
+  }
+
   /// The member that introduces itself.
-  ///
-  /// @param isNew whether the member has no data and has not taken part in the cluster yet
-  public record Context(MemberId self, PeerAddresses addresses, BooleanSupplier isNew) {
+  public record Context(MemberId self, PeerAddresses addresses, Supplier<Stake> stake) {
 
     Set<MemberId> peers() {
       return addresses.othersThan(self);
@@ -197,7 +212,9 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
     }
     int others = member.peers().size() - refusing.size();
     var quorum = new Quorum(member.addresses().members().size());
-    if (!quorum.isReachedBy(others + 1) && member.isNew().getAsBoolean()) {
+    Stake stake = member.stake().get();
+    if ((stake != Stake.MEMBER && !quorum.isReachedBy(others + 1))
+        || (stake == Stake.NOTHING && refusal.reason() == Reason.OTHER_CLUSTER)) {
       throw new RefusedByPeers(explain(refusal));
     }
   }

@@ -57,6 +57,11 @@ public final class PeerAddresses {
     return members;
   }
 
+  /// The members that the log names.
+  public synchronized Map<MemberId, String> named() {
+    return named;
+  }
+
   /// The members at an address, whose host is in the form of Pekko.
   public Stream<MemberId> at(String host, int port) {
     return members.entrySet().stream()

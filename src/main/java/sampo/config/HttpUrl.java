@@ -3,9 +3,11 @@ package sampo.config;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A URL at which a member listens or is reachable. It consists of a scheme, a host and a port, or
 /// is the path of a Unix socket.
@@ -69,6 +71,24 @@ public record HttpUrl(String text, boolean secure, String host, int port)
     }
     String host = hasUnixScheme(text) ? "127.0.0.1" : withoutBrackets(authority.group("host"));
     return new HttpUrl(text, secure, host, Integer.parseInt(authority.group("port")));
+  }
+
+  /// `HOST:PORT`, by which members tell each other apart, whatever the scheme is.
+  public String address() {
+    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+  }
+
+  /// The addresses of peer URLs from the log, without those that are malformed.
+  public static List<String> addresses(List<String> urls) {
+    return urls.stream().flatMap(HttpUrl::addressOf).toList();
+  }
+
+  private static Stream<String> addressOf(String url) {
+    try {
+      return Stream.of(parse(url).address());
+    } catch (InvalidSettings malformed) {
+      return Stream.empty();
+    }
   }
 
   public boolean isUnixSocket() {

@@ -8,4 +8,19 @@ import sampo.raft.Membership;
 /// or the other members know them.
 ///
 /// @param members the members when this one joined or was restored; null if the flags name them
-public record Identity(long clusterId, MemberId member, @Nullable Membership members) {}
+public record Identity(long clusterId, MemberId member, @Nullable Membership members, Basis basis) {
+
+  /// How the member has come by its ids at this startup.
+  public enum Basis {
+    /// From its flags or its directory, without asking.
+    ASSUMED,
+    /// After it has asked the other members.
+    CONFIRMED,
+    /// From members that know it from before it lost its data.
+    REJOINS
+  }
+
+  public Identity(long clusterId, MemberId member, @Nullable Membership members) {
+    this(clusterId, member, members, Basis.ASSUMED);
+  }
+}

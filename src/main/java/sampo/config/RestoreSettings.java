@@ -53,6 +53,11 @@ public record RestoreSettings(
     return automatic || !snapshot.isEmpty();
   }
 
+  /// The text that identifies a declared state. Notes in backup locations have its hash.
+  public String declaration() {
+    return "snapshot=%s\nto=%s\ntimeline=%s\n".formatted(snapshot, to, timeline);
+  }
+
   /// Whether an operator has named a state, in place of the newest one in `--backup-dir`.
   public boolean isDeclared() {
     return !(snapshot + to + timeline).isEmpty();

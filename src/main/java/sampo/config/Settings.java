@@ -149,6 +149,25 @@ public record Settings(
     return with(initialCluster, initialClusterState, service.forced());
   }
 
+  /// These settings for a member that listens at any free port, where no peer finds it.
+  public Settings withoutPeerPort() {
+    var url = HttpUrl.parse(listenPeerUrls.getFirst().text().replaceFirst("\\d+$", "0"));
+    return new Settings(
+        name,
+        dataDir,
+        listenClientUrls,
+        advertiseClientUrls,
+        List.of(url),
+        initialAdvertisePeerUrls,
+        initialCluster,
+        initialClusterState,
+        heartbeatInterval,
+        electionTimeout,
+        security,
+        service,
+        log);
+  }
+
   private Settings with(InitialCluster cluster) {
     return with(cluster, initialClusterState, service);
   }

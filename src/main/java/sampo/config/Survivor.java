@@ -7,9 +7,20 @@ import java.util.regex.Pattern;
 ///
 /// @param name the name of the member
 /// @param clusterId the cluster that has lost its quorum
-public record Survivor(String name, long clusterId) {
+/// @param acceptsLoss whether its data count although newer ones may exist (`:accept-loss`)
+/// @param ignoresSilent whether members that do not respond are gone for good (`:ignore-silent`)
+public record Survivor(String name, long clusterId, boolean acceptsLoss, boolean ignoresSilent) {
 
-  private static final Pattern FORM = Pattern.compile("(\\S+)@((?!0*$)\\p{XDigit}{1,16})");
+  private static final String ACCEPT_LOSS = ":accept-loss";
+  private static final String IGNORE_SILENT = ":ignore-silent";
+
+  private static final Pattern FORM =
+      Pattern.compile(
+          "(\\S+)@((?!0*$)\\p{XDigit}{1,16})((?:" + ACCEPT_LOSS + "|" + IGNORE_SILENT + "){0,4})");
+
+  public Survivor(String name, long clusterId) {
+    this(name, clusterId, false, false);
+  }
 
   /// Parses the result of [#toString].
   ///
@@ -19,14 +30,21 @@ public record Survivor(String name, long clusterId) {
     if (!parts.matches()) {
       throw new InvalidSettings(
           ("--continue-from is the name of a member and the hexadecimal id of its cluster, such as"
-                  + " m1@cdf818194e3a8c32, not \"%s\"")
+                  + " m1@cdf818194e3a8c32, not \"%s\". Only :accept-loss and :ignore-silent may"
+                  + " follow")
               .formatted(text));
     }
-    return new Survivor(parts.group(1), Long.parseUnsignedLong(parts.group(2), 16));
+    return new Survivor(
+        parts.group(1),
+        Long.parseUnsignedLong(parts.group(2), 16),
+        parts.group(3).contains(ACCEPT_LOSS),
+        parts.group(3).contains(IGNORE_SILENT));
   }
 
   @Override
   public String toString() {
-    return "%s@%x".formatted(name, clusterId);
+    return "%s@%x".formatted(name, clusterId)
+        + (ignoresSilent ? IGNORE_SILENT : "")
+        + (acceptsLoss ? ACCEPT_LOSS : "");
   }
 }

@@ -2,6 +2,7 @@ package sampo.node;
 
 import actors.Guardian;
 import actors.Raft;
+import actors.peers.Handshake;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -73,9 +74,14 @@ public final class Core {
     return start(settings, Time.SYSTEM, true);
   }
 
+  /// As [#start], at another port than the peer port, so that no peer changes the log.
+  static Core startUnreachable(Settings settings) {
+    return start(settings.withoutPeerPort());
+  }
+
   /// @param mayRepair whether to start once more if the store is damaged and can be replaced
   private static Core start(Settings settings, Time time, boolean mayRepair) {
-    var folder = DataDirectory.claim(settings, new Discovery(), time);
+    var folder = DataDirectory.claim(settings, time);
     try {
       return start(folder, settings, time);
     } catch (BackendException unusable) {
@@ -270,6 +276,12 @@ public final class Core {
         .whenFailed(
             () -> parts.time().schedule(STUCK_TIMEOUT, Runnable::run, () -> ended.complete(null)));
     var _ = ended.thenRun(() -> Threads.named("member-end").newThread(then).start());
+  }
+
+  /// Whether the member has stopped before its first entry, because a peer rejects the ids that it
+  /// had assumed. See [MemberStartup#afterRejection].
+  public boolean isInWrongCluster() {
+    return status().wasRejected() && parts.stake() == Handshake.Stake.NOTHING;
   }
 
   /// Whether this member was removed from its cluster.

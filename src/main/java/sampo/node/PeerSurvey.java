@@ -4,21 +4,17 @@ import actors.peers.JoinRequests;
 import actors.peers.PeerAddresses;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.Identify;
@@ -30,8 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.Patterns;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.AskProtocol.Announcement;
 import sampo.config.HttpUrl;
@@ -40,144 +35,101 @@ import sampo.config.Settings;
 import sampo.monitoring.metrics.Metrics;
 import sampo.node.components.Certificates;
 import sampo.node.components.NodeConfig;
+import sampo.node.startup.Standing;
 import sampo.remoting.StalledConnections;
 import sampo.remoting.peerport.JoiningRefProvider;
 
 /// Asks the other processes of a cluster for their [Standing], before this one starts its member.
 ///
-/// 1. A temporary actor system starts at any free port. If no member responds there, because a
-///    firewall admits connections to the peer port only, another one starts at that port, and so on
-///    in turn.
-/// 2. It asks all others at once, every second, until the caller has decided.
-/// 3. Meanwhile it tells its own standing to everybody who asks.
-///
-/// @param others lists the URLs to ask, again each round
-record PeerSurvey(Settings settings, Standing.Waiting own, Supplier<List<HttpUrl>> others) {
+/// 1. A temporary actor system starts at any free port. If no member responds there, because none
+///    runs or a firewall admits connections to the peer port only, another one starts at that port.
+///    While nobody responds, the two are tried in turn.
+/// 2. It asks all others at once.
+/// 3. Until it is closed, it tells the standing of this process to everybody who asks.
+final class PeerSurvey implements AutoCloseable {
 
-  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
   private static final Duration MIN_ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
-  /// The number of rounds after which the log says again what this member waits for, and after
-  /// which the other port is tried if nobody has answered.
+  /// The number of rounds without a response after which the other port is tried.
   private static final int ROUNDS = 10;
 
   /// The time in which an actor system usually ends. On a busy machine, remoting sometimes never
   /// ends if it has just connected to other members, and keeps its port.
   private static final Duration TERMINATION = Duration.ofSeconds(10);
 
-  /// The responses to one question.
-  ///
-  /// @param others by address; all that were asked
-  /// @param isLogged whether it is time to log what this member waits for
-  /// @param join asks the member at an address to add this one
-  record Round(Map<String, Standing> others, boolean isLogged, Consumer<String> join) {
+  private final Settings settings;
+  private @Nullable Certificates certificates;
+  private @Nullable ActorSystem<Void> system;
+  private boolean atPeerPort;
+  private int roundsInVain;
 
-    /// The running members, by address.
-    Map<String, Standing.Serving> serving() {
-      var serving = new LinkedHashMap<String, Standing.Serving>();
-      others.forEach(
-          (address, standing) -> {
-            if (standing instanceof Standing.Serving member) {
-              serving.put(address, member);
-            }
-          });
-      return serving;
-    }
-
-    /// The addresses whose standing is not as wanted.
-    List<String> except(Predicate<Standing> wanted) {
-      return others.keySet().stream().filter(each -> !wanted.test(others.get(each))).toList();
-    }
+  PeerSurvey(Settings settings) {
+    this.settings = settings;
   }
 
-  /// The peer URLs of the others in `--initial-cluster`, and with `--leave-on-scale-in` of all
-  /// other pods of the StatefulSet.
+  /// One round of questions.
   ///
-  /// @param needsAll whether to wait for the API server, because none may be missing
-  static List<HttpUrl> othersOf(Settings settings, boolean needsAll) {
-    var own = settings.initialAdvertisePeerUrls();
-    var urls = new ArrayList<HttpUrl>();
-    settings.initialCluster().members().values().forEach(urls::addAll);
-    for (int round = 0; settings.service().membership().leaveOnScaleIn(); round++) {
-      try {
-        urls.addAll(StatefulSet.ofThisPod().peerUrls(settings.name(), own.getFirst()));
-        break;
-      } catch (IOException | RuntimeException failed) {
-        if (!needsAll) {
-          break;
-        }
-        if (round % ROUNDS == 0) {
-          LOGGER.warn(
-              "waits until the API server of Kubernetes lists the pods that may have a cluster;"
-                  + " the service account must be allowed to get the StatefulSet: {}",
-              failed.toString());
-        }
-        pause();
-      } catch (InterruptedException ended) {
-        throw stopped();
-      }
+  /// @param addresses as [HttpUrl#address]
+  /// @param own the response to others; the same at each call
+  /// @return a standing for each address
+  Map<String, Standing> ask(Set<String> addresses, Supplier<Standing.Waiting> own) {
+    if (addresses.isEmpty()) {
+      return Map.of();
     }
-    return urls.stream().filter(url -> !own.contains(url)).distinct().toList();
+    // Others reach this process only at its peer port.
+    boolean movesOn =
+        !atPeerPort && settings.initialClusterState() != Settings.ClusterState.EXISTING;
+    if (roundsInVain == (movesOn ? 1 : ROUNDS)) {
+      stop();
+      atPeerPort = !atPeerPort;
+      roundsInVain = 0;
+    }
+    if (system == null) {
+      system = start(own);
+    }
+    var responses = askAll(system, addresses);
+    boolean stays =
+        responses.values().stream()
+            .anyMatch(
+                each ->
+                    each instanceof Standing.Serving
+                        || (atPeerPort && each instanceof Standing.Waiting));
+    roundsInVain = stays ? 0 : roundsInVain + 1;
+    return responses;
   }
 
-  /// Asks until a round leads to a decision.
-  ///
-  /// @throws InvalidSettings if the thread is interrupted, because the process shall end
-  <T> T until(Function<Round, Optional<T>> decide) {
-    try (var certificates = Certificates.open(settings, new NodeConfig(settings), new Metrics())) {
-      for (boolean atPeerPort = false; ; atPeerPort = !atPeerPort) {
-        var decision = fromPort(certificates, atPeerPort, decide);
-        if (decision.isPresent()) {
-          return decision.get();
-        }
-      }
+  private ActorSystem<Void> start(Supplier<Standing.Waiting> own) {
+    if (certificates == null) {
+      certificates = Certificates.open(settings, new NodeConfig(settings), new Metrics());
     }
-  }
-
-  private <T> Optional<T> fromPort(
-      Certificates certificates, boolean atPeerPort, Function<Round, Optional<T>> decide) {
     var setup =
         certificates
             .setup(new NodeConfig(settings), new PeerAddresses(0, Map.of()))
             .withSetup(BootstrapSetup.create(config(settings, atPeerPort)));
-    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM, setup);
-    StalledConnections.abortAtEndOf(system);
-    boolean released;
-    Optional<T> decision;
-    try {
-      Behavior<AskProtocol.Ask> responder =
-          Behaviors.receiveMessage(
-              ask -> {
-                ask.replyTo().tell(own.encode(Announcement.in(ask).capabilities()));
-                return Behaviors.same();
-              });
-      var _ = system.systemActorOf(responder, AskProtocol.NAME, Props.empty());
-      decision = rounds(system, atPeerPort, decide);
-    } finally {
-      released = end(system);
-    }
+    ActorSystem<Void> started = ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM, setup);
+    StalledConnections.abortAtEndOf(started);
+    Behavior<AskProtocol.Ask> responder =
+        Behaviors.receiveMessage(
+            ask -> {
+              ask.replyTo().tell(own.get().encode(Announcement.in(ask).capabilities()));
+              return Behaviors.same();
+            });
+    var _ = started.systemActorOf(responder, AskProtocol.NAME, Props.empty());
+    return started;
+  }
+
+  private void stop() {
+    boolean released = system == null || end(system);
+    system = null;
     if (!released && atPeerPort) {
       throw new InvalidSettings("remoting does not release the peer port: start the member again");
     }
-    return decision;
   }
 
-  /// @return empty if the other port is to be tried
-  private <T> Optional<T> rounds(
-      ActorSystem<?> system, boolean atPeerPort, Function<Round, Optional<T>> decide) {
-    // Others reach this process only at its peer port.
-    boolean movesOn = !atPeerPort && settings.initialClusterState().joinsByItself();
-    for (int number = 0, silent = 0; ; number++) {
-      var responses = ask(system);
-      silent =
-          responses.values().stream().anyMatch(Standing.Serving.class::isInstance) ? 0 : silent + 1;
-      boolean isLast = silent == (movesOn ? 1 : ROUNDS);
-      var round = new Round(responses, number % ROUNDS == 0 && !isLast, to -> join(system, to));
-      var decision = decide.apply(round);
-      if (decision.isPresent() || isLast) {
-        return decision;
-      }
-      pause();
+  @Override
+  public void close() {
+    try (var _ = certificates) {
+      stop();
     }
   }
 
@@ -222,36 +174,26 @@ record PeerSurvey(Settings settings, Standing.Waiting own, Supplier<List<HttpUrl
                     .withFallback(member));
   }
 
-  private static void pause() {
-    try {
-      TimeUnit.SECONDS.sleep(1);
-    } catch (InterruptedException ended) {
-      throw stopped();
-    }
-  }
-
-  private static InvalidSettings stopped() {
-    Thread.currentThread().interrupt();
-    return new InvalidSettings("stopped before the member has joined the cluster");
-  }
-
   /// The first response needs a connection in each direction, which takes several round trips.
   private Duration answerTimeout() {
     return Collections.max(List.of(MIN_ANSWER_TIMEOUT, settings.electionTimeout()));
   }
 
-  private void join(ActorSystem<?> system, String address) {
+  /// Asks a member that has responded to add this one.
+  void requestJoin(String address) {
     var urls = settings.initialAdvertisePeerUrls().stream().map(HttpUrl::text).toList();
-    ActorRefResolver.get(system)
-        .<JoinRequests.Join>resolveActorRef(address + JoinRequests.PATH)
+    ActorRefResolver.get(Objects.requireNonNull(system))
+        .<JoinRequests.Join>resolveActorRef(inPekko(address) + JoinRequests.PATH)
         .tell(new JoinRequests.Join(urls));
   }
 
-  private Map<String, Standing> ask(ActorSystem<?> system) {
+  private static String inPekko(String address) {
+    return NodeConfig.address(HttpUrl.parse("http://" + address));
+  }
+
+  private Map<String, Standing> askAll(ActorSystem<?> system, Set<String> addresses) {
     var asked = new LinkedHashMap<String, CompletableFuture<AskProtocol.Answer>>();
-    for (HttpUrl url : others.get()) {
-      asked.computeIfAbsent(NodeConfig.address(url), address -> ask(system, address));
-    }
+    addresses.forEach(address -> asked.put(address, askOne(system, inPekko(address))));
     var responses = new LinkedHashMap<String, Standing>();
     asked.forEach(
         (address, response) ->
@@ -259,7 +201,7 @@ record PeerSurvey(Settings settings, Standing.Waiting own, Supplier<List<HttpUrl
     responses.forEach(
         (address, standing) -> {
           if (standing instanceof Standing.Silent) {
-            reconnect(system, address);
+            reconnect(system, inPekko(address));
           }
         });
     return responses;
@@ -272,7 +214,7 @@ record PeerSurvey(Settings settings, Standing.Waiting own, Supplier<List<HttpUrl
     var _ = Patterns.ask(selection, new Identify(address), answerTimeout());
   }
 
-  private CompletableFuture<AskProtocol.Answer> ask(ActorSystem<?> system, String address) {
+  private CompletableFuture<AskProtocol.Answer> askOne(ActorSystem<?> system, String address) {
     var member =
         ActorRefResolver.get(system).<AskProtocol.Ask>resolveActorRef(address + AskProtocol.PATH);
     return AskPattern.<AskProtocol.Ask, AskProtocol.Answer>ask(

@@ -1,6 +1,7 @@
 /// The wiring of one member. [sampo.SampoNode#start] lists the steps of the startup.
 ///
-/// - [Core] starts and stops everything below the services; [Discovery] finds the cluster to join.
+/// - [MemberStartup] runs the decision of `startup` on the [LocalMachine], with a [PeerSurvey].
+/// - [Core] starts and stops everything below the services.
 /// - [Frontend] starts and stops the services and their threads.
 /// - [ClientPorts], [HttpServices], [PortCheck]: the ports for clients.
 /// - [Readiness] waits until the member can serve any request.

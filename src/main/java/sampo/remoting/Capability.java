@@ -22,7 +22,9 @@ public enum Capability {
   /// The member takes the [Receiver] of a response as a part of the request.
   RECEIVER_IN_REQUEST(2),
   /// The process understands the response `AskProtocol.NotStarted`.
-  NOT_STARTED(3);
+  NOT_STARTED(3),
+  /// The process understands a `NotStarted` with a report.
+  STARTUP_REPORT(4);
 
   /// The bit on the wire. Never to be used for another capability.
   private final long bit;

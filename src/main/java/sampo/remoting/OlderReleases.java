@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// | [Capability#FILE_PROBE] | [#PROBED_PIECE] | members of 0.3.0 |
 /// | [Capability#RECEIVER_IN_REQUEST] | [#nameSuffix] | members and applications of 0.3.0 |
 /// | [Capability#NOT_STARTED] | [#NO_DATA], [#wouldBootstrap] | members of 0.3.0 |
+/// | [Capability#STARTUP_REPORT] | only the intent | members of 0.4.0 |
 ///
 /// 0.1.0 and 0.2.0 have none of these extensions, and tolerate what 0.3.0 sends for them. An entry
 /// can go once upgrades no longer start from the release that needs it.

@@ -120,7 +120,7 @@ public final class Members {
   /// The members, for a process that joins the cluster. It needs no user. Here only those that vote
   /// now are voters: new members must not elect a leader among themselves.
   public MemberListResponse membership() {
-    var response = response().toBuilder();
+    var response = response().toBuilder().setHeader(headers.at(member.views().get().revision()));
     response
         .getMembersBuilderList()
         .forEach(one -> one.setIsLearner(!rules.isVoter().test(new MemberId(one.getID()))));

@@ -113,7 +113,8 @@ final class BulkConnectionTest {
         Behaviors.setup(
             context -> {
               context.spawn(Behaviors.receiveMessage(this::receive), Guardian.RAFT_NAME);
-              var member = new Handshake.Context(id, systems.cluster(), () -> false);
+              var member =
+                  new Handshake.Context(id, systems.cluster(), () -> Handshake.Stake.MEMBER);
               context.spawn(Handshake.create(member), Handshake.NAME);
               return Behaviors.empty();
             });

@@ -40,7 +40,9 @@ final class HandshakeTest {
 
     static Node start(PeerSystems systems, long id, boolean isNew) {
       var end = new CompletableFuture<Throwable>();
-      var member = new Handshake.Context(new MemberId(id), systems.cluster(), () -> isNew);
+      var member =
+          new Handshake.Context(
+              new MemberId(id), systems.cluster(), () -> Handshake.Stake.of(false, isNew));
       return new Node(systems.start(id, guardian(member, end)), end);
     }
 

@@ -81,12 +81,8 @@ final class DiskMember implements AutoCloseable {
     this.setup = setup;
     this.directory = DataDirectory.of(setup.dataDir());
     this.claimed =
-        DataDirectory.claim(
-            Flags.parse("--name=a", "--data-dir=" + setup.dataDir()),
-            _ -> {
-              throw new AssertionError("nobody to ask");
-            },
-            Time.SYSTEM);
+        DataDirectory.claim(Flags.parse("--name=a", "--data-dir=" + setup.dataDir()), Time.SYSTEM);
+
     Config file =
         ApplicationConf.load()
             .withValue("sampo.store.native", ConfigValueFactory.fromAnyRef(setup.isNative()));

@@ -42,7 +42,7 @@ final class EarlyFailureTest {
     var flags =
         new MemberFlags("m1", data.resolve("m1"), Ports.free(), Ports.free(), "", List.of());
     var words = flags.inCluster("m1=" + flags.peerUrl()).words().toArray(String[]::new);
-    try (var folder = DataDirectory.claim(Flags.parse(words), new Discovery(), Time.SYSTEM);
+    try (var folder = DataDirectory.claim(Flags.parse(words), Time.SYSTEM);
         var open = new CloseStack()) {
       var config = new NodeConfig(folder.settings());
       var disk = open.add(DiskSpace.open(config, Time.SYSTEM));

@@ -32,8 +32,8 @@ record AskEncoding(ActorRefResolver refs) {
       return ask.receiver() != null ? "Q5" : manifest(ask.token(), ask.write());
     } else if (message instanceof AskProtocol.Announcement) {
       return "A1";
-    } else if (message instanceof NotStarted) {
-      return "N1";
+    } else if (message instanceof NotStarted waiting) {
+      return waiting.report().isEmpty() ? "N1" : "N2";
     } else if (message instanceof AskProtocol.Done) {
       return "D1";
     } else if (message instanceof AskProtocol.Chunk) {
@@ -68,6 +68,9 @@ record AskEncoding(ActorRefResolver refs) {
       out.writeUInt32NoTag(waiting.intent().code());
       out.writeFixed64NoTag(waiting.clusterId());
       out.writeStringNoTag(waiting.survivor());
+      if (!waiting.report().isEmpty()) {
+        out.writeStringNoTag(waiting.report());
+      }
     }
   }
 
@@ -111,11 +114,12 @@ record AskEncoding(ActorRefResolver refs) {
     return switch (manifest) {
       case "Q5" -> withReceiver(in);
       case "A1" -> new AskProtocol.Announcement(Capability.ofBits(in.readFixed64()));
-      case "N1" ->
+      case "N1", "N2" ->
           new NotStarted(
               Coded.find(NotStarted.Intent.values(), in.readUInt32(), "intent"),
               in.readFixed64(),
-              in.readStringRequireUtf8());
+              in.readStringRequireUtf8(),
+              manifest.equals("N2") ? in.readStringRequireUtf8() : "");
       case "D1" -> new AskProtocol.Done(in.readBytes());
       case "C1" -> new AskProtocol.Chunk(in.readFixed64(), in.readUInt32(), in.readBytes());
       case "R1" -> refused(in.readStringRequireUtf8());

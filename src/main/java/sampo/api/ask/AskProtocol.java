@@ -149,14 +149,25 @@ public final class AskProtocol {
   ///
   /// @param clusterId the cluster that it would bootstrap, or that has lost its quorum; otherwise 0
   /// @param survivor the name of the member to which it gives way; otherwise empty
-  public record NotStarted(Intent intent, long clusterId, String survivor) implements Answer {
+  /// @param report its evidence, for a process with [Capability#STARTUP_REPORT]; otherwise empty
+  public record NotStarted(Intent intent, long clusterId, String survivor, String report)
+      implements Answer {
 
-    /// The next step of the process. `sampo.node.Standing` describes each.
+    public NotStarted(Intent intent, long clusterId, String survivor) {
+      this(intent, clusterId, survivor, "");
+    }
+
+    /// The next step of the process.
     public enum Intent implements Coded {
+      /// It has no data, and begins no cluster.
       JOINS(1),
+      /// The same, with backups in a directory that the others may not see.
       JOINS_WITH_BACKUPS(2),
+      /// It has no data, and would bootstrap a cluster.
       BOOTSTRAPS(3),
+      /// It has no data, and would begin a cluster alone.
       RESTORES(4),
+      /// It has data, but takes no part in their cluster because of `--continue-from`.
       GIVES_WAY(5);
 
       private final int code;

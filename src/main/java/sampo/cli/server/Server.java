@@ -25,6 +25,7 @@ import sampo.config.flags.Environment;
 import sampo.config.flags.FlagNames;
 import sampo.config.flags.Flags;
 import sampo.memory.IndexTooLarge;
+import sampo.node.MemberStartup;
 import sampo.node.StatefulSet;
 import sampo.node.datadir.PrivateFiles;
 
@@ -107,8 +108,12 @@ public final class Server implements Callable<Integer> {
 
   private SampoNode startMember(Settings settings) throws Exception {
     try {
-      return Recovery.start(
-          settings, start, words -> program.get().execute(words.toArray(String[]::new)));
+      SampoNode member =
+          start.start(
+              MemberStartup.runWithRecovery(
+                  settings, words -> program.get().execute(words.toArray(String[]::new))));
+      var _ = member.whenReady().thenRunAsync(() -> MemberStartup.onReady(settings));
+      return member;
     } catch (IndexTooLarge tooLarge) {
       // A second JVM would find a pipe empty, and start with the default settings.
       Path file = spec.findOption("--config-file").getValue();

@@ -202,6 +202,12 @@ public final class SnapshotCommand {
     private long bump;
 
     @Option(
+        names = "--min-revision",
+        paramLabel = "N",
+        description = "Skip more revisions if the member would start below this one.")
+    private long minRevision;
+
+    @Option(
         names = "--skip-hash-check",
         arity = "0..1",
         description = "Accept a file whose SHA-256 is missing or wrong, such as member/snap/db.")
@@ -320,6 +326,11 @@ public final class SnapshotCommand {
 
     private void beforeWriting(
         long revision, long indexBytes, RestoredDirectory directory, Progress progress) {
+      if (minRevision < 0 || minRevision > BackupFile.MAX_BUMPED_REVISION) {
+        throw new InvalidSettings(
+            "--min-revision must be between 0 and " + BackupFile.MAX_BUMPED_REVISION);
+      }
+      bump = Math.max(bump, minRevision - revision);
       long most = Math.max(0, BackupFile.MAX_BUMPED_REVISION - revision);
       if (bump > most) {
         throw new InvalidSettings("--bump-revision can be at most " + most + " for this backup");

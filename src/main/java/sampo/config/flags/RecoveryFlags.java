@@ -49,7 +49,10 @@ final class RecoveryFlags {
       names = "--continue-from",
       paramLabel = "NAME@CLUSTER",
       description =
-          "Let the cluster with this id continue from one member, once; the others rejoin.")
+          "Let the cluster with this id continue from one member, once; the others rejoin. A newer"
+              + " state of another member or of --backup-dir is taken instead, unless :accept-loss"
+              + " follows. With :ignore-silent, members that do not respond count as gone for"
+              + " good.")
   private String survivor = "";
 
   /// @throws InvalidSettings if a value is wrong, or has no effect

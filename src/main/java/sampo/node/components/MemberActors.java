@@ -166,7 +166,7 @@ public record MemberActors(
             }),
         status::leader,
         fetchSnapshot,
-        status::isNew,
+        parts::stake,
         started::complete,
         assembled,
         status::fail);

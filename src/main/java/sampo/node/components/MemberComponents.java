@@ -1,10 +1,12 @@
 package sampo.node.components;
 
+import actors.peers.Handshake;
 import actors.peers.PeerAddresses;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import sampo.config.Identity;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.monitoring.audit.AuditLog;
@@ -170,6 +172,13 @@ public record MemberComponents(
         withdrawal,
         settings.service().membership().role().servesAsLearner(),
         time);
+  }
+
+  /// The stake of the member in its cluster now.
+  public Handshake.Stake stake() {
+    var identity = settings.initialCluster().identity();
+    boolean isAssumed = identity == null || identity.basis() == Identity.Basis.ASSUMED;
+    return Handshake.Stake.of(isAssumed && status.hasNoEntry(), status.isNew());
   }
 
   /// The recent size of the store's files.

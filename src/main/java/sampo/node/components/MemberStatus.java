@@ -6,6 +6,7 @@ import actors.JournalFailure;
 import actors.RaftContext;
 import actors.RaftStatus;
 import actors.RoleName;
+import actors.peers.Handshake;
 import actors.peers.RemovedFromCluster;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.InvalidSettings;
+import sampo.raft.EntryId;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.util.time.Time;
@@ -61,6 +63,7 @@ public final class MemberStatus implements RaftContext.Listener {
   private final CountDownLatch recovered = new CountDownLatch(1);
   private volatile RaftStatus status;
   private volatile boolean hasLostData;
+  private volatile EntryId recoveredEnd = EntryId.ZERO;
   private volatile long refusedProposals;
   private final AtomicLong diskStalls = new AtomicLong();
 
@@ -121,6 +124,27 @@ public final class MemberStatus implements RaftContext.Listener {
   boolean isNew() {
     var now = status;
     return now.role() != RoleName.RECOVERING && now.term() == 0;
+  }
+
+  /// Whether neither the log nor the store has an entry. False until the journal has been read.
+  boolean hasNoEntry() {
+    var now = status;
+    return now.role() != RoleName.RECOVERING && now.lastIndex() == 0 && applied.getAsLong() == 0;
+  }
+
+  @Override
+  public void recovered(EntryId last) {
+    recoveredEnd = last;
+  }
+
+  /// The last entry of the log at the startup.
+  public EntryId recoveredEnd() {
+    return recoveredEnd;
+  }
+
+  /// Whether the member has stopped because peers reject it.
+  public boolean wasRejected() {
+    return hasFailed() && failure.join() instanceof Handshake.RefusedByPeers;
   }
 
   /// Waits until the journal has been recovered or the member has failed.

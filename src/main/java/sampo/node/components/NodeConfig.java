@@ -225,6 +225,13 @@ public final class NodeConfig {
     return "pekko://" + SYSTEM + "@" + host + ":" + url.port();
   }
 
+  /// The [HttpUrl#address] in a result of [#address].
+  public static String hostAndPort(String address) {
+    int port = address.lastIndexOf(':');
+    return HostNames.ofPekko(address.substring(address.indexOf('@') + 1, port))
+        + address.substring(port);
+  }
+
   // -- Raft and the store
 
   public RaftSettings raft() {

@@ -8,7 +8,6 @@ import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.config.Identity;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.raft.Membership;
@@ -76,26 +75,18 @@ public final class DataDirectory implements AutoCloseable {
     return member.resolve("store-index");
   }
 
-  /// Asks the members of an existing cluster for the ids of this one, which joins it.
-  public interface Joining {
-
-    /// @return null if no cluster runs, and this member may begin it
-    /// @param settings say whether it may
-    @Nullable Identity find(Settings settings);
-  }
-
   /// Locks the folder of a member, and creates it if it does not exist.
   ///
-  /// @param joining is asked if the folder has no data and the cluster exists
+  /// @param settings have the ids for a directory without data, see `sampo.node.startup`
   /// @throws InvalidSettings if it belongs to another member, is not whole or cannot be used; the
   ///   message says why and what to do
-  public static DataDirectory claim(Settings settings, Joining joining, Time time) {
+  public static DataDirectory claim(Settings settings, Time time) {
     Path folder = of(settings.dataDir());
     DirectoryLock lock = null;
     try {
       prepare(folder, settings);
       lock = DirectoryLock.acquire(folder, "another member");
-      var owner = DirectoryOwner.find(folder, settings, joining);
+      var owner = DirectoryOwner.find(folder, settings);
       Settings own = owner.settings();
       var claimed =
           new DataDirectory(folder, own, lock, owner.manifest().of(own), owner.restored(), time);

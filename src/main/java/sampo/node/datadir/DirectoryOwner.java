@@ -9,20 +9,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.config.ApplicationConf;
 import sampo.config.Identity;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
-import sampo.node.datadir.DataDirectory.Joining;
 import sampo.raft.MemberId;
 
 /// The member that a locked data directory belongs to. Its ids come from the first of these that
 /// applies:
 ///
-/// 1. the other members, if the directory has the data of a member that was removed;
-/// 2. the restore that has written the directory;
-/// 3. the manifest, if the member has run before;
-/// 4. the other members, if it joins their cluster;
-/// 5. the flags.
+/// 1. the restore that has written the directory;
+/// 2. the manifest, if the member has run before and was not removed;
+/// 3. the decision of `sampo.node.startup`.
 ///
 /// @param settings the flags, with the ids of the member and the snapshot that its cluster began
 ///   with
@@ -34,15 +32,15 @@ record DirectoryOwner(
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
   /// @throws InvalidSettings if the directory cannot be used; the message says why and what to do
-  static DirectoryOwner find(Path folder, Settings flags, Joining joining) throws IOException {
+  static DirectoryOwner find(Path folder, Settings flags) throws IOException {
     var found = DirectoryManifest.readOrCreate(folder);
     if (found.isRemoved()) {
-      return new DirectoryOwner(
-          joinAgain(folder, flags, found, joining), DirectoryManifest.EMPTY, null);
+      clearForJoin(folder, flags, found);
+      found = DirectoryManifest.EMPTY;
     }
     var restored = found.origin() == 0 ? null : restoredMembers(folder);
     if (restored == null) {
-      return new DirectoryOwner(belonging(folder, flags, found, joining), found, null);
+      return belonging(folder, flags, found);
     }
     if (found.isAsRestored() && !Files.exists(DataDirectory.journal(folder))) {
       restored = beginWith(restored, flags, folder);
@@ -78,26 +76,19 @@ record DirectoryOwner(
     return first;
   }
 
-  /// Lets a member that was removed join the cluster anew. Its data stay until the others have
-  /// added it, because there may be no others.
+  /// Deletes the data of a member that was removed, if the others have added it again.
   ///
-  /// @throws InvalidSettings if the settings do not say that the member joins automatically
-  private static Settings joinAgain(
-      Path folder, Settings settings, DirectoryManifest removed, Joining joining)
+  /// @throws InvalidSettings if they have not
+  private static void clearForJoin(Path folder, Settings settings, DirectoryManifest removed)
       throws IOException {
-    if (!settings.initialClusterState().joinsByItself()) {
+    var joined = settings.initialCluster().identity();
+    if (joined == null
+        || (joined.member().value() == removed.member()
+            && joined.basis() == Identity.Basis.ASSUMED)) {
       throw new InvalidSettings(
           folder + ": " + RemovedFromCluster.explain(new MemberId(removed.member())));
     }
     LOGGER.info("{} has the data of a member that was removed. This member joins anew", folder);
-    var joins = settings.in(Settings.ClusterState.JOINING);
-    var joined = belonging(folder, joins, DirectoryManifest.EMPTY, joining);
-    clear(folder);
-    return joined;
-  }
-
-  /// Deletes the data of a member that was removed, after the others have added it again.
-  private static void clear(Path folder) throws IOException {
     try (Stream<Path> all = Files.list(folder)) {
       for (Path data : all.filter(Files::isDirectory).toList()) {
         new StampedDirectory(data).delete();
@@ -108,20 +99,36 @@ record DirectoryOwner(
   }
 
   /// Adds to the settings what only the folder knows, or what only the other members know.
-  private static Settings belonging(
-      Path folder, Settings given, DirectoryManifest manifest, Joining joining) throws IOException {
+  private static DirectoryOwner belonging(Path folder, Settings given, DirectoryManifest manifest)
+      throws IOException {
+    Identity decided = given.initialCluster().identity();
+    var basis = decided == null ? Identity.Basis.ASSUMED : decided.basis();
     Settings settings = given.beganWith(manifest.origin());
-    boolean hasRun = manifest.store() != 0;
-    if (manifest.isClaimed() && (hasRun || !joins(settings, manifest))) {
-      var self = new MemberId(manifest.member());
-      return settings.identifiedAs(
-          new Identity(clusterId(given, manifest), self, JoinedMembers.read(folder)));
+    if (manifest.isClaimed() && (manifest.store() != 0 || basis == Identity.Basis.ASSUMED)) {
+      var stored =
+          new Identity(
+              clusterId(given, manifest),
+              new MemberId(manifest.member()),
+              JoinedMembers.read(folder),
+              basis);
+      return new DirectoryOwner(settings.identifiedAs(stored), manifest, null);
     }
-    var joined = joins(settings, manifest) ? joining.find(settings) : null;
-    if (joined != null && joined.members() != null) {
-      JoinedMembers.write(folder, joined.members());
+    if (decided == null) {
+      if (manifest.origin() == 0 && given.initialClusterState() != Settings.ClusterState.NEW) {
+        throw new InvalidSettings(
+            folder + " has been emptied during the startup: start the member again");
+      }
+      return new DirectoryOwner(settings, manifest, null);
     }
-    return joined == null ? settings : settings.identifiedAs(joined);
+    if (decided.members() != null) {
+      JoinedMembers.write(folder, decided.members());
+    }
+    // Without the setting, the member stops when a peer says that it knows it.
+    boolean isLost =
+        basis == Identity.Basis.REJOINS
+            && ApplicationConf.load().getBoolean("sampo.raft.rejoin-after-loss");
+    return new DirectoryOwner(
+        settings.identifiedAs(decided), isLost ? manifest.withoutJournal() : manifest, null);
   }
 
   /// Adds to the settings the ids and the members of a restore.
@@ -130,14 +137,6 @@ record DirectoryOwner(
     var members = restored.cluster().membership();
     var ids = new Identity(clusterId(given, manifest), new MemberId(manifest.member()), members);
     return restored.complete(given).beganWith(manifest.origin()).identifiedAs(ids);
-  }
-
-  private static boolean joins(Settings settings, DirectoryManifest manifest) {
-    return settings.initialClusterState() != Settings.ClusterState.NEW
-        && manifest.origin() == 0
-        && (settings.initialCluster().members().size() > 1
-            || (settings.initialClusterState().joinsByItself()
-                && settings.service().membership().leaveOnScaleIn()));
   }
 
   /// A member that gives the others up belongs to a new cluster, so that none of them can return.

@@ -5,8 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import sampo.config.ApplicationConf;
+import sampo.config.Identity;
+import sampo.node.startup.Disk;
+import sampo.state.mvcc.RestoredRows;
 import sampo.storage.Directories;
 
 /// The directory `member` before its member starts, for the steps that recover a cluster. None of
@@ -14,6 +19,7 @@ import sampo.storage.Directories;
 public final class IdleDirectory {
 
   private static final String NOTE = "continue-from";
+  private static final String FORCING = "forcing";
   private static final String STAGED = "member.staged";
 
   private final Path dataDir;
@@ -33,6 +39,35 @@ public final class IdleDirectory {
     }
     return entries().stream().anyMatch(entry -> !DirectoryManifest.holdsNoData(entry))
         || !CheckedText.isUnwritten(member.resolve(DirectoryManifest.FILE));
+  }
+
+  /// The directory as evidence for the startup.
+  public Disk read() throws IOException {
+    if (!hasData()) {
+      return Disk.Vacant.EMPTY;
+    }
+    if (manifest() instanceof DirectoryManifest manifest && manifest.isRemoved()) {
+      return Disk.Vacant.REMOVED;
+    }
+    String note = Objects.requireNonNullElse(CheckedText.read(member.resolve(NOTE)), "").strip();
+    // The note of 0.4.0 has no revision.
+    return note.matches(FORCING + "( \\d{1,18})?")
+        ? new Disk.Continuing(Long.parseLong("0" + note.substring(FORCING.length()).strip()))
+        : new Disk.Used(clusterId(), note);
+  }
+
+  /// Whether the directory is that of a member with these ids.
+  public boolean belongsTo(Identity identity) throws IOException {
+    return manifest() instanceof DirectoryManifest manifest
+        && manifest.cluster() == identity.clusterId()
+        && manifest.member() == identity.member().value();
+  }
+
+  /// The revision of the store that a restore has written.
+  public long restoredRevision() {
+    try (var store = new StoreFiles(DataDirectory.store(member)).open(ApplicationConf.load())) {
+      return new RestoredRows(store).storeRevision();
+    }
   }
 
   /// The cluster whose member has its data here; 0 for none.
@@ -96,17 +131,19 @@ public final class IdleDirectory {
     var _ = clearStaged();
   }
 
-  /// How far `--continue-from` has got in this directory; empty if it has not begun.
-  public String note() throws IOException {
-    String text = CheckedText.read(member.resolve(NOTE));
-    return text == null ? "" : text.strip();
+  /// Notes durably that the cluster has had a leader with this value of `--continue-from`.
+  public void noteVoid(String value) throws IOException {
+    CheckedText.replace(member.resolve(NOTE), value + "\n");
   }
 
-  /// Replaces the [#note] durably.
-  public void note(String text) throws IOException {
-    if (!text.isEmpty()) {
-      CheckedText.replace(member.resolve(NOTE), text + "\n");
-    } else if (Files.deleteIfExists(member.resolve(NOTE))) {
+  /// Makes the directory [Disk.Continuing], durably.
+  public void noteContinuing(long firstRevision) throws IOException {
+    CheckedText.replace(member.resolve(NOTE), FORCING + " " + firstRevision + "\n");
+  }
+
+  /// Deletes either note, durably.
+  public void clearNote() throws IOException {
+    if (Files.deleteIfExists(member.resolve(NOTE))) {
       Directories.sync(member);
     }
   }

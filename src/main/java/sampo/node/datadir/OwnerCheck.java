@@ -49,7 +49,10 @@ record OwnerCheck(
       return restored.isOwner(given) || given.name().equals(restored.name());
     }
     Settings flags = given.beganWith(manifest.origin());
-    boolean joins = given.initialClusterState() != Settings.ClusterState.NEW;
+    var identity = settings.initialCluster().identity();
+    boolean joins =
+        given.initialClusterState() != Settings.ClusterState.NEW
+            || (identity != null && identity.members() != null);
     boolean isSameCluster = manifest.cluster() == flags.initialCluster().clusterId();
     boolean hasLostStore = manifest.store() != 0 && !manifest.isAsRestored();
     return joins

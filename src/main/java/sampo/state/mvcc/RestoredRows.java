@@ -3,6 +3,7 @@ package sampo.state.mvcc;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.Lineage;
 import sampo.storage.Backend;
@@ -86,6 +87,11 @@ public final class RestoredRows {
     }
     finish(head);
     return Store.Installed.of(head);
+  }
+
+  /// The revision of a store that is finished.
+  public long storeRevision() {
+    return StoreHead.of(Objects.requireNonNull(into.get(RowKey.HEAD))).revision();
   }
 
   /// Writes the head of the store and makes everything durable.

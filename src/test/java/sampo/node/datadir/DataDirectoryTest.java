@@ -51,14 +51,8 @@ class DataDirectoryTest {
     return Path.of(folder.resolve("member").toString(), names);
   }
 
-  /// Members of existing clusters are not part of this test.
-  private static final DataDirectory.Joining NOBODY =
-      _ -> {
-        throw new AssertionError("nobody to ask");
-      };
-
   private DataDirectory claim() {
-    return DataDirectory.claim(settings("a", "t"), NOBODY, new ManualTime());
+    return DataDirectory.claim(settings("a", "t"), new ManualTime());
   }
 
   /// One life of the member `a`: it opens the journal and the store, confirms the folder and stops.
@@ -151,7 +145,7 @@ class DataDirectoryTest {
             "--name=a",
             "--data-dir=" + folder,
             "--initial-advertise-peer-urls=http://127.0.0.1:2380");
-    try (var claimed = DataDirectory.claim(alone, NOBODY, new ManualTime())) {
+    try (var claimed = DataDirectory.claim(alone, new ManualTime())) {
       requireOwn(claimed, alone, null);
       assertThat(claimed.settings().initialCluster().membership()).isEqualTo(first.membership());
       assertThat(claimed.settings().memberId()).isEqualTo(first.memberId("a"));
@@ -197,16 +191,12 @@ class DataDirectoryTest {
     }
     assertRefused().hasMessageContaining("has been permanently removed from the cluster");
     var auto = settings("a", "t").in(Settings.ClusterState.AUTO);
-    DataDirectory.Joining stopped =
-        _ -> {
-          throw new InvalidSettings("stopped before it has joined");
-        };
-    assertThatThrownBy(() -> DataDirectory.claim(auto, stopped, new ManualTime()))
-        .hasMessageContaining("stopped");
+    assertThatThrownBy(() -> DataDirectory.claim(auto, new ManualTime()))
+        .hasMessageContaining("removed");
     assertThat(member("journal")).isNotEmptyDirectory();
 
     var added = new Identity(7, new MemberId(9), auto.initialCluster().membership());
-    try (var joined = DataDirectory.claim(auto, _ -> added, new ManualTime())) {
+    try (var joined = DataDirectory.claim(auto.identifiedAs(added), new ManualTime())) {
       assertThat(joined.settings().memberId()).isEqualTo(added.member());
       assertThat(member("journal")).doesNotExist();
     }

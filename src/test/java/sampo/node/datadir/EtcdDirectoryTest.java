@@ -70,11 +70,7 @@ final class EtcdDirectoryTest {
 
   /// Claims the folder of a member, and returns the id of its cluster.
   private long claim(String name, String cluster) {
-    DataDirectory.Joining nobody =
-        _ -> {
-          throw new AssertionError("nobody to ask");
-        };
-    try (var claimed = DataDirectory.claim(settings(name, cluster), nobody, new ManualTime())) {
+    try (var claimed = DataDirectory.claim(settings(name, cluster), new ManualTime())) {
       return claimed.settings().initialCluster().clusterId();
     }
   }
@@ -137,7 +133,7 @@ final class EtcdDirectoryTest {
             "--name=e",
             "--data-dir=" + folder.resolve("e"),
             "--initial-advertise-peer-urls=http://127.0.0.1:2580");
-    assertThatThrownBy(() -> DataDirectory.claim(flags, _ -> null, new ManualTime()))
+    assertThatThrownBy(() -> DataDirectory.claim(flags, new ManualTime()))
         .hasMessageContainingAll("was restored for another member", CLUSTER);
     assertThat(wal("e")).exists();
   }

@@ -20,16 +20,16 @@ final class JoinedMembersTest {
 
   @TempDir private Path dataDir;
 
-  private DataDirectory claim(DataDirectory.Joining joining) {
-    return DataDirectory.claim(
+  private DataDirectory claim(Identity joined) {
+    var flags =
         Flags.parse(
             "--name=b",
             "--data-dir=" + dataDir,
             "--initial-cluster-state=existing",
             "--initial-advertise-peer-urls=http://127.0.0.1:2",
-            "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2"),
-        joining,
-        new ManualTime());
+            "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2");
+    return DataDirectory.claim(
+        joined == null ? flags : flags.identifiedAs(joined), new ManualTime());
   }
 
   /// As the first pod of the chart after the loss of its volume. Alone, it would elect itself.
@@ -42,12 +42,12 @@ final class JoinedMembersTest {
     var urls = Map.of(other, List.of("http://127.0.0.1:1"), self, List.of(Flags.PEER_URL));
     var members = new Membership(List.of(other, self), List.of(), Set.of(), urls);
     try (var claimed =
-        DataDirectory.claim(flags, _ -> new Identity(7, self, members), new ManualTime())) {
+        DataDirectory.claim(flags.identifiedAs(new Identity(7, self, members)), new ManualTime())) {
       JavaLevelDb.open(DataDirectory.journal(DataDirectory.of(dataDir))).close();
       JavaLevelDb.open(DataDirectory.store(DataDirectory.of(dataDir))).close();
       claimed.confirm();
     }
-    try (var claimed = DataDirectory.claim(flags, _ -> null, new ManualTime())) {
+    try (var claimed = DataDirectory.claim(flags, new ManualTime())) {
       assertThat(claimed.settings().initialCluster().membership().peersOf(self))
           .containsExactly(other);
     }
@@ -59,16 +59,12 @@ final class JoinedMembersTest {
     var self = new MemberId(9);
     var urls = Map.of(leader, List.of("http://127.0.0.1:1"), self, List.of("http://127.0.0.1:2"));
     var members = new Membership(List.of(leader), List.of(self), Set.of(), urls);
-    try (var claimed = claim(_ -> new Identity(7, self, members))) {
+    try (var claimed = claim(new Identity(7, self, members))) {
       JavaLevelDb.open(DataDirectory.journal(DataDirectory.of(dataDir))).close();
       JavaLevelDb.open(DataDirectory.store(DataDirectory.of(dataDir))).close();
       claimed.confirm();
     }
-    try (var claimed =
-        claim(
-            _ -> {
-              throw new AssertionError("the others may be down");
-            })) {
+    try (var claimed = claim(null)) {
       assertThat(claimed.settings().memberId()).isEqualTo(self);
       assertThat(claimed.settings().initialCluster().membership()).isEqualTo(members);
     }

@@ -42,17 +42,9 @@ final class ReceivedStoreTest {
     return folder.resolve("member").resolve(name);
   }
 
-  /// Starts the member as far as its folder. Members of existing clusters are not part of this
-  /// test.
-  private static final DataDirectory.Joining NOBODY =
-      _ -> {
-        throw new AssertionError("nobody to ask");
-      };
-
   private DataDirectory claim() {
     return DataDirectory.claim(
         Flags.parse("--name=a", "--data-dir=" + folder, "--initial-cluster-token=t"),
-        NOBODY,
         new ManualTime());
   }
 

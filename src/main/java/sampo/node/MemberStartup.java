@@ -1,0 +1,183 @@
+package sampo.node;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.config.InvalidSettings;
+import sampo.config.Settings;
+import sampo.config.Settings.ClusterState;
+import sampo.config.Survivor;
+import sampo.node.datadir.DataDirectory;
+import sampo.node.datadir.IdleDirectory;
+import sampo.node.startup.Decision;
+import sampo.node.startup.Disk;
+import sampo.node.startup.Standing;
+import sampo.node.startup.Startup;
+import sampo.node.startup.StartupFlags;
+import sampo.storage.IoFailure;
+import sampo.util.time.Time;
+
+/// Runs the [Startup] of a member in this process: asks the others every second, and says what the
+/// member waits for.
+public final class MemberStartup {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /// The rounds after which the log repeats an unchanged reason.
+  private static final int ROUNDS_PER_LINE = 10;
+
+  private final Settings settings;
+  private final Time time = Time.SYSTEM;
+  private final IdleDirectory directory;
+  private @Nullable StartupProbes probes;
+  private Decision.@Nullable Wait logged;
+  private int roundsSinceLogged;
+
+  private MemberStartup(Settings settings) {
+    this.settings = settings;
+    this.directory = new IdleDirectory(settings.dataDir());
+  }
+
+  /// The startup of `sampo server`, which also recovers a cluster.
+  ///
+  /// @param program runs a command of `sampo`, and returns its exit code
+  /// @return settings that have the decision, so that [#run] does not repeat it
+  /// @throws InvalidSettings if the member must not start
+  public static Settings runWithRecovery(Settings settings, ToIntFunction<List<String>> program)
+      throws InterruptedException {
+    PortCheck.requireFree(settings);
+    var flags = StartupFlags.of(settings);
+    Settings decided = new MemberStartup(settings).decide(flags, false, program);
+    // A later decision in this process restores nothing, and must not begin empty instead.
+    return flags.restore().isOn() && flags.state() == ClusterState.AUTO
+        ? decided.in(ClusterState.JOINING)
+        : decided;
+  }
+
+  /// The startup of a member that recovers no cluster.
+  ///
+  /// @return the settings with which the member opens its directory
+  public static Settings run(Settings settings) throws InterruptedException {
+    return settings.initialCluster().identity() == null
+        ? withoutRecovery(settings, false)
+        : settings;
+  }
+
+  /// As [#run], after [Core#isInWrongCluster].
+  public static Settings afterRejection(Settings settings) throws InterruptedException {
+    return withoutRecovery(settings.beganWith(0), true);
+  }
+
+  private static Settings withoutRecovery(Settings settings, boolean isRejected)
+      throws InterruptedException {
+    return new MemberStartup(settings)
+        .decide(StartupFlags.of(settings).withoutRecovery(), isRejected, _ -> 1);
+  }
+
+  /// Makes `--continue-from` void in a cluster that has a leader. Otherwise it would take effect
+  /// much later, when all members restart at once.
+  public static void onReady(Settings settings) {
+    var directory = new IdleDirectory(settings.dataDir());
+    var survivor = settings.service().membership().survivor();
+    try {
+      if (survivor != null && directory.clusterId() == survivor.clusterId()) {
+        directory.noteVoid(survivor.toString());
+        LOGGER.warn(
+            "--continue-from={} is void, because the cluster has had a leader since it was set."
+                + " Remove it; it can be used again after a startup without it",
+            survivor);
+      }
+    } catch (IOException failed) {
+      LOGGER.warn("remove --continue-from, which may take effect at a later startup", failed);
+    }
+  }
+
+  private Settings decide(
+      StartupFlags flags, boolean isRejected, ToIntFunction<List<String>> program)
+      throws InterruptedException {
+    try (var survey = new PeerSurvey(settings)) {
+      Disk disk = isRejected ? Disk.Vacant.REJECTED : readDisk(flags);
+      if (flags.survivor() != null || (flags.restore().isOn() && !(disk instanceof Disk.Used))) {
+        var _ = probes();
+      }
+      var machine = new LocalMachine(settings, survey, program, time);
+      Settings decided = steps(new Startup(flags, disk, machine), survey);
+      var _ = directory.clearStaged();
+      return decided;
+    } catch (IOException unusable) {
+      throw new InvalidSettings(IoFailure.explain(DataDirectory.of(settings.dataDir()), unusable));
+    } finally {
+      if (probes != null) {
+        probes.close();
+      }
+    }
+  }
+
+  private Disk readDisk(StartupFlags flags) throws IOException {
+    Disk disk = directory.read();
+    Survivor survivor = flags.survivor();
+    if (disk instanceof Disk.Used(long cluster, String voided)) {
+      if (survivor == null && flags.canRestore() && !voided.isEmpty()) {
+        directory.clearNote();
+      } else if (survivor != null && survivor.clusterId() != cluster) {
+        LOGGER.info(
+            "--continue-from={} does not concern this member, whose cluster is {}",
+            survivor,
+            Long.toHexString(cluster));
+      }
+    }
+    return disk;
+  }
+
+  private Settings steps(Startup startup, PeerSurvey survey)
+      throws IOException, InterruptedException {
+    for (Map<String, Standing> responses = Map.of();
+        ;
+        responses = survey.ask(startup.toAsk(), startup::standing)) {
+      switch (startup.step(responses)) {
+        case Decision.Resume() -> {
+          return settings;
+        }
+        case Decision.Join(var identity) -> {
+          return settings.identifiedAs(identity);
+        }
+        case Decision.Bootstrap(var identity) -> {
+          if (!responses.isEmpty()) {
+            LOGGER.info(
+                "none of {} has data: this member bootstraps the cluster", responses.keySet());
+          }
+          return settings.identifiedAs(identity);
+        }
+        case Decision.Reject(_, String reason) -> throw new InvalidSettings(reason);
+        case Decision.Ask() -> {}
+        case Decision.Wait wait -> {
+          show(wait);
+          time.sleep(INTERVAL);
+        }
+      }
+    }
+  }
+
+  private void show(Decision.Wait wait) {
+    probes().show(wait);
+    if (!wait.equals(logged) || ++roundsSinceLogged == ROUNDS_PER_LINE) {
+      boolean isUsual = wait.cause() == Decision.Cause.OTHERS || !wait.equals(logged);
+      (isUsual ? LOGGER.atInfo() : LOGGER.atWarn()).log("{}", wait.reason());
+      logged = wait;
+      roundsSinceLogged = 0;
+    }
+  }
+
+  private StartupProbes probes() {
+    if (probes == null) {
+      probes = new StartupProbes(settings, time);
+    }
+    return probes;
+  }
+}
