@@ -210,8 +210,12 @@ final class RaftState {
 
   /// Makes this member the only one of its cluster. Then it can commit all entries of its log.
   void giveOthersUp() {
+    // A restored member may have had no term yet, and an entry needs one.
+    if (term() == 0) {
+      startTerm(1, null, List.of());
+    }
     var alone = membership().only(self());
-    var entry = membershipEntry(MemberChange.Kind.FORCE, alone, log.last().term());
+    var entry = membershipEntry(MemberChange.Kind.FORCE, alone, Math.max(1, log.last().term()));
     log.append(entry);
     write(List.of(entry), List.of());
   }

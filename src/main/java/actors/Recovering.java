@@ -66,7 +66,8 @@ public final class Recovering extends ExtensibleBehavior<Message> {
     if (recovered.hasLostJournal() && !hasPeers) {
       throw LostData.ofJournal(recovered.lastApplied());
     }
-    if (raftContext.bootstrap().isForced() && !recovered.hasNoTerm()) {
+    if (raftContext.bootstrap().isForced()
+        && !Bootstrapping.hasLostJournal(raftContext, recovered)) {
       var state = state(recovered);
       state.giveOthersUp();
       return follow(context, state, early);

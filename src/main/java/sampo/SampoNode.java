@@ -26,6 +26,7 @@ import sampo.config.SampoVersion;
 import sampo.config.Settings;
 import sampo.etcd.EtcdVersion;
 import sampo.node.Core;
+import sampo.node.ForcedCluster;
 import sampo.node.Frontend;
 import sampo.node.MemberStartup;
 import sampo.node.PortCheck;
@@ -132,13 +133,13 @@ public final class SampoNode implements AutoCloseable {
 
   private static SampoNode startOnThisThread(Settings settings) throws InterruptedException {
     PortCheck.requireFree(settings);
-    Running running = run(MemberStartup.run(settings));
+    Running running = run(ForcedCluster.runIfSet(MemberStartup.run(settings)));
     LOGGER.info(
         "{} runs Sampo {}, with the API of etcd {}",
         settings.name(),
         SampoVersion.CURRENT,
         EtcdVersion.SERVER);
-    var node = new SampoNode(settings, running);
+    var node = new SampoNode(settings.unforced(), running);
     node.watch(running);
     return node;
   }

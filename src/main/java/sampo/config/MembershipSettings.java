@@ -1,5 +1,6 @@
 package sampo.config;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of membership and elections.
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param electionTickAdvance whether the first election timeout after a start is short
 ///   (`--initial-election-tick-advance`)
 /// @param forceNewCluster whether the member gives all others up (`--force-new-cluster`)
+/// @param bumpAmount the revisions that it then skips (`--force-new-cluster-bump-amount`)
 /// @param leaveOnScaleIn whether a member that is told to stop leaves the cluster if Kubernetes has
 ///   removed its pod for good (`--leave-on-scale-in`)
 /// @param role when the member serves clients, and when it leads
@@ -20,31 +22,43 @@ public record MembershipSettings(
     int maxLearners,
     boolean electionTickAdvance,
     boolean forceNewCluster,
+    long bumpAmount,
     boolean leaveOnScaleIn,
     RoleSettings role,
     RestoreSettings restore,
     @Nullable Survivor survivor) {
 
-  /// @throws InvalidSettings if the number of learners is negative
+  /// @throws InvalidSettings if a number is negative
   public MembershipSettings {
     if (maxLearners < 0) {
       throw new InvalidSettings("--max-learners must not be negative");
+    }
+    if (bumpAmount < 0) {
+      throw new InvalidSettings("--force-new-cluster-bump-amount must not be negative");
     }
     if (forceNewCluster && survivor != null) {
       throw new InvalidSettings("give --force-new-cluster or --continue-from, not both");
     }
   }
 
-  /// These settings for a member that gives all others up.
-  MembershipSettings forced() {
+  /// As [Settings#notes].
+  List<String> notes() {
+    return bumpAmount > 0 && !forceNewCluster
+        ? List.of("--force-new-cluster-bump-amount has no effect without --force-new-cluster")
+        : List.of();
+  }
+
+  /// These settings with or without `--force-new-cluster`.
+  MembershipSettings forced(boolean isForced) {
     return new MembershipSettings(
         strictReconfigCheck,
         maxLearners,
         electionTickAdvance,
-        true,
+        isForced,
+        isForced ? bumpAmount : 0,
         leaveOnScaleIn,
         role,
         restore,
-        null);
+        isForced ? null : survivor);
   }
 }

@@ -11,9 +11,9 @@ public record ServiceSettings(
     MembershipSettings membership,
     BackupSettings backups) {
 
-  /// These settings for a member that gives all others up.
-  ServiceSettings forced() {
+  /// These settings with or without `--force-new-cluster`.
+  ServiceSettings forced(boolean isForced) {
     return new ServiceSettings(
-        requests, connections, http, space, watch, integrity, membership.forced(), backups);
+        requests, connections, http, space, watch, integrity, membership.forced(isForced), backups);
   }
 }

@@ -146,7 +146,12 @@ public record Settings(
 
   /// These settings with `--force-new-cluster`.
   public Settings forced() {
-    return with(initialCluster, initialClusterState, service.forced());
+    return with(initialCluster, initialClusterState, service.forced(true));
+  }
+
+  /// These settings without `--force-new-cluster`.
+  public Settings unforced() {
+    return with(initialCluster, initialClusterState, service.forced(false));
   }
 
   /// These settings for a member that listens at any free port, where no peer finds it.
@@ -240,7 +245,8 @@ public record Settings(
             certificates.flatMap(Optional::stream),
             unheard,
             unixSockets,
-            service.integrity().notes().stream())
+            service.integrity().notes().stream(),
+            service.membership().notes().stream())
         .flatMap(notes -> notes)
         .toList();
   }

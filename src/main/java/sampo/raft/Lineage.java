@@ -71,7 +71,9 @@ public record Lineage(
       return this;
     }
     if (proposal.getMemberChange().getKind() == MemberChange.Kind.FORCE) {
-      return new Lineage(0, FOUNDING, child(0, revision).origins, List.of(), index);
+      // Before the first epoch of a restored or forced store, its parent is still the same.
+      var parents = epochs.isEmpty() && !origins.isEmpty() ? origins : child(0, revision).origins;
+      return new Lineage(0, FOUNDING, parents, List.of(), index);
     }
     Epoch open = open();
     if (open != null && open.term == term && !proposal.hasPublishMember()) {

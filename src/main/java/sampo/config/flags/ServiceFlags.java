@@ -154,6 +154,13 @@ final class ServiceFlags {
   private boolean forceNewCluster;
 
   @Option(
+      names = "--force-new-cluster-bump-amount",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Revisions that --force-new-cluster skips, so that none is used again.")
+  private long bumpAmount;
+
+  @Option(
       names = "--leave-on-scale-in",
       arity = "0..1",
       fallbackValue = "true",
@@ -213,6 +220,7 @@ final class ServiceFlags {
             maxLearners,
             electionTickAdvance,
             forceNewCluster,
+            bumpAmount,
             leaveOnScaleIn,
             new RoleSettings(withdraws, LeaderPriorities.parse(leaderPriority), servesAsLearner),
             recovery.restore(),

@@ -10,8 +10,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.config.ApplicationConf;
 import sampo.config.Identity;
+import sampo.config.InvalidSettings;
 import sampo.node.startup.Disk;
 import sampo.state.mvcc.RestoredRows;
+import sampo.state.mvcc.RevisionBump;
+import sampo.storage.BackendException;
 import sampo.storage.Directories;
 
 /// The directory `member` before its member starts, for the steps that recover a cluster. None of
@@ -67,6 +70,16 @@ public final class IdleDirectory {
   public long restoredRevision() {
     try (var store = new StoreFiles(DataDirectory.store(member)).open(ApplicationConf.load())) {
       return new RestoredRows(store).storeRevision();
+    }
+  }
+
+  /// Applies a [RevisionBump] to the store.
+  public void bumpRevision(long firstRevision) throws IOException {
+    try (var _ = DirectoryLock.acquire(member, "another member");
+        var store = new StoreFiles(DataDirectory.store(member)).open(ApplicationConf.load())) {
+      RevisionBump.apply(store, firstRevision);
+    } catch (BackendException failed) {
+      throw new InvalidSettings(String.valueOf(failed.getMessage()));
     }
   }
 

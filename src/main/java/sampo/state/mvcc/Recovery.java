@@ -59,7 +59,7 @@ record Recovery(IndexNode index, StoreHead head, StoreHead durable) {
     }
   }
 
-  private static StoreHead readHead(Backend backend, byte[] row) {
+  static StoreHead readHead(Backend backend, byte[] row) {
     byte[] value = backend.get(row);
     return value == null ? StoreHead.FRESH : StoreHead.of(value);
   }
