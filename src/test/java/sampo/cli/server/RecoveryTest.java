@@ -44,6 +44,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.fixture.Nodes;
+import sampo.node.MemberStartup;
 
 /// Members that keep one set of flags come back after each kind of loss, or wait and say why. Only
 /// this class finds a recovery that restores stale data, or bootstraps an empty cluster.
@@ -110,7 +111,13 @@ final class RecoveryTest {
       var words = flags.get(name).with(common.toArray(String[]::new)).words();
       var settings = Configuration.parse(words.toArray(String[]::new)).settings();
       var node =
-          new FutureTask<>(() -> Recovery.start(settings, SampoNode::start, RecoveryTest::run));
+          new FutureTask<>(
+              () -> {
+                var member =
+                    SampoNode.start(MemberStartup.runWithRecovery(settings, RecoveryTest::run));
+                var _ = member.whenReady().thenRunAsync(() -> MemberStartup.onReady(settings));
+                return member;
+              });
       started.put(name, new Started(Thread.ofPlatform().start(node), node));
     }
   }
