@@ -355,7 +355,8 @@ public final class SampoNode implements AutoCloseable {
   }
 
   private void close(Duration grace) {
-    if (searching instanceof Thread thread) {
+    Thread thread = searching;
+    if (thread != null) {
       thread.interrupt();
     }
     changing.lock();

@@ -49,7 +49,8 @@ public final class IdleDirectory {
     if (!hasData()) {
       return Disk.Vacant.EMPTY;
     }
-    if (manifest() instanceof DirectoryManifest manifest && manifest.isRemoved()) {
+    var manifest = manifest();
+    if (manifest != null && manifest.isRemoved()) {
       return Disk.Vacant.REMOVED;
     }
     String note = Objects.requireNonNullElse(CheckedText.read(member.resolve(NOTE)), "").strip();
@@ -61,7 +62,8 @@ public final class IdleDirectory {
 
   /// Whether the directory is that of a member with these ids.
   public boolean belongsTo(Identity identity) throws IOException {
-    return manifest() instanceof DirectoryManifest manifest
+    var manifest = manifest();
+    return manifest != null
         && manifest.cluster() == identity.clusterId()
         && manifest.member() == identity.member().value();
   }
