@@ -78,6 +78,19 @@ record ConfigFile(Path file, CommandSpec command) {
     return content;
   }
 
+  /// Gives a flag the value of a variable, in place of the one that the file may have.
+  void override(Content content, String flag, Source variable) {
+    String value = GoSyntax.translate(command.findOption("--" + flag), variable.value());
+    content.flags.removeIf(each -> each.name().equals(flag));
+    content.flags.add(new Flag(flag, value));
+    Source line = content.sources.put(flag, variable);
+    if (line != null && !line.value().equals(variable.value())) {
+      content.notes.add(
+          "%s: %s has no effect, because %s is set"
+              .formatted(file, line.place(), variable.place()));
+    }
+  }
+
   /// Finds the data of a member whose folder has the name that YAML makes of a number, a date or a
   /// word such as `yes`: `8.etcd` for the name 010.
   private static void findFolder(Content content, Node name) {

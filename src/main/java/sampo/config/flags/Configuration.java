@@ -14,7 +14,8 @@ import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 
 /// The settings of a member from flags and environment variables, or from a configuration file. If
-/// there is a file, flags and environment variables have no effect, as in etcd.
+/// there is a file, flags and environment variables have no effect, as in etcd, except for
+/// [Environment#overrides].
 ///
 /// @param flags the value of each flag that has one, for the log
 /// @param notes one line for each setting that has no effect, for the log
@@ -43,7 +44,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
     var command = parsed.commandSpec();
     Path file = flags.configFile();
     if (file != null) {
-      return ofFile(new ConfigFile(file, command));
+      return ofFile(new ConfigFile(file, command), environment);
     }
     environment.requireNoConflict(parsed);
     List<String> notes = new ArrayList<>(UnsupportedFlags.notes(command));
@@ -61,8 +62,9 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
     return new Configuration(settings, values(command), notes);
   }
 
-  private static Configuration ofFile(ConfigFile file) {
+  private static Configuration ofFile(ConfigFile file, Environment environment) {
     var content = file.read();
+    environment.overrides().forEach((flag, source) -> file.override(content, flag, source));
     if (content.sources().containsKey("config-file")) {
       throw new InvalidSettings(file.file() + " names another config-file");
     }

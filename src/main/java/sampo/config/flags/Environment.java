@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ import sampo.config.flags.FlagNames.Flag;
 /// Flags from environment variables: `ETCD_DATA_DIR` sets `--data-dir`, as in etcd. An empty
 /// variable counts as not set, unless it is about encryption.
 ///
+/// The flags of a recovery also have a variable such as `SAMPO_CONTINUE_FROM`. It replaces etcd's
+/// variable and the line of a configuration file, so that no file is edited during a disaster.
+///
 /// @param variables the environment
 public record Environment(Map<String, String> variables) implements IDefaultValueProvider {
 
@@ -26,6 +30,16 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
 
   /// Variables of etcd that do not set a flag.
   private static final Set<String> NO_FLAGS = Set.of("ETCD_VERSION", "ETCD_UNSUPPORTED_ARCH");
+
+  private static final List<String> RECOVERY_FLAGS =
+      List.of(
+          "initial-cluster-state",
+          "auto-restore",
+          "continue-from",
+          "initial-snapshot",
+          "initial-snapshot-to",
+          "initial-snapshot-timeline",
+          "initial-snapshot-identity");
 
   @Override
   public @Nullable String defaultValue(ArgSpec argument) {
@@ -38,6 +52,23 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
     var values = values(option);
     // Picocli expands variables in a default value unless their dollar signs are doubled.
     return values.isEmpty() ? null : String.join(",", values).replace("$", "$$");
+  }
+
+  /// The `SAMPO_` variables of a recovery that are set, by flag.
+  Map<String, Source> overrides() {
+    Map<String, Source> overrides = new TreeMap<>();
+    for (String flag : RECOVERY_FLAGS) {
+      ownVariable(flag)
+          .filter(this::isSet)
+          .forEach(name -> overrides.put(flag, new Source(name, variables.getOrDefault(name, ""))));
+    }
+    return overrides;
+  }
+
+  private static Stream<String> ownVariable(String flag) {
+    return RECOVERY_FLAGS.contains(flag)
+        ? Stream.of(FlagNames.variable(flag).replace("ETCD_", "SAMPO_"))
+        : Stream.of();
   }
 
   /// Checks that no flag is set both on the command line and in the environment.
@@ -82,8 +113,7 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
   }
 
   private @Nullable Source source(String flag) {
-    return FlagNames.namesOf(flag)
-        .map(FlagNames::variable)
+    return variablesOf(flag)
         .filter(this::isSet)
         .findFirst()
         .map(variable -> new Source(variable, variables.getOrDefault(variable, "")))
@@ -91,6 +121,10 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
   }
 
   private List<String> values(OptionSpec option) {
+    Source source = RECOVERY_FLAGS.contains(flag(option)) ? source(flag(option)) : null;
+    if (source != null) {
+      return List.of(GoSyntax.translate(option, source.value()));
+    }
     List<String> values = new ArrayList<>();
     FlagNames.namesOf(flag(option))
         .forEach(
@@ -109,9 +143,11 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
   }
 
   private static Stream<String> variablesOf(OptionSpec option) {
-    return option.usageHelp() || option.versionHelp()
-        ? Stream.of()
-        : FlagNames.namesOf(flag(option)).map(FlagNames::variable);
+    return option.usageHelp() || option.versionHelp() ? Stream.of() : variablesOf(flag(option));
+  }
+
+  private static Stream<String> variablesOf(String flag) {
+    return Stream.concat(ownVariable(flag), FlagNames.namesOf(flag).map(FlagNames::variable));
   }
 
   /// Without the values, which may be secret. Picocli asks for this text for each flag.

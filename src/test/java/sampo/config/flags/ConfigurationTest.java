@@ -465,7 +465,7 @@ final class ConfigurationTest {
     return Configuration.parse(flags);
   }
 
-  private static Configuration inEnvironment(Map<String, String> variables, String... flags) {
+  static Configuration inEnvironment(Map<String, String> variables, String... flags) {
     Flags parsed = new Flags();
     Environment environment = new Environment(variables);
     CommandLine command = new CommandLine(parsed).setDefaultValueProvider(environment);

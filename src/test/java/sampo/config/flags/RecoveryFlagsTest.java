@@ -1,10 +1,20 @@
 package sampo.config.flags;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static sampo.config.flags.ConfigurationTest.inEnvironment;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sampo.config.InvalidSettings;
+import sampo.config.RestoreSettings;
+import sampo.config.Settings;
 
 /// A mistake in the flags for a disaster shows at the next startup, and not in the disaster.
 final class RecoveryFlagsTest {
@@ -28,5 +38,47 @@ final class RecoveryFlagsTest {
     assertThatThrownBy(() -> Flags.parse(flags.split(" ", -1)))
         .isInstanceOf(InvalidSettings.class)
         .hasMessageContaining(reason);
+  }
+
+  @Test
+  void variablesOfARecoveryReplaceTheLinesOfAFile(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("sampo.yml"),
+            "initial-cluster-state: new\nbackup-dir: b\ninitial-snapshot-to: 5");
+    var variables =
+        Map.of(
+            "SAMPO_INITIAL_CLUSTER_STATE", "auto",
+            "SAMPO_AUTO_RESTORE", "1",
+            "SAMPO_CONTINUE_FROM", "m@a:ignore-silent",
+            "SAMPO_INITIAL_SNAPSHOT_TO", "",
+            "ETCD_INITIAL_SNAPSHOT", "ignored");
+
+    var read = inEnvironment(variables, "--config-file=" + file);
+
+    var membership = read.settings().service().membership();
+    assertThat(membership.survivor()).hasToString("m@a:ignore-silent");
+    assertThat(membership.restore()).isEqualTo(new RestoreSettings(true, "", "5", "", ""));
+    assertThat(read.notes()).anyMatch(note -> note.contains("line 1 has no effect"));
+  }
+
+  @Test
+  void variablesOfARecoveryReplaceThoseOfEtcd() {
+    var variables =
+        Map.of("ETCD_INITIAL_CLUSTER_STATE", "new", "SAMPO_INITIAL_CLUSTER_STATE", "auto");
+
+    assertThat(inEnvironment(variables).settings().initialClusterState())
+        .isEqualTo(Settings.ClusterState.AUTO);
+  }
+
+  @Test
+  void anErrorNamesTheVariableOfARecovery(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("sampo.yml"), "initial-cluster-state: auto");
+    var variables = Map.of("SAMPO_CONTINUE_FROM", "m1@");
+
+    assertThatThrownBy(() -> inEnvironment(variables, "--config-file=" + file))
+        .hasMessageContaining("(SAMPO_CONTINUE_FROM)");
+    assertThatThrownBy(() -> inEnvironment(variables, "--continue-from=m@1"))
+        .hasMessageContaining("SAMPO_CONTINUE_FROM is shadowed");
   }
 }
