@@ -261,10 +261,12 @@ recovery:
   # The secret whose key "identity" has the private keys of encrypted backups. It need not exist before a restore.
   identitySecret: "" # NAME-identity, where NAME is that of the StatefulSet
   # Another state than the newest, for the next restore only: a time ("2030-01-01T14:01:00Z") or a revision, and the id
-  # of a timeline, in quotes
+  # of a timeline, in quotes. A release with another name or namespace needs the timeline to take over the backups.
   restoreTo: ""
   timeline: ""
-  # After the loss of most volumes: a pod with data and the id of its cluster, such as sampo-2@cdf818194e3a8c32
+  # After the loss of most volumes: a pod with data and the id of its cluster, such as sampo-2@cdf818194e3a8c32.
+  # Append :ignore-silent if pods that do not respond are gone for good, and :accept-loss to give up newer writes that
+  # only other pods or the backups have.
   continueFrom: ""
   # For a lost password: each pod that starts gives root the password of the secret.
   resetRootPassword: false

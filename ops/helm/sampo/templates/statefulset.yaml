@@ -28,8 +28,8 @@
 {{- if and (or .restoreTo .timeline .identitySecret) (not $restore.enabled) (not (include "sampo.restoresAutomatically" $)) }}
 {{- fail "recovery.restoreTo, timeline and identitySecret need backups.url with recovery.automatic, or startFromSnapshot" }}
 {{- end }}
-{{- if and .continueFrom (not (regexMatch (printf "^%s-[0-9]+@[0-9a-fA-F]{1,16}$" (regexQuoteMeta $name)) (toString .continueFrom))) }}
-{{- fail (printf "recovery.continueFrom is a pod and the hexadecimal id of its cluster, such as %s-2@cdf818194e3a8c32" $name) }}
+{{- if and .continueFrom (not (regexMatch (printf "^%s-[0-9]+@[0-9a-fA-F]{1,16}(:accept-loss|:ignore-silent){0,2}$" (regexQuoteMeta $name)) (toString .continueFrom))) }}
+{{- fail (printf "recovery.continueFrom is a pod and the hexadecimal id of its cluster, such as %s-2@cdf818194e3a8c32. Only :accept-loss and :ignore-silent may follow" $name) }}
 {{- end }}
 {{- if and .resetRootPassword (not (include "sampo.hasRoot" $)) }}
 {{- fail "recovery.resetRootPassword needs the new password: auth.rbac.create=true" }}

@@ -280,6 +280,7 @@ func TestWrongValuesAreRefusedWithAReason(t *testing.T) {
 		"{backups: {url: 's3://b', keep: 0}}":           "keep",
 		"{recovery: {restoreTo: 5}}":                    "backups.url",
 		"{recovery: {restoreTo: 10m}}":                  "restoreTo",
+		"recovery: {continueFrom: 'my-sampo-2@a:yes'}":  ":accept-loss",
 		"{recovery: {continueFrom: my-sampo-2}}":        "my-sampo-2@",
 	} {
 		if _, err := render(t, values); err == nil || !strings.Contains(err.Error(), reason) {

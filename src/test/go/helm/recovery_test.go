@@ -47,6 +47,8 @@ func TestValuesBecomeTheVariablesOfTheMembers(t *testing.T) {
 			"ETCD_BACKUP_RECIPIENT": "age1a,age1b"},
 		"recovery: {continueFrom: my-sampo-2@ab, resetRootPassword: true}": {
 			"ETCD_CONTINUE_FROM": "my-sampo-2@ab", "SAMPO_RESET_ROOT_PASSWORD": "true"},
+		"recovery: {continueFrom: 'my-sampo-2@ab:ignore-silent:accept-loss'}": {
+			"ETCD_CONTINUE_FROM": "my-sampo-2@ab:ignore-silent:accept-loss"},
 		`extraEnvVars: [{name: LEVEL, value: warn}, {name: ETCD_LOG_LEVEL, value: $(LEVEL)},
   {name: ETCD_LISTEN_METRICS_URLS, value: "$(ETCD_LISTEN_METRICS_URLS),http://:1"},
   {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]`: {
