@@ -157,6 +157,7 @@ final class LocalMachine implements Machine {
     words.add("--initial-cluster-token=" + settings.initialCluster().token() + unique);
     words.add("--initial-advertise-peer-urls=" + url());
     words.add("--min-revision=" + restore.firstRevision());
+    words.add("--automatic=" + !restore.isDeclared());
     addIfSet(words, "--to=", restore.to());
     addIfSet(words, "--timeline=", restore.timeline());
     addIfSet(words, "--identity=", location.identity());

@@ -29,8 +29,14 @@ import sampo.raft.proposal.wire.Proposal;
 /// @param origins the timelines that this one descends from, its parent first
 /// @param epochs the newest ones, oldest first
 /// @param recorded the index of the last entry that has changed this record
+/// @param recovered null for a founded cluster, and if Sampo 0.4 has written the record
 public record Lineage(
-    long timeline, long bornMillis, List<Origin> origins, List<Epoch> epochs, long recorded) {
+    long timeline,
+    long bornMillis,
+    List<Origin> origins,
+    List<Epoch> epochs,
+    long recorded,
+    @Nullable Recovered recovered) {
 
   /// The lineage of a store that has none yet.
   public static final Lineage NONE = new Lineage(0, 0, List.of(), List.of(), 0);
@@ -59,6 +65,17 @@ public record Lineage(
   /// @param epoch the newest epoch that the source had
   public record Origin(long clusterId, long timeline, long epoch, long revision) {}
 
+  /// A lineage that records no recovery.
+  public Lineage(
+      long timeline, long bornMillis, List<Origin> origins, List<Epoch> epochs, long recorded) {
+    this(timeline, bornMillis, origins, epochs, recorded, null);
+  }
+
+  /// This lineage with another record of its recovery.
+  public Lineage with(@Nullable Recovered recovery) {
+    return new Lineage(timeline, bornMillis, origins, epochs, recorded, recovery);
+  }
+
   /// The lineage after an entry; this object if it does not change. An epoch begins with the first
   /// proposal of a term, and with each publication of a member: a member that was upgraded within a
   /// term publishes itself to share an epoch with the others.
@@ -80,7 +97,7 @@ public record Lineage(
       return this;
     }
     long born = recorded == 0 && index <= FIRST_AFTER_RESTORE ? FOUNDING : bornMillis;
-    var ended = new Lineage(timeline, born, origins, upTo(index - 1).epochs, index);
+    var ended = new Lineage(timeline, born, origins, upTo(index - 1).epochs, index, recovered);
     // Only the random number of the proposer, or the leader's time, makes an id unique.
     if (proposal.getProposerLife() != 0 || (timeline != 0 && proposal.getAppendTime() != 0)) {
       long id = idOf(index, term, proposal);
@@ -105,7 +122,8 @@ public record Lineage(
         bornMillis == FOUNDING ? epoch.millis : bornMillis,
         origins,
         Stream.concat(kept, Stream.of(epoch)).toList(),
-        recorded);
+        recorded,
+        recovered);
   }
 
   /// The lineage with which a store begins that is restored from this one.
@@ -121,7 +139,7 @@ public record Lineage(
     var ended =
         epochs.stream()
             .map(e -> new Epoch(e.id, e.term, Math.min(e.lastIndex, index), e.revision, e.millis));
-    return new Lineage(timeline, bornMillis, origins, ended.toList(), recorded);
+    return new Lineage(timeline, bornMillis, origins, ended.toList(), recorded, recovered);
   }
 
   /// The epoch of the last applied entry; null from an election until the next proposal.
@@ -168,6 +186,9 @@ public record Lineage(
       for (Epoch each : epochs) {
         write(out, each.id, each.term, each.lastIndex, each.revision, each.millis);
       }
+      if (recovered != null) {
+        write(out, recovered.kind().code, recovered.revision(), recovered.stateMillis());
+      }
       out.flush();
     } catch (IOException inMemory) {
       throw new UncheckedIOException(inMemory);
@@ -202,7 +223,15 @@ public record Lineage(
     if (head[0] != FORMAT || (head[2] > 0 && epochs.isEmpty())) {
       throw new IOException("the lineage has an unknown format");
     }
-    return new Lineage(head[1], head[2], List.copyOf(origins), List.copyOf(epochs), head[3]);
+    long[] tail = in.isAtEnd() ? new long[3] : read(in, 3);
+    var recovered = Recovered.Kind.of(tail[0]).map(kind -> new Recovered(kind, tail[1], tail[2]));
+    return new Lineage(
+        head[1],
+        head[2],
+        List.copyOf(origins),
+        List.copyOf(epochs),
+        head[3],
+        recovered.orElse(null));
   }
 
   private static long[] read(CodedInputStream in, int count) throws IOException {

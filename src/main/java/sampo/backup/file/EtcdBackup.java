@@ -11,6 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.bolt.BoltWriter;
 import sampo.backup.bolt.BoltWriter.Size;
+import sampo.raft.Recovered;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreImage;
 
@@ -53,8 +54,11 @@ public final class EtcdBackup implements AutoCloseable {
   /// @param clusterId names the cluster in the file; 0 for none
   public EtcdBackup(Store store, long clusterId) {
     this.clusterId = clusterId == 0 ? NOTHING : Longs.toByteArray(clusterId);
+    long written = store.times().lastMillis();
     this.image = store.image();
-    this.lineage = store.lineage().child(clusterId, image.revision()).toBytes().toByteArray();
+    var restored = new Recovered(Recovered.Kind.RESTORE, image.revision(), written);
+    this.lineage =
+        store.lineage().child(clusterId, image.revision()).with(restored).toBytes().toByteArray();
     try {
       Map<String, Size> sizes = sizes();
       this.file = new BoltWriter(sizes, ready::add);

@@ -6,7 +6,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import sampo.backup.archive.Archive;
 import sampo.backup.archive.SavedBackup;
 import sampo.backup.destination.AccessFailure;
@@ -79,7 +81,7 @@ public record BackupArgument(String text, BackupSource source) {
   /// Says for the user when the one backup was saved, as far as that is known. etcd's format has no
   /// place for the time.
   public String describeTime() throws IOException {
-    var named = SavedBackup.timeOf(text.substring(text.lastIndexOf('/') + 1));
+    var named = namedTime();
     if (named.isPresent()) {
       return "this state is of %s, by the name of the file".formatted(Times.format(named.get()));
     }
@@ -87,6 +89,11 @@ public record BackupArgument(String text, BackupSource source) {
         ? "the time of this state is unknown, because a backup does not record it"
         : "this state is of %s or earlier: the file was last written then"
             .formatted(Times.format(Files.getLastModifiedTime(Path.of(text)).toInstant()));
+  }
+
+  /// The time in the name of a scheduled backup.
+  public Optional<Instant> namedTime() {
+    return SavedBackup.timeOf(text.substring(text.lastIndexOf('/') + 1));
   }
 
   /// Opens it as one backup.

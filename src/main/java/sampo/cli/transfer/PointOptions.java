@@ -54,8 +54,7 @@ final class PointOptions {
     ///
     /// @param written the time of its revision, if that is known
     String describe(Optional<Instant> written) {
-      boolean isExact = moment instanceof Moment.Revision && written.isPresent();
-      Instant time = isExact ? written.get() : point.time();
+      Instant time = time(written);
       long hours = Duration.between(time, Instant.now()).toHours();
       return "%s of cluster %016x is revision %d%nthis state is of %s%s, on timeline %016x"
           .formatted(
@@ -67,6 +66,11 @@ final class PointOptions {
                   ? ""
                   : " (%s ago)".formatted(hours < 48 ? hours + " hours" : hours / 24 + " days"),
               point.timeline());
+    }
+
+    /// The time of the state.
+    Instant time(Optional<Instant> written) {
+      return written.filter(_ -> moment instanceof Moment.Revision).orElseGet(point::time);
     }
   }
 

@@ -7,6 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +33,7 @@ import sampo.config.Urls;
 import sampo.node.datadir.PrivateFiles;
 import sampo.node.datadir.RestoredDirectory;
 import sampo.node.datadir.RestoredMembers;
+import sampo.raft.Recovered;
 
 /// `sampo snapshot`: backups of Sampo and of etcd. The subcommands take the options of `etcdctl
 /// snapshot` and `etcdutl snapshot`, so that run books for etcd hold.
@@ -207,6 +209,9 @@ public final class SnapshotCommand {
         description = "Skip more revisions if the member would start below this one.")
     private long minRevision;
 
+    @Option(names = "--automatic", hidden = true, description = "A member has chosen the state.")
+    private boolean isAutomatic;
+
     @Option(
         names = "--skip-hash-check",
         arity = "0..1",
@@ -285,6 +290,8 @@ public final class SnapshotCommand {
       try (var backup = argument.open(digest, directory.scratch())) {
         var content = backup.verify();
         beforeWriting(content.revision(), content.indexBytes(), directory, progress);
+        directory.describe(
+            description(content.revision(), argument.namedTime().orElse(Instant.EPOCH)));
         directory.fill(backup, content, backup.digest(), bump, members);
         return new Restored(
             content.revision(),
@@ -304,6 +311,7 @@ public final class SnapshotCommand {
         try (var state = choice.archive().load(choice.point(), bump == 0, reading)) {
           var content = state.summary(choice.point().clusterId());
           beforeWriting(content.revision(), content.indexBytes(), directory, progress);
+          directory.describe(description(content.revision(), choice.time(state.written())));
           RestoredDirectory.Rows rows =
               (store, skipped) -> {
                 // The temporary files must not become part of the member's directory.
@@ -322,6 +330,11 @@ public final class SnapshotCommand {
               notes);
         }
       }
+    }
+
+    private Recovered description(long revision, Instant time) {
+      var kind = isAutomatic ? Recovered.Kind.AUTOMATIC_RESTORE : Recovered.Kind.RESTORE;
+      return new Recovered(kind, revision, time.toEpochMilli());
     }
 
     private void beforeWriting(

@@ -16,6 +16,8 @@ import org.slf4j.LoggerFactory;
 import sampo.backup.file.BackupFile;
 import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
+import sampo.raft.Recovered;
+import sampo.state.mvcc.RestoredRows;
 import sampo.storage.Backend;
 import sampo.storage.Directories;
 
@@ -40,6 +42,7 @@ public final class RestoredDirectory implements Closeable {
   private final List<Path> created;
 
   private @Nullable DirectoryLock lock;
+  private @Nullable Recovered description;
   private boolean finished;
 
   private RestoredDirectory(Path dataDir) {
@@ -132,6 +135,11 @@ public final class RestoredDirectory implements Closeable {
     return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
   }
 
+  /// Sets what the new cluster tells its operators about the restore. To be called before [#fill].
+  public void describe(Recovered restore) {
+    description = restore;
+  }
+
   /// Writes the content of a backup, and puts the directory into its place.
   ///
   /// @param content the result of verifying the backup
@@ -162,6 +170,9 @@ public final class RestoredDirectory implements Closeable {
     requireSpace(rowBytes);
     try (var store = new StoreFiles(DataDirectory.store(unfinished)).open(ApplicationConf.load())) {
       backup.restore(store, bump);
+      if (description != null) {
+        new RestoredRows(store).describe(description);
+      }
     }
     long origin = origin(digest, bump);
     new StampedDirectory(DataDirectory.store(unfinished)).stamp(origin, origin);

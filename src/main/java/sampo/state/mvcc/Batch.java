@@ -24,6 +24,8 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.raft.Lineage;
+import sampo.raft.Recovered;
+import sampo.raft.proposal.wire.MemberChange;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.storage.Backend;
@@ -283,6 +285,12 @@ public final class Batch {
   /// Adds an entry to the [Lineage], before its proposal is applied.
   public void recordEntry(long index, long term, Proposal proposal) {
     lineage = lineage.after(index, term, proposal, revision());
+    if (proposal.getMemberChange().getKind() == MemberChange.Kind.FORCE
+        && lineage.recorded() == index
+        && lineage.recovered() == null) {
+      long millis = time.mark().last() == revision() ? time.mark().lastMillis() : 0;
+      lineage = lineage.with(new Recovered(Recovered.Kind.CONTINUATION, revision(), millis));
+    }
     store.noteProposal(index);
   }
 

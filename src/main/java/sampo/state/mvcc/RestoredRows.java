@@ -1,11 +1,13 @@
 package sampo.state.mvcc;
 
 import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.Lineage;
+import sampo.raft.Recovered;
 import sampo.storage.Backend;
 
 /// Writes the rows of a backup into an empty backend, in writes of bounded size that are not
@@ -48,6 +50,17 @@ public final class RestoredRows {
     if (!lineage.equals(Lineage.NONE)) {
       row(RowKey.LINEAGE, lineage.toBytes().toByteArray());
     }
+  }
+
+  /// Records the restore in a store that is finished. Of the time in the backup and the given one,
+  /// the later one counts: an idle cluster keeps the state of its last write.
+  public void describe(Recovered restore) throws IOException {
+    byte[] row = into.get(RowKey.LINEAGE);
+    Lineage lineage = row == null ? Lineage.NONE : Lineage.of(ByteString.copyFrom(row));
+    Recovered saved = lineage.recovered();
+    long millis = Math.max(restore.stateMillis(), saved == null ? 0 : saved.stateMillis());
+    var described = lineage.with(new Recovered(restore.kind(), restore.revision(), millis));
+    into.write(sink -> sink.put(RowKey.LINEAGE, described.toBytes().toByteArray()), true);
   }
 
   /// Adds a row of any kind.

@@ -74,6 +74,13 @@ public final class RevisionTimes {
     return newest;
   }
 
+  /// The time of the newest revision, in milliseconds since 1970; 0 if it is not recorded.
+  public long lastMillis() {
+    long current = revision.getAsLong();
+    TimeMark mark = newest.mark();
+    return mark.last() >= current ? mark.lastMillis() : 0;
+  }
+
   /// To be called after the mark is written, and before its revisions are published.
   void publish(OpenMark written) {
     if (!written.equals(newest)) {
