@@ -33,6 +33,21 @@ groups:
         labels: {severity: warning}
         annotations:
           description: "Member {{ $labels.instance }} does not hear the member {{ $labels.From }}, which runs. Check the network and the peer secrets."
+      - alert: SampoClusterSplit
+        expr: >-
+          count by (namespace, job) (count by (namespace, job, cluster_id) (sampo_cluster_identity{job=~".*(etcd|sampo).*"})) > 1
+          or count by (namespace, job)
+          (count by (namespace, job, timeline) (sampo_cluster_identity{job=~".*(etcd|sampo).*", timeline!=""})) > 1
+          or max by (namespace, job) (sampo_diverged_peers{job=~".*(etcd|sampo).*"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          description: "The members of {{ $labels.job }} are two clusters, or have two histories. Delete nothing, and run sampo doctor with all endpoints."
+      - alert: SampoClusterRecovered
+        expr: min by (namespace, job, kind) (sampo_recovery_age_seconds{job=~".*(etcd|sampo).*"}) < 3600
+        labels: {severity: warning}
+        annotations:
+          description: "{{ $labels.job }} was restored or continued ({{ $labels.kind }}), and may lack its last writes. sampo doctor names the time of its state."
       - alert: SampoDataLost
         expr: sampo_lost_data{job=~".*(etcd|sampo).*"} == 1
         for: 5m

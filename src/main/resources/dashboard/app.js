@@ -83,7 +83,8 @@ function Page({ session, onLogout }) {
   return [
     header(
       h1(a({ href: "#cluster" }, "Sampo")), view(State, { polled }),
-      span({ class: "who" }, self && `at ${self.name}`, session.user && [` as ${session.user} `,
+      span({ class: "who" }, self && `at ${self.name}`, self?.report?.cluster && ` of cluster ${self.report.cluster}`,
+        session.user && [` as ${session.user} `,
         button({ type: "button", onClick: onLogout }, "Log out")]),
       nav({ "aria-label": "Views" }, Object.entries(VIEWS).filter(([key]) => offers(session, key)).map(([key, [title, , short]]) =>
         a({ key, href: "#" + key, "aria-current": key === name ? "page" : undefined },

@@ -9,7 +9,7 @@ const { p, span, strong } = /** @type {Record<string, (...content: unknown[]) =>
  * The report `backups`, whose times are 0 if unknown.
  * @typedef {{destination: string, backupMillis: number, backupBytes: number, intervalMillis: number,
  *   continuous: boolean, archivedMillis: number, archivedRevision: number, oldestMillis: number, gap: boolean,
- *   failure: string}} State
+ *   failure: string, restorableMillis?: number}} State
  */
 /** @typedef {{id: string, name: string, report?: object}} Member */
 /** @typedef {{id: string, name: string, state?: State, absent?: string}} Row */

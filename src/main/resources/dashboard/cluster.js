@@ -30,14 +30,17 @@ function Transfers({ members }) {
     one.remainingSeconds > 0 ? `, about ${duration(one.remainingSeconds)} left.` : "."));
 }
 
-function Answer({ members }) {
+// The findings that say why members which run do not answer.
+const CAUSES = ["member-waits", "clusters-differ", "histories-differ"];
+
+function Answer({ members, explained }) {
   const now = summary(members);
   const since = elections(members)[0];
   const silent = members.filter((m) => !m.report);
   const names = silent.map((m) => m.name || m.id).join(", ");
   const next = now.spare < 0
     ? `Clients cannot write: ${now.answering} of ${now.voters} voting members answer, and ${now.quorum} must. `
-      + `Start ${names} again, or connect this member to those that run.`
+      + (explained ? "" : `Start ${names} again, or connect this member to those that run.`)
     : !now.leader ? "Clients cannot write until a leader is elected."
     : now.spare === 0
       ? now.voters === 1
@@ -52,27 +55,43 @@ function Answer({ members }) {
             ` ${duration((Date.now() - since.time) / 1000)}, term ${since.term}`)] : null]
       : "No member leads."),
     p(next),
-    silent.length > 0 && now.spare >= 0 && p({ class: "problem" }, `${names} ${silent.length > 1 ? "do" : "does"} not answer.`));
+    silent.length > 0 && now.spare >= 0 && !explained
+      && p({ class: "problem" }, `${names} ${silent.length > 1 ? "do" : "does"} not answer.`));
 }
 
-// The critical findings of the view Health.
-function Critical({ members }) {
-  const found = usePolled(() => api("findings"), "findings", 10000, lineup(members)).data?.findings ?? [];
-  return found.filter((f) => f.severity === "critical").map((f, key) => p({ key, class: "problem", role: "alert" },
+// The critical findings of the view Health, and the members that wait. Members with one cause share a banner.
+function Critical({ found }) {
+  const banners = [];
+  for (const f of found.filter((one) => one.severity === "critical" || one.id === "member-waits")) {
+    const same = banners.find((one) => one.id === f.id && one.text.startsWith(f.text));
+    if (same) same.member += `, ${f.member}`;
+    else banners.push({ ...f });
+  }
+  return banners.map((f, key) => p({ key, class: f.severity === "critical" ? "problem" : "news", role: "alert" },
     strong(f.member || "The cluster"), `: ${f.text} `, tags.a({ href: "#health" }, "All findings")));
+}
+
+// The restore or continuation with which the cluster began. It stands out for a day.
+function Recovery({ report }) {
+  return report?.recovery && p({ class: report.time - report.recoveryMillis < 86400000 ? "news" : "note", role: "status" },
+    report.recovery);
 }
 
 export function Cluster({ polled, session }) {
   const { members } = polled;
   const histories = useHistories(members, session.monitor).data;
+  const found = usePolled(() => session.monitor ? api("findings") : undefined, "findings", 10000, lineup(members))
+    .data?.findings ?? [];
+  const explained = found.some((f) => CAUSES.includes(f.id));
   if (!polled.data) return view(Pending, { of: polled, what: "the members" });
   const { leader } = summary(members);
   const disk = (m) => usual(histories?.all.find((one) => one.member.id === m.id), "diskSyncP99Micros");
   const roundTrip = (m) => m === leader ? undefined : leader?.report?.roundTrips[m.id];
+  const waits = (m) => found.some((f) => f.id === "member-waits" && f.member === (m.name || m.id));
   const columns = [
     { name: "Member", of: (m) => [strong(m.name || m.id), m.name && span({ class: "note" }, ` ${m.id}`),
       span({ class: "note under" }, m.clientUrls.join(" "))] },
-    { name: "Role", of: (m) => m.error ? span({ class: "tag bad" }, "no answer")
+    { name: "Role", of: (m) => m.error ? span({ class: "tag bad" }, waits(m) ? "waits" : "no answer")
       : m === leader ? span({ class: "tag good" }, "leader") : m.learner ? "learner" : m.report.role },
     { name: "Behind", number: true, of: (m) => !m.report ? "–" : lag(m, leader) > IN_STEP
       ? span({ class: "tag bad" }, `${count(lag(m, leader))} entries`) : "in step" },
@@ -88,11 +107,12 @@ export function Cluster({ polled, session }) {
   ];
   const troubles = members.flatMap((m) => (m.report?.errors ?? []).map((text) => `${m.name}: ${withNames(text, members)}`));
   return div(
-    session.monitor && view(Critical, { members }),
-    view(Answer, { members }),
+    view(Critical, { found }),
+    view(Recovery, { report: members.find((m) => m.self)?.report }),
+    view(Answer, { members, explained }),
     view(Figures, { members, histories, session }),
     view(Transfers, { members }),
-    troubles.map((text) => p({ class: "problem", key: text }, text)),
+    (leader || !explained) && troubles.map((text) => p({ class: "problem", key: text }, text)),
     view(Section, { title: "Members" },
       view(Table, { label: "Members", columns, rows: members, empty: "The cluster has no member yet." })),
     histories && view(Section, { title: "Last hour", note: `times in ${zone()}` }, div({ class: "charts" },

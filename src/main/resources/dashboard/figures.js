@@ -46,6 +46,17 @@ function backup(rows) {
 }
 
 /**
+ * The age of the newest state that the backups and the archive restore: the loss if all disks failed now.
+ * @param {import("./backups.js").Row[] | undefined} rows
+ */
+function restorable(rows) {
+  const times = (rows ?? []).flatMap(({ state }) => state?.restorableMillis ?? []);
+  if (!times.length) return null;
+  const newest = Math.max(...times);
+  return newest ? figure("Restorable until", age(newest), [clock(newest)]) : figure("Restorable until", "nothing", [], "fair");
+}
+
+/**
  * A user sees only the figures that the user's permissions cover.
  * @param {{members: Member[], histories?: Histories, session: {monitor: boolean, root: boolean}}} props
  */
@@ -61,5 +72,6 @@ export function Figures({ members, histories, session: { monitor, root } }) {
     monitor && figure("Keys", count(counts.data?.keys), []),
     figure("Revision", count(store?.revision), []),
     figure("Data", size(store?.bytesInUse), [store ? `of a quota of ${size(store.quota)}` : ""]),
-    root && backup(backups.data));
+    root && backup(backups.data),
+    root && restorable(backups.data));
 }

@@ -54,7 +54,7 @@ export async function api(name, query = {}, body, timeout = PATIENCE) {
   const answer = await new Response(text).json().catch(() => ({ error: response.statusText }));
   if (response.ok) return answer;
   if (response.status === 401) login.needed();
-  const failure = new Error(answer.error);
+  const failure = new Error(answer.code === "WAITING" ? `This member has not started. It ${answer.error}` : answer.error);
   failure.status = response.status;
   throw failure;
 }

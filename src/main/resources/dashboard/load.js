@@ -8,6 +8,8 @@ import { line, requests, useHistories } from "./history.js";
 
 const { div, p, span, strong } = tags;
 
+const HASHING = ["Authenticate", "UserAdd", "UserChangePassword"];
+
 const STAGES = [
   ["queue", "waiting in the queue", "The member has more requests than it can serve: see the busiest clients."],
   ["disk", "waiting for the disk", "See the disk syncs of each member in the view Cluster."],
@@ -25,7 +27,8 @@ function Stages({ of }) {
 }
 
 function Answer({ load }) {
-  const slowest = load.slowest.slice(0, 20);
+  // Hashing a password is slow by design, and counts as time in the queue.
+  const slowest = load.slowest.filter((r) => !HASHING.includes(r.kind)).slice(0, 20);
   const total = sum(slowest, (r) => r.totalMicros);
   const heavy = [...load.clients].sort((x, y) => y.micros - x.micros)[0];
   const work = sum(load.clients, (c) => c.micros);

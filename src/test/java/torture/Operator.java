@@ -59,7 +59,7 @@ final class Operator {
         .as(ran.out())
         .isEqualTo(expected);
     var texts = String.join(" ", found.stream().map(Finding::text).toList());
-    assertThat(texts.replaceAll("cluster \\w+", "")).doesNotContainPattern("[0-9a-f]{12}");
+    assertThat(texts.replaceAll("(cluster |@)\\w+", "")).doesNotContainPattern("[0-9a-f]{12}");
     return texts;
   }
 

@@ -34,6 +34,7 @@ import sampo.node.observe.ImpairmentChecks;
 import sampo.node.observe.InsightMetrics;
 import sampo.node.observe.MemberInsight;
 import sampo.node.observe.MemberMetrics;
+import sampo.node.observe.WaitingMembers;
 import sampo.node.tasks.DiskCompaction;
 import sampo.node.tasks.MemberBackups;
 import sampo.node.tasks.RootUser;
@@ -117,12 +118,12 @@ public final class Frontend {
     open.add(services.watches());
     var timeouts = open.add(startTimeouts(core, member, requests, services, quota, transfers));
     timeouts.with("the return of disk space", compaction::tick);
-    observe(parts, hub, delays(member, requests, hub, passwords), timeouts);
+    var insight = observe(parts, hub, delays(member, requests, hub, passwords), timeouts);
     open.add(requests::stop);
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, services, open);
     requireRootUser(parts, member, services, timeouts);
-    serveRemoting(core.actors().system(), member, services);
+    serveRemoting(core.actors().system(), member, services, insight.waiting());
     register(parts, member, requests, maintenance.size(), services.maintenance(), hub);
     var ports = open.add(ClientPorts.open(parts, member, services));
     return new Frontend(services, ports, becomeReady(core, member, requests, timeouts), open);
@@ -199,8 +200,11 @@ public final class Frontend {
 
   /// Serves the processes that reach this member by Pekko remoting, but are no members.
   private static void serveRemoting(
-      ActorSystem<?> system, MemberContext member, MemberServices services) {
-    AskServer.start(system, services, member.memory().calls());
+      ActorSystem<?> system,
+      MemberContext member,
+      MemberServices services,
+      WaitingMembers waiting) {
+    AskServer.start(system, services, member.memory().calls(), waiting::accept);
     JoinRequests.start(system, services.members()::join);
   }
 
@@ -231,12 +235,13 @@ public final class Frontend {
   }
 
   /// Begins to measure the load of the member, for its reports and metrics.
-  private static void observe(
+  private static MemberInsight observe(
       MemberComponents parts, Hub hub, Delays delays, RequestTimeouts timeouts) {
     InsightMetrics.register(parts, delays);
     var insight = new MemberInsight(parts, hub, delays, () -> members(parts));
     insight.addTo(parts.instruments().reports());
     timeouts.with("the history of the load", insight::tick);
+    return insight;
   }
 
   private static Passwords startPasswords(MemberComponents parts) {

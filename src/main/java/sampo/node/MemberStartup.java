@@ -158,6 +158,7 @@ public final class MemberStartup {
         case Decision.Ask() -> {}
         case Decision.Wait wait -> {
           show(wait);
+          survey.explain(probes().reason());
           time.sleep(INTERVAL);
         }
       }

@@ -2,6 +2,7 @@ package sampo.node;
 
 import actors.peers.JoinRequests;
 import actors.peers.PeerAddresses;
+import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import sampo.config.Settings;
 import sampo.monitoring.metrics.Metrics;
 import sampo.node.components.Certificates;
 import sampo.node.components.NodeConfig;
+import sampo.node.observe.WaitingMembers;
 import sampo.node.startup.Standing;
 import sampo.remoting.StalledConnections;
 import sampo.remoting.peerport.JoiningRefProvider;
@@ -62,9 +64,15 @@ final class PeerSurvey implements AutoCloseable {
   private @Nullable ActorSystem<Void> system;
   private boolean atPeerPort;
   private int roundsInVain;
+  private ByteString note = ByteString.EMPTY;
 
   PeerSurvey(Settings settings) {
     this.settings = settings;
+  }
+
+  /// Tells the running members with each further question why this one waits.
+  void explain(String reason) {
+    note = WaitingMembers.note(settings.initialAdvertisePeerUrls().getFirst().address(), reason);
   }
 
   /// One round of questions.
@@ -221,7 +229,9 @@ final class PeerSurvey implements AutoCloseable {
             member,
             replyTo ->
                 new AskProtocol.Ask(
-                    AskProtocol.Kind.MEMBERSHIP, Announcement.OWN.toByteString(), replyTo),
+                    AskProtocol.Kind.MEMBERSHIP,
+                    Announcement.OWN.toByteString().concat(note),
+                    replyTo),
             answerTimeout(),
             system.scheduler())
         .toCompletableFuture();

@@ -48,7 +48,8 @@ public final class TinyMember implements AutoCloseable {
     member = cluster.publish(id, "http://" + address());
     member.readInline();
     var keeper =
-        AskServer.create(services(), cluster.memory.calls(), FRAME - (4 << 10), member.time());
+        AskServer.create(
+            services(), cluster.memory.calls(), FRAME - (4 << 10), member.time(), _ -> {});
     var _ = system.systemActorOf(guarded(keeper), AskProtocol.NAME, Props.empty());
   }
 

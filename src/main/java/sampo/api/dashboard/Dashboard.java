@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ClientAddress;
@@ -28,6 +29,9 @@ import sampo.service.request.MemberContext;
 /// their client certificate. They are audited, but do not count as load: the page would show its
 /// own polling.
 public final class Dashboard {
+
+  /// The code of the error with which a member that has not started responds.
+  public static final String WAITING = "WAITING";
 
   private static final String PAGE = "/dashboard";
   private static final String FILES = "/dashboard/";
@@ -109,7 +113,22 @@ public final class Dashboard {
         .and("/", Endpoint.now(Dashboard::root))
         .and(PAGE, Endpoint.now(request -> Files.ALL.page(request)).getOrHead())
         .below(API, this::answer)
-        .below(FILES, Endpoint.now(this::file).getOrHead());
+        .below(FILES, Endpoint.now(Dashboard::file).getOrHead());
+  }
+
+  /// The page of a member that has not started. All other requests fail with the reason.
+  public static Endpoint whileWaiting(Supplier<String> reason) {
+    var status = HttpResponseStatus.SERVICE_UNAVAILABLE;
+    return Endpoint.now(
+        request ->
+            switch (request.path()) {
+              case "/" -> root(request);
+              case PAGE -> Files.ALL.page(request);
+              case String path when path.startsWith(API) ->
+                  Answers.failure(status, WAITING, reason.get());
+              case String path when path.startsWith(FILES) -> file(request);
+              default -> Response.failure(status, "this member " + reason.get());
+            });
   }
 
   /// Leads browsers to the page. Other programs get what etcd answers.
@@ -128,7 +147,7 @@ public final class Dashboard {
         Map.of(HttpHeaderNames.LOCATION, to, HttpHeaderNames.VARY, "Accept"));
   }
 
-  private Response file(Request request) {
+  private static Response file(Request request) {
     if (request.path().equals(FILES)) {
       return redirect("../dashboard");
     }

@@ -1,7 +1,9 @@
 package sampo.api.http;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
@@ -9,6 +11,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
@@ -16,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
 import sampo.api.ConnectionTime;
@@ -33,6 +37,40 @@ public final class HttpPorts implements AutoCloseable {
   private final EventLoops loop = EventLoops.start("http-ports", 1, NioIoHandler.newFactory());
   private final ChannelGroup open =
       new DefaultChannelGroup("http-ports", GlobalEventExecutor.INSTANCE);
+
+  private final boolean expectsGrpc;
+
+  public HttpPorts() {
+    this(false);
+  }
+
+  private HttpPorts(boolean expectsGrpc) {
+    this.expectsGrpc = expectsGrpc;
+  }
+
+  /// Ports that will serve gRPC later. They close its connections without a response: clients take
+  /// an error of TLS or HTTP for a wrong URL, and give up.
+  public static HttpPorts inPlaceOfGrpc() {
+    return new HttpPorts(true);
+  }
+
+  /// Closes a connection that begins with the preface of HTTP/2.
+  private static final class NoHttp2 extends ByteToMessageDecoder {
+    private static final int PREFACE = ('P' << 16) | ('R' << 8) | 'I';
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+      if (in.readableBytes() < 3) {
+        return;
+      }
+      if (in.getMedium(in.readerIndex()) == PREFACE) {
+        in.skipBytes(in.readableBytes());
+        context.close();
+      } else {
+        context.pipeline().remove(this);
+      }
+    }
+  }
 
   /// Listens on one more address.
   ///
@@ -79,12 +117,16 @@ public final class HttpPorts implements AutoCloseable {
         : new ServerBootstrap().channel(NioServerDomainSocketChannel.class);
   }
 
-  private static void setUp(
+  private void setUp(
       Channel channel, @Nullable LiveTls tls, HttpConnections connections, ConnectionLimit limit) {
     if (tls != null) {
-      var ssl = new SslHandler(tls.serverEngine("http/1.1"), tls.handshakes());
+      var engine = expectsGrpc ? tls.serverEngine("http/1.1", "h2") : tls.serverEngine("http/1.1");
+      var ssl = new SslHandler(engine, tls.handshakes());
       channel.pipeline().addLast(ssl);
       ssl.handshakeFuture().addListener(ended -> log(channel, ended.cause(), limit));
+    }
+    if (expectsGrpc) {
+      channel.pipeline().addLast(new NoHttp2());
     }
     connections.accept(channel.pipeline());
   }

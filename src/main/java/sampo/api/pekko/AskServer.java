@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
@@ -62,14 +63,17 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
   private final int maxAnswerBytes;
   private final Executor executor;
   private final OpenAsks openAsks;
+  private final Consumer<ByteString> notes;
 
   private AskServer(
       ActorContext<AskProtocol.Ask> context,
       MemberServices services,
       MemoryBudget memory,
       int maxAnswerBytes,
-      Time time) {
+      Time time,
+      Consumer<ByteString> notes) {
     super(context);
+    this.notes = notes;
     this.services = services;
     this.maxAnswerBytes = maxAnswerBytes;
     this.executor = context.getExecutionContext();
@@ -77,7 +81,11 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
   }
 
   /// Starts the actor of a member at [AskProtocol#PATH]. Call this once for each actor system.
-  public static void start(ActorSystem<?> system, MemberServices services, MemoryBudget memory) {
+  public static void start(
+      ActorSystem<?> system,
+      MemberServices services,
+      MemoryBudget memory,
+      Consumer<ByteString> notes) {
     var _ =
         system.systemActorOf(
             Behaviors.supervise(
@@ -85,7 +93,8 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
                         services,
                         memory,
                         FrameLimit.of(system).maxPayload(),
-                        SchedulerTime.of(system)))
+                        SchedulerTime.of(system),
+                        notes))
                 .onFailure(SupervisorStrategy.resume()),
             AskProtocol.NAME,
             Props.empty());
@@ -95,10 +104,16 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
   ///
   /// @param memory counts the responses that wait for their clients
   /// @param maxAnswerBytes the largest response that fits a frame of remoting
+  /// @param notes takes the bytes after an [AskProtocol.Announcement], in which a process says why
+  ///   it waits
   public static Behavior<AskProtocol.Ask> create(
-      MemberServices services, MemoryBudget memory, int maxAnswerBytes, Time time) {
+      MemberServices services,
+      MemoryBudget memory,
+      int maxAnswerBytes,
+      Time time,
+      Consumer<ByteString> notes) {
     return Behaviors.setup(
-        context -> new AskServer(context, services, memory, maxAnswerBytes, time));
+        context -> new AskServer(context, services, memory, maxAnswerBytes, time, notes));
   }
 
   /// Responses are sent from Pekko's own threads, on which the [Interceptor] completes them.
@@ -184,7 +199,12 @@ public final class AskServer extends AbstractMatchingBehavior<AskProtocol.Ask> {
       case STATUS ->
           services.call(
               MaintenanceGrpc.getStatusMethod(), StatusRequest.parseFrom(bytes), caller, false);
-      case MEMBERSHIP -> CompletableFuture.completedFuture(services.members().membership());
+      case MEMBERSHIP -> {
+        if (bytes.size() > Long.BYTES) {
+          notes.accept(bytes.substring(Long.BYTES));
+        }
+        yield CompletableFuture.completedFuture(services.members().membership());
+      }
       case WATCH -> next(WatchPoll.parseFrom(bytes), caller);
       case LEASE_KEEP_ALIVE -> keepAlive(LeaseKeepAliveRequest.parseFrom(bytes), caller);
       case REGISTER_WRITER -> registerWriter(caller);

@@ -117,6 +117,12 @@ public final class ClientOptions {
         login == null ? dial : new Dial(dial.tls(), login.allowingStale(commandTimeout)));
   }
 
+  /// A connection to one endpoint that sends no password and no token.
+  Connection connectWithoutUser(String endpoint) {
+    return connect(
+        List.of(endpoint), new Dial(Dial.isSecure(endpoint) ? security.context() : null, null));
+  }
+
   /// Warns of each of these endpoints whose member has checked the password without a leader.
   public void warnIfStale(Connection cluster, List<String> used) {
     used.stream().filter(cluster::isStale).forEach(this::warnOfStale);

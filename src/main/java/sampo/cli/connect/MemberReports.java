@@ -22,13 +22,21 @@ import org.jspecify.annotations.Nullable;
 import sampo.cli.connect.ReportClient.NoReport;
 import sampo.cli.process.CommandFailed;
 import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.AuthGrpc;
+import sampo.etcd.etcdserverpb.AuthStatusRequest;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
+import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.MemberListRequest;
+import sampo.etcd.etcdserverpb.ResponseHeader;
+import sampo.etcd.etcdserverpb.StatusRequest;
 import sampo.monitoring.insight.ClusterDiagnosis;
+import sampo.monitoring.insight.Contact;
+import sampo.monitoring.insight.Health;
 import sampo.monitoring.insight.Silence;
 import sampo.monitoring.insight.Silence.Kind;
 import sampo.net.GrpcErrors;
 import sampo.tools.client.Connection;
+import sampo.tools.client.NoMemberResponds;
 
 /// Reads what all members of a cluster say about themselves. One reachable member is enough.
 ///
@@ -39,6 +47,7 @@ import sampo.tools.client.Connection;
 public final class MemberReports implements AutoCloseable {
 
   private static final Gson JSON = new Gson();
+  private static final String HEALTH = "health";
 
   /// The time after which step 3 begins.
   private static final long HEAD_START_MILLIS = 500;
@@ -92,8 +101,110 @@ public final class MemberReports implements AutoCloseable {
   ///
   /// @throws sampo.cli.process.NoMemberResponds if no member can be reached
   public Answers ask(String... reports) {
+    return askAll(members(), reports);
+  }
+
+  /// The reports `health` of the members, and what each endpoint says of itself.
+  ///
+  /// @param failure why no member has given its report; null if one has
+  public record Survey(
+      Answers answers, List<Contact> contacts, @Nullable RuntimeException failure) {}
+
+  /// Asks all members and all endpoints at the same time.
+  public Survey survey() {
     var begun =
-        members().stream()
+        options.endpoints().stream()
+            .distinct()
+            .map(each -> CompletableFuture.supplyAsync(() -> contact(each), threads))
+            .toList();
+    try {
+      var members = membersAtAny(begun);
+      var answers = askAll(members, HEALTH);
+      var refusal = refusal(answers);
+      var contacts = begun.stream().map(each -> named(each.join(), members)).toList();
+      return new Survey(
+          answers,
+          contacts,
+          refusal == null ? null : new CommandFailed(CommandFailed.BAD_CONNECTION, refusal));
+    } catch (NoMemberResponds | CommandFailed | StatusRuntimeException failed) {
+      return new Survey(
+          new Answers(List.of(), Map.of()),
+          begun.stream().map(CompletableFuture::join).toList(),
+          failed);
+    }
+  }
+
+  /// The first endpoint may reject a user whom another one accepts.
+  private List<Listed> membersAtAny(List<CompletableFuture<Contact>> contacts) {
+    try {
+      return members();
+    } catch (CommandFailed | StatusRuntimeException rejected) {
+      var reporting =
+          contacts.stream()
+              .map(CompletableFuture::join)
+              .filter(Contact.Reporting.class::isInstance)
+              .map(Contact::endpoint)
+              .toList();
+      if (reporting.isEmpty()) {
+        throw rejected;
+      }
+      return membersAt(reporting);
+    }
+  }
+
+  private Contact contact(String endpoint) {
+    try {
+      return new Contact.Reporting(
+          endpoint, JSON.fromJson(client.get(endpoint, HEALTH, 0), Health.class));
+    } catch (NoReport none) {
+      boolean isCompared =
+          options.endpoints().size() > 1
+              && (none.kind == Kind.REJECTS || none.kind == Kind.NO_REPORTS);
+      var header = isCompared ? header(endpoint) : ResponseHeader.getDefaultInstance();
+      var silence =
+          new Silence(hex(header.getMemberId()), none.kind, String.valueOf(none.getMessage()));
+      return new Contact.Silent(endpoint, hex(header.getClusterId()), silence);
+    }
+  }
+
+  private static String hex(long id) {
+    return id == 0 ? "" : Long.toHexString(id);
+  }
+
+  /// The ids of an endpoint without reports. `Status` needs no leader, and `AuthStatus` no login.
+  private ResponseHeader header(String endpoint) {
+    try {
+      return cluster
+          .at(endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+          .getHeader();
+    } catch (StatusRuntimeException rejected) {
+      try (var anonymous = options.connectWithoutUser(endpoint)) {
+        return anonymous
+            .at(endpoint, AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance())
+            .getHeader();
+      } catch (StatusRuntimeException unknown) {
+        return ResponseHeader.getDefaultInstance();
+      }
+    }
+  }
+
+  /// An endpoint that tells no id stands for the member that advertises it.
+  private Contact named(Contact contact, List<Listed> members) {
+    if (contact instanceof Contact.Silent(var endpoint, var clusterId, var why)
+        && why.id().isEmpty()) {
+      for (var member : members) {
+        if (urls(member).contains(endpoint)) {
+          return new Contact.Silent(
+              endpoint, clusterId, new Silence(member.id, why.kind(), why.reason()));
+        }
+      }
+    }
+    return contact;
+  }
+
+  private Answers askAll(List<Listed> members, String... reports) {
+    var begun =
+        members.stream()
             .map(member -> CompletableFuture.supplyAsync(() -> ask(member, reports), threads))
             .toList();
     var all = begun.stream().map(CompletableFuture::join).toList();
@@ -123,15 +234,15 @@ public final class MemberReports implements AutoCloseable {
             CommandFailed.FAILED, "authentication is on: " + ReportClient.NEEDS_ROOT);
       }
       if (GrpcErrors.is(EtcdError.NOT_SUPPORTED_FOR_LEARNER, rejected.getStatus())) {
-        return membersAtLearner();
+        return membersAt(options.endpoints());
       }
       throw rejected;
     }
   }
 
-  private List<Listed> membersAtLearner() {
+  private List<Listed> membersAt(List<String> endpoints) {
     var reasons = new ArrayList<String>();
-    for (var endpoint : options.endpoints()) {
+    for (var endpoint : endpoints) {
       try {
         return List.of(JSON.fromJson(client.get(endpoint, "members", 0), Listed[].class));
       } catch (NoReport failed) {

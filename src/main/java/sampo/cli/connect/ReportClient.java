@@ -3,6 +3,7 @@ package sampo.cli.connect;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import org.jspecify.annotations.Nullable;
+import sampo.api.dashboard.Dashboard;
 import sampo.monitoring.insight.Silence.Kind;
 import sampo.monitoring.insight.wire.ReportRequest;
 import sampo.monitoring.insight.wire.ReportsGrpc;
@@ -65,11 +67,28 @@ final class ReportClient implements AutoCloseable {
       };
     } catch (StatusRuntimeException failed) {
       if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        rejectIfWaiting(endpoint, Unreachable.in(failed));
         throw noReport(endpoint, failed);
       }
     }
     return overHttp(
         endpoint, member == 0 ? report : report + "?member=" + Long.toHexString(member));
+  }
+
+  /// A process that has not started its member closes connections of gRPC, and responds over HTTP.
+  private void rejectIfWaiting(String endpoint, @Nullable Unreachable failure) {
+    if (failure == null || !failure.wasAccepted() || Dial.isSocket(endpoint)) {
+      return;
+    }
+    try {
+      var _ = parse(endpoint, send(endpoint, "health", null));
+    } catch (NoReport response) {
+      if (response.kind == Kind.WAITS) {
+        throw response;
+      }
+    } catch (IllegalArgumentException noUri) {
+      // Java's HTTP client rejects some host names. The failure of gRPC stands.
+    }
   }
 
   private static NoReport notRelayed(String endpoint) {
@@ -160,6 +179,9 @@ final class ReportClient implements AutoCloseable {
         return body;
       }
       var error = body.getAsJsonObject().get("error").getAsString();
+      if (new JsonPrimitive(Dashboard.WAITING).equals(body.getAsJsonObject().get("code"))) {
+        throw new NoReport(Kind.WAITS, error);
+      }
       throw status == 503 ? notRelayed(endpoint) : rejected(endpoint, error, status == 403);
     } catch (JsonParseException | IllegalStateException | NullPointerException noJson) {
       throw new NoReport(Kind.NO_RESPONSE, endpoint + " answered HTTP " + status);

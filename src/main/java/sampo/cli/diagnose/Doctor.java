@@ -3,6 +3,7 @@ package sampo.cli.diagnose;
 import com.google.gson.GsonBuilder;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -12,11 +13,12 @@ import sampo.cli.connect.MemberReports;
 import sampo.cli.output.Answer;
 import sampo.cli.output.Table;
 import sampo.cli.output.Tabular;
-import sampo.cli.process.CommandFailed;
 import sampo.cli.text.GoText;
 import sampo.monitoring.insight.ClusterDiagnosis;
+import sampo.monitoring.insight.Contact;
 import sampo.monitoring.insight.Finding;
 import sampo.monitoring.insight.Health;
+import sampo.tools.client.NoMemberResponds;
 import sampo.util.text.Characters;
 
 /// `sampo doctor`.
@@ -45,10 +47,11 @@ public final class Doctor implements Callable<Integer>, Tabular {
   @Override
   public Integer call() {
     try (var reports = new MemberReports(options)) {
-      var answers = reports.ask("health");
-      var refusal = MemberReports.refusal(answers);
-      if (refusal != null) {
-        throw new CommandFailed(CommandFailed.BAD_CONNECTION, refusal);
+      var survey = reports.survey();
+      var answers = survey.answers();
+      var failure = survey.failure();
+      if (failure != null) {
+        throw withoutReports(survey.contacts(), failure);
       }
       var members =
           answers.members().stream()
@@ -57,7 +60,8 @@ public final class Doctor implements Callable<Integer>, Tabular {
                       new ClusterDiagnosis.Answer(
                           one.as("health", Health.class), one.clockMillis()))
               .toList();
-      var result = ClusterDiagnosis.result(members, answers.silent(), production);
+      var result =
+          ClusterDiagnosis.result(members, answers.silent(), survey.contacts(), production);
       members.stream()
           .map(ClusterDiagnosis.Answer::health)
           .filter(health -> health.leader() == null)
@@ -67,6 +71,22 @@ public final class Doctor implements Callable<Integer>, Tabular {
           ? 0
           : 1;
     }
+  }
+
+  /// Prints what the endpoints show although no member reports: that they wait, or are two
+  /// clusters.
+  ///
+  /// @return the error of the command
+  private RuntimeException withoutReports(List<Contact> contacts, RuntimeException failure) {
+    var result = ClusterDiagnosis.result(List.of(), Map.of(), contacts, false);
+    if (result.findings().stream().noneMatch(one -> one.severity() == Finding.Severity.critical)) {
+      return failure;
+    }
+    options.print(answer(result));
+    return failure instanceof NoMemberResponds
+        ? new NoMemberResponds(
+            "no member answers at " + String.join(", ", options.endpoints()) + ": see the findings")
+        : failure;
   }
 
   private static Answer answer(ClusterDiagnosis.Result result) {

@@ -101,6 +101,11 @@ public record SimpleOutput(PrintStream out, boolean hex) implements Output {
                 String.join(", ", status.getErrorsList())));
     // Scripts count these lines and their columns, so only a terminal gets more.
     if (Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()) {
+      if (!byEndpoint.isEmpty()) {
+        out.println(
+            "Columns: endpoint, ID, version, db size, is leader, is learner, raft term, raft index,"
+                + " raft applied index, errors");
+      }
       MemberStatus.sampoVersions(byEndpoint).forEach(out::println);
     }
   }

@@ -22,13 +22,15 @@ import sampo.monitoring.insight.Silence.Kind;
 ///    reports show that no member can have a leader.
 final class Availability {
 
+  static final String WAITS = "member-waits";
+
   private static final String SECRETS = "peer-secrets-differ";
   private static final String NO_LEADER = "no-leader";
   private static final String LINK_DOWN = "link-down";
 
   /// The findings that say why a member takes no part.
   private static final Set<String> REASONS =
-      Set.of("clusters-differ", "lost-data", SECRETS, "member-down", "member-locked-out");
+      Set.of(Splits.CLUSTERS, WAITS, "lost-data", SECRETS, "member-down", "member-locked-out");
 
   private static final Set<String> OF_DISK = Set.of("disk-full", "disk-error", "slow-disk");
 
@@ -69,11 +71,32 @@ final class Availability {
     findings.add(new Finding(id, severity, links.name(member), text, command));
   }
 
+  /// The text is quoted, because the process that has sent it is no member yet.
+  static String waits(Silence one) {
+    return "It runs, and says that it " + one.reason().replaceFirst("\\.?$", ".");
+  }
+
+  private boolean isSplit() {
+    return findings.stream()
+        .map(Finding::id)
+        .anyMatch(Set.of(Splits.CLUSTERS, Splits.HISTORIES)::contains);
+  }
+
   private void silent(Silence one) {
     var id = one.id();
-    if (one.kind() == Kind.OTHER_CLUSTER && !links.isHeard(one)) {
+    if (one.kind() == Kind.WAITS) {
       failing.add(id);
-      add("clusters-differ", critical, id, "Another cluster has its URL: " + one.reason() + ".");
+      add(WAITS, isNew(id) ? info : warning, id, waits(one));
+    } else if (links.hasDiverged(id)) {
+      failing.add(id);
+    } else if (one.kind() == Kind.OTHER_CLUSTER && !links.isHeard(one)) {
+      failing.add(id);
+      var remedy = isSplit() ? "" : " " + Splits.REMEDY;
+      add(
+          Splits.CLUSTERS,
+          critical,
+          id,
+          "Another cluster has its URL: " + one.reason() + "." + remedy);
     } else if (links.isLockedOut(one)) {
       lockedOut(id);
     } else if (one.kind() == Kind.REJECTS) {
@@ -85,7 +108,7 @@ final class Availability {
         var text = "Its state is unknown: other members hear it, but there is no report: %s.";
         add("member-down", warning, id, text.formatted(one.reason()) + " Look at its log.");
       }
-    } else if (!voters.contains(id) && links.name(id).equals(id)) {
+    } else if (isNew(id)) {
       add("member-not-started", info, id, "It was added, and has not started yet. Start it.");
     } else {
       failing.add(id);
@@ -95,6 +118,10 @@ final class Availability {
               : "Start it. If it runs, look at its log, and at the network between the peer URLs.";
       add("member-down", warning, id, "It does not answer: " + one.reason() + ". " + advice);
     }
+  }
+
+  private boolean isNew(String id) {
+    return !voters.contains(id) && links.name(id).equals(id);
   }
 
   private void reporting(Health member) {
@@ -230,15 +257,32 @@ final class Availability {
             + " doctor again.";
   }
 
-  private String cluster() {
-    var newest = links.members().stream().max(Comparator.comparingLong(Health::commitIndex));
-    return newest.map(Health::cluster).orElse("");
+  /// The recovery from a lost quorum. A member that waits names its own remedy, and after a split
+  /// the operator must choose a side first.
+  private String recovery() {
+    if (isSplit() || links.silent().values().stream().anyMatch(one -> one.kind() == Kind.WAITS)) {
+      return "";
+    }
+    var text =
+        " If too few can be started with their data, follow \"Most members are lost\" in"
+            + " disasters.md, for the cluster %1$s. Restart those that have data with"
+            + " --initial-cluster-state=auto --continue-from=%2$s@%1$s (Helm:"
+            + " recovery.continueFrom), and start the others empty with"
+            + " --initial-cluster-state=auto.";
+    return links.members().stream()
+        .max(
+            Comparator.comparing((Health one) -> !one.hasLostData())
+                .thenComparingLong(Health::commitIndex))
+        .map(
+            newest ->
+                text.formatted(newest.cluster(), newest.hasLostData() ? "NAME" : newest.member()))
+        .orElse("");
   }
 
   /// Each text has the id of the finding that it replaces, which scripts search for.
   private String withoutLeader(int up) {
     var silent = links.silent().values().stream().filter(one -> voters.contains(one.id())).toList();
-    if (silent.stream().filter(one -> one.kind() != Kind.NOT_RUNNING).count() >= quorum) {
+    if (silent.stream().filter(one -> !one.hasNoMember()).count() >= quorum) {
       return ("No member that responds has a leader (no-leader). It is unknown whether %s are down,"
               + " or are cut off and have one: run sampo doctor at each of them.")
           .formatted(
@@ -257,11 +301,6 @@ final class Availability {
                 .count();
     return "No member has a leader (no-leader): %d of %d voters can vote, and writes need %d."
             .formatted(up, voters.size(), quorum)
-        + (voters.size() - gone < quorum
-            ? " If too few can be started with their data, follow \"Most members are lost\" in"
-                + " disasters.md, for the cluster "
-                + cluster()
-                + "."
-            : "");
+        + (voters.size() - gone < quorum ? recovery() : "");
   }
 }

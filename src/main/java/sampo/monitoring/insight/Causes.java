@@ -30,12 +30,24 @@ final class Causes {
   private static final Set<String> LEFT_OUT =
       Set.of("no-leader", "behind", "lag", "archive-lag", "delayed-client");
 
+  /// The findings whose remedies would mislead while there are two clusters or histories.
+  private static final Set<String> OF_SPLIT =
+      Set.of(
+          "member-locked-out",
+          "link-down",
+          "behind",
+          "settings-differ",
+          "members-differ",
+          "leaders-differ",
+          "no-spare-member",
+          "single-member");
+
   /// Each cause comes before its effects. This is also the order of findings of one severity.
   private static final List<Rule> RULES =
       List.of(
+          new Rule(Splits.CLUSTERS, critical, false, OF_SPLIT),
+          new Rule(Splits.HISTORIES, critical, false, OF_SPLIT),
           new Rule("empty-cluster", critical, false, Set.of("archive-gap", "archive-lag")),
-          new Rule("clusters-differ", critical, false, Set.of("member-locked-out", "link-down")),
-          new Rule("clusters-differ", critical, false, Set.of("behind", "settings-differ")),
           new Rule("corrupt", critical, true, Set.of("archive-lag", "old-backup")),
           new Rule("disk-full", critical, true, Set.of("disk-error", "slow-disk", "audit-lost")),
           new Rule("disk-full", critical, true, Set.of("archive-lag", "old-backup")),
@@ -43,6 +55,7 @@ final class Causes {
           new Rule("slow-disk", critical, true, LEFT_OUT),
           new Rule("lost-data", warning, true, LEFT_OUT),
           new Rule("peer-secrets-differ", critical, true, LEFT_OUT),
+          new Rule(Availability.WAITS, warning, true, Set.of()),
           new Rule("member-down", warning, true, Set.of()),
           new Rule("member-locked-out", warning, true, LEFT_OUT),
           new Rule("link-down", warning, true, LEFT_OUT),
@@ -66,6 +79,7 @@ final class Causes {
           "corrupt",
           "alarm",
           "growing-prefix",
+          "recovered",
           "entry-rejected");
 
   private static final List<String> ORDER = RULES.stream().map(Rule::cause).toList();

@@ -48,7 +48,24 @@ public final class ClusterDiagnosis {
     // Members are listed by their ids. Findings name them in the order of their names.
     this.answers =
         answers.stream().sorted(Comparator.comparing(answer -> answer.health.member())).toList();
-    this.links = new Links(members().toList(), new TreeMap<>(silent));
+    this.links = new Links(members().toList(), withWaiting(silent));
+  }
+
+  /// A member that waits tells those that run why.
+  private Map<String, Silence> withWaiting(Map<String, Silence> silent) {
+    var reasons = new HashMap<String, String>();
+    members().map(Health::waiting).filter(Objects::nonNull).forEach(reasons::putAll);
+    var all = new TreeMap<>(silent);
+    all.replaceAll(
+        (_, one) -> {
+          var reason = reasons.get(one.id());
+          boolean isAbsent =
+              one.kind() == Silence.Kind.NO_RESPONSE || one.kind() == Silence.Kind.NOT_RUNNING;
+          return reason != null && isAbsent
+              ? new Silence(one.id(), Silence.Kind.WAITS, reason)
+              : one;
+        });
+    return all;
   }
 
   /// By how much the clock of a member is at least ahead (or behind, if negative), so that a slow
@@ -68,7 +85,18 @@ public final class ClusterDiagnosis {
   /// @param production whether to add what a production cluster lacks
   public static Result result(
       List<Answer> answers, Map<String, Silence> silent, boolean production) {
+    return result(answers, silent, List.of(), production);
+  }
+
+  /// The same, compared with the responses of endpoints.
+  public static Result result(
+      List<Answer> answers,
+      Map<String, Silence> silent,
+      List<Contact> contacts,
+      boolean production) {
     var cluster = new ClusterDiagnosis(answers, silent);
+    cluster.findings.addAll(new Splits(cluster.members().toList(), contacts).findings());
+    contacts.forEach(cluster::endpoint);
     cluster.members().forEach(cluster::findingsOf);
     cluster.singleMember(production);
     cluster.membership();
@@ -101,6 +129,47 @@ public final class ClusterDiagnosis {
     }
   }
 
+  /// An endpoint that is none of the members, or of which that is unknown, is not healthy.
+  private void endpoint(Contact contact) {
+    switch (contact) {
+      case Contact.Reporting(var endpoint, var health) -> {
+        if (!isSilent(health.id()) && members().noneMatch(one -> one.id().equals(health.id()))) {
+          var text =
+              "%s at %s runs, but the cluster does not list it. It was removed, or the first"
+                  + " endpoint is behind.";
+          add(
+              "members-differ",
+              warning,
+              "",
+              text.formatted(health.member(), endpoint),
+              "sampo member list -w table");
+        }
+      }
+      case Contact.Silent one when isSilent(one.silence().id()) -> {}
+      case Contact.Silent(var endpoint, _, var why) when why.kind() == Silence.Kind.WAITS ->
+          add(
+              Availability.WAITS,
+              answers.isEmpty() ? critical : warning,
+              endpoint,
+              Availability.waits(why),
+              "");
+      case Contact.Silent(var endpoint, _, var why) -> {
+        // The others relay the report of a member whose own page is off.
+        if (why.kind() != Silence.Kind.NO_REPORTS
+            || members().noneMatch(one -> one.id().equals(why.id()))) {
+          var text =
+              "It is unknown whether this endpoint has the data of the others: %s. Run sampo doctor"
+                  + " with it alone, or remove it from --endpoints.";
+          add("endpoint-unknown", warning, endpoint, text.formatted(why.reason()), "");
+        }
+      }
+    }
+  }
+
+  private boolean isSilent(String id) {
+    return links.silent().values().stream().anyMatch(one -> one.id().equals(id));
+  }
+
   private void singleMember(boolean production) {
     if (members().mapToInt(member -> member.voters().size()).max().orElse(0) == 1) {
       add(
@@ -114,15 +183,7 @@ public final class ClusterDiagnosis {
   }
 
   private void membership() {
-    if (values(Health::cluster).size() > 1) {
-      add(
-          "clusters-differ",
-          critical,
-          "",
-          "The endpoints belong to different clusters: " + by(Health::cluster) + ".",
-          "sampo endpoint status -w table");
-      return;
-    }
+
     // A member that has no leader, or catches up, differs for that reason.
     var following = members().filter(member -> member.leader() != null).toList();
     var current = following.stream().filter(member -> !catchesUp(member) && !member.cannotVote());

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param settings those that should be the same at all members, by the names of their flags
 /// @param setup null in the report of Sampo 0.2.0
 /// @param state null in the reports before Sampo 0.4.0
+/// @param data null in the reports up to Sampo 0.4.0
+/// @param waiting why other members do not start, by their ids; null up to Sampo 0.4.0
 public record Health(
     String member,
     String id,
@@ -34,7 +36,9 @@ public record Health(
     Map<String, String> settings,
     List<Finding> findings,
     @Nullable Setup setup,
-    @Nullable State state) {
+    @Nullable State state,
+    @Nullable DataIdentity data,
+    @Nullable Map<String, String> waiting) {
 
   /// The time in which the members that run have connected to one that starts.
   private static final long STARTUP_SECONDS = 10;

@@ -3,7 +3,6 @@ package sampo.monitoring.insight;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import sampo.monitoring.insight.Silence.Kind;
 
 /// The connections between the members, by their reports. A report names only the voters that its
 /// member does not hear.
@@ -38,18 +37,25 @@ record Links(List<Health> members, Map<String, Silence> silent) {
 
   /// Whether some member has heard from a silent one in the last seconds.
   boolean isHeard(Silence one) {
-    return one.kind() != Kind.NOT_RUNNING
+    return !one.hasNoMember()
         && members.stream()
             .anyMatch(
                 member ->
                     member.voters().contains(one.id()) && !member.silent().contains(one.id()));
   }
 
+  /// Whether some member rejects the one with an id for its history.
+  boolean hasDiverged(String id) {
+    return members.stream()
+        .map(Health::data)
+        .anyMatch(data -> data != null && data.diverged().contains(id));
+  }
+
   /// Whether there is a sign that a silent member runs.
   boolean runs(Silence one) {
     return switch (one.kind()) {
       case REJECTS, NO_REPORTS, OTHER_CLUSTER -> true;
-      case NOT_RUNNING -> false;
+      case NOT_RUNNING, WAITS -> false;
       case NO_RESPONSE ->
           isHeard(one) || members.stream().anyMatch(member -> failsHandshake(member, one.id()));
     };

@@ -6,12 +6,19 @@ package sampo.monitoring.insight;
 /// @param reason the details, for the operator
 public record Silence(String id, Kind kind, String reason) {
 
+  /// Whether it is known that no member runs there, which could vote.
+  boolean hasNoMember() {
+    return kind == Kind.NOT_RUNNING || kind == Kind.WAITS;
+  }
+
   /// The state of the member, as far as its silence shows it.
   public enum Kind {
     /// Nothing: it may be down, or only out of reach.
     NO_RESPONSE,
     /// No process listens at its client URL, while the URL of another member works.
     NOT_RUNNING,
+    /// Its process runs, and does not start the member. The reason is its own, without a subject.
+    WAITS,
     /// It runs, and rejects the request.
     REJECTS,
     /// It runs, and serves no reports.

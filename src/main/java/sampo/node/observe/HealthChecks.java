@@ -27,6 +27,7 @@ import sampo.monitoring.insight.Diagnosis;
 import sampo.monitoring.insight.Health;
 import sampo.monitoring.insight.History;
 import sampo.monitoring.insight.Insight;
+import sampo.monitoring.insight.LastRecovery;
 import sampo.monitoring.metrics.Metrics;
 import sampo.node.components.MemberComponents;
 import sampo.raft.MemberId;
@@ -49,6 +50,7 @@ final class HealthChecks {
   private final History history;
   private final Delays delays;
   private final Supplier<List<Member>> members;
+  private final WaitingMembers waiting;
   private final DiskProbe probe;
   private final long started;
 
@@ -57,7 +59,9 @@ final class HealthChecks {
       Hub hub,
       History history,
       Delays delays,
-      Supplier<List<Member>> members) {
+      Supplier<List<Member>> members,
+      WaitingMembers waiting) {
+    this.waiting = waiting;
     this.parts = parts;
     this.hub = hub;
     this.history = history;
@@ -94,11 +98,14 @@ final class HealthChecks {
         new Health.State(
             Duration.ofNanos(parts.time().nanoTime() - started).toSeconds(),
             parts.status().hasLostData(),
-            !(disk instanceof DiskProbe.Synced)));
+            !(disk instanceof DiskProbe.Synced)),
+        new IdentityMetrics(parts).identity(),
+        waiting.reasons(id -> parts.leaderHistory().isConnected(new MemberId(id))));
   }
 
   /// Registers the states that alerts need, and that no other metric has.
   void register(Metrics metrics) {
+    new IdentityMetrics(parts).register(metrics);
     metrics.gauge(
         "sampo_disk_free_bytes", "Free bytes of the data directory's disk.", parts.disk()::free);
     metrics.gauge(
@@ -213,6 +220,7 @@ final class HealthChecks {
         parts.config().memory().indexLimit(),
         history.growthPerSecond("indexBytes").orElse(0),
         bytes -> new HeapNeed(bytes).advice());
+    LastRecovery.of(parts.state().store().lineage()).ifPresent(last -> last.addTo(found));
     growth(found);
     process(found);
     certificates(found);

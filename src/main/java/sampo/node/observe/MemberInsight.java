@@ -47,6 +47,7 @@ public final class MemberInsight {
   private final Delays delays;
   private final HealthChecks health;
   private final PeerHistories copies;
+  private final WaitingMembers waiting;
 
   /// @param hub the watchers of the member
   /// @param members the members of the cluster
@@ -65,7 +66,8 @@ public final class MemberInsight {
             () -> endStep(members.get()),
             parts.time()::nanoTime,
             parts.time()::millis);
-    this.health = new HealthChecks(parts, hub, history, delays, members);
+    this.waiting = new WaitingMembers(members, parts.time());
+    this.health = new HealthChecks(parts, hub, history, delays, members, waiting);
     health.register(parts.instruments().registry());
   }
 
@@ -104,6 +106,11 @@ public final class MemberInsight {
   private static long count(MemberComponents parts, ByteString from, ByteString end) {
     var keys = RangeRequest.newBuilder().setKey(from).setRangeEnd(end).setCountOnly(true).build();
     return parts.state().store().view().range(keys).getCount();
+  }
+
+  /// The other members whose processes wait.
+  public WaitingMembers waiting() {
+    return waiting;
   }
 
   /// Takes the next point of the history if it is due, and looks who is delayed.

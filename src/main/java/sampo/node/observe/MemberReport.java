@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import sampo.api.dashboard.Reports;
 import sampo.config.SampoVersion;
+import sampo.monitoring.insight.LastRecovery;
 import sampo.monitoring.metrics.ProcessMetrics;
 import sampo.node.components.MemberActors;
 import sampo.node.components.MemberComponents;
@@ -80,6 +81,13 @@ public final class MemberReport implements AutoCloseable {
     json.addProperty("commitIndex", status.commitIndex());
     json.addProperty("appliedIndex", status.lastApplied());
     json.addProperty("revision", parts.state().store().view().revision());
+    json.addProperty("cluster", Long.toHexString(parts.settings().initialCluster().clusterId()));
+    LastRecovery.of(parts.state().store().lineage())
+        .ifPresent(
+            last -> {
+              json.addProperty("recovery", last.text());
+              json.addProperty("recoveryMillis", last.millis());
+            });
     addSizes(json);
     var errors = new JsonArray();
     parts.state().alarms().raised().forEach(alarm -> errors.add("alarm " + alarm.getAlarm()));

@@ -29,6 +29,9 @@ public final class Unreachable extends Exception {
       "the port does not serve gRPC, and may be a peer port (2380 by default): use a client URL of"
           + " the member (2379 by default)";
 
+  private static final String MAY_WAIT =
+      ". A member that waits at its startup closes connections too: sampo doctor says why";
+
   private final String endpoint;
   private final String flags;
   private final boolean isTimeout;
@@ -51,6 +54,11 @@ public final class Unreachable extends Exception {
     return !isTimeout && has(ConnectException.class) && !has(ConnectTimeoutException.class);
   }
 
+  /// Whether a process has accepted the connection, and the handshake has failed.
+  public boolean wasAccepted() {
+    return ofNetwork() == null;
+  }
+
   /// The cause and the remedy. Blocks while it probes the port, unless the exception says enough.
   String diagnosis() {
     var known = ofNetwork();
@@ -62,7 +70,8 @@ public final class Unreachable extends Exception {
       case GRPC -> secure ? withoutTls() : summary();
       case GRPC_WITH_TLS ->
           secure ? ofTls() : "the port requires TLS: use https:// and " + flags + "cacert";
-      case OTHER, OTHER_WITH_TLS -> PEER_PORT;
+      case OTHER -> PEER_PORT + MAY_WAIT;
+      case OTHER_WITH_TLS -> PEER_PORT;
       case NO_RESPONSE -> summary();
     };
   }
@@ -133,7 +142,8 @@ public final class Unreachable extends Exception {
           has(Http2Exception.class)
               ? PEER_PORT
               : "the member has closed the connection: unless this is a peer port, it"
-                  + needsCertificate();
+                  + needsCertificate()
+                  + MAY_WAIT;
     };
   }
 

@@ -50,7 +50,11 @@ final class AskServerTest {
   private final ActorRef<AskProtocol.Ask> keeper =
       kit.spawn(
           AskServer.create(
-              services, new MemoryBudget(() -> Long.MAX_VALUE), MAX_ANSWER, new ManualTime()));
+              services,
+              new MemoryBudget(() -> Long.MAX_VALUE),
+              MAX_ANSWER,
+              new ManualTime(),
+              _ -> {}));
   private final TestProbe<AskProtocol.Answer> asker = kit.createTestProbe();
 
   @AfterEach

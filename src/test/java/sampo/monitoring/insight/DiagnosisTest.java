@@ -231,6 +231,8 @@ final class DiagnosisTest {
                 Map.of("quota-backend-bytes", "7"),
                 List.of(),
                 null,
+                null,
+                null,
                 null),
             5000);
     assertThat(findings(List.of(member(1), member(2), other), Map.of()))
@@ -355,6 +357,8 @@ final class DiagnosisTest {
             Map.of("quota-backend-bytes", "2147483648"),
             List.of(),
             setup,
+            null,
+            null,
             null);
     return new Answer(health, number);
   }

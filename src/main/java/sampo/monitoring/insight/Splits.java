@@ -1,0 +1,173 @@
+package sampo.monitoring.insight;
+
+import static sampo.monitoring.insight.Finding.Severity.critical;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds two clusters, or two histories with one cluster id, among members and endpoints.
+///
+/// @param members the reports of the members that the first endpoint lists
+record Splits(List<Health> members, List<Contact> contacts) {
+
+  static final String CLUSTERS = "clusters-differ";
+  static final String HISTORIES = "histories-differ";
+
+  static final String REMEDY =
+      "Each side may have writes that the other lacks, so delete nothing. Stop the clients, save a"
+          + " backup of each side, and choose the one that goes on. Then stop the members of the"
+          + " other side, move their data directories aside, and start them with"
+          + " --initial-cluster-state=auto.";
+
+  private static final String SAVE = "sampo snapshot save --allow-stale --endpoints=ENDPOINT FILE";
+
+  /// A report, and the name or the endpoint by which an operator finds its member.
+  private record Side(String label, Health health) {
+
+    String describe() {
+      var data = health.data();
+      return data == null
+          ? label
+          : "%s (%srevision %d)"
+              .formatted(
+                  label,
+                  data.timeline().isEmpty() ? "" : "timeline " + data.timeline() + ", ",
+                  data.revision());
+    }
+  }
+
+  List<Finding> findings() {
+    var sides = sides();
+    return Stream.concat(clusters(sides).stream(), histories(sides).stream()).toList();
+  }
+
+  /// Each process once. Two can have one name and one id, as those with default flags do.
+  private List<Side> sides() {
+    var sides = new ArrayList<Side>();
+    for (var contact : contacts) {
+      if (contact instanceof Contact.Reporting(var endpoint, var health)) {
+        sides.add(new Side(health.member() + " at " + endpoint, health));
+      }
+    }
+    for (var member : members) {
+      if (sides.stream().noneMatch(side -> isSame(side.health, member))) {
+        sides.add(new Side(member.member(), member));
+      }
+    }
+    return sides;
+  }
+
+  private static boolean isSame(Health one, Health other) {
+    return one.id().equals(other.id())
+        && one.cluster().equals(other.cluster())
+        && !conflict(one, other);
+  }
+
+  private Optional<Finding> clusters(List<Side> sides) {
+    var clusters = new TreeMap<String, List<String>>();
+    for (var side : sides) {
+      clusters.computeIfAbsent(side.health.cluster(), _ -> new ArrayList<>()).add(side.describe());
+    }
+    for (var contact : contacts) {
+      if (contact instanceof Contact.Silent one && !one.cluster().isEmpty()) {
+        clusters.computeIfAbsent(one.cluster(), _ -> new ArrayList<>()).add(one.endpoint());
+      }
+    }
+    if (clusters.size() < 2) {
+      return Optional.empty();
+    }
+    var named =
+        clusters.entrySet().stream()
+            .map(each -> String.join(" and ", each.getValue()) + ": " + each.getKey())
+            .sorted();
+    var text =
+        "The endpoints belong to different clusters: %s. If that is intended, give the endpoints of"
+            + " only one. Otherwise the cluster has split. %s";
+    return Optional.of(
+        new Finding(
+            CLUSTERS,
+            critical,
+            "",
+            text.formatted(named.collect(Collectors.joining(", ")), REMEDY),
+            SAVE));
+  }
+
+  /// Names the member with the most conflicts, and those that it differs from.
+  private static Optional<Finding> histories(List<Side> sides) {
+    var text = "One cluster id has different histories: the data of %s are not those of %s. %s";
+    return sides.stream()
+        .map(side -> Map.entry(side, opponents(side.health, sides)))
+        .filter(each -> !each.getValue().isEmpty())
+        .max(Comparator.comparingInt(each -> each.getValue().size()))
+        .map(
+            most ->
+                text.formatted(
+                    most.getKey().describe(), String.join(" and ", most.getValue()), REMEDY))
+        .map(full -> new Finding(HISTORIES, critical, "", full, SAVE));
+  }
+
+  private static List<String> opponents(Health member, List<Side> sides) {
+    var near =
+        sides.stream().filter(side -> side.health.cluster().equals(member.cluster())).toList();
+    var reporting = near.stream().filter(side -> conflict(member, side.health)).map(Side::describe);
+    var silent =
+        diverged(member).stream()
+            .filter(id -> near.stream().noneMatch(side -> side.health.id().equals(id)))
+            .map(new Links(List.of(member), Map.of())::name);
+    return Stream.concat(reporting, silent).sorted().toList();
+  }
+
+  private static List<String> diverged(Health member) {
+    var data = member.data();
+    return data == null ? List.of() : data.diverged();
+  }
+
+  private static boolean conflict(Health one, Health other) {
+    return excludes(one, other) || excludes(other, one) || lineagesDiffer(one, other);
+  }
+
+  /// One history has one leader in a term, and no leader among its former members.
+  private static boolean excludes(Health one, Health other) {
+    return diverged(one).contains(other.id())
+        || (haveOtherLeaders(one, other)
+            && (one.term() == other.term()
+                || (!one.members().containsKey(other.id())
+                    && !one.members().containsKey(other.leader()))));
+  }
+
+  private static boolean haveOtherLeaders(Health one, Health other) {
+    return one.leader() != null
+        && other.leader() != null
+        && !Objects.equals(one.leader(), other.leader());
+  }
+
+  private static boolean lineagesDiffer(Health one, Health other) {
+    var own = one.data();
+    var theirs = other.data();
+    if (own == null || theirs == null) {
+      return false;
+    }
+    // A member that has run an older release in between has an epoch of its own. So only those of
+    // a copy of the member, or of another leader's follower, prove a fork.
+    return own.hasOtherTimeline(theirs)
+        ? !mayReplay(one, own, other, theirs) && !mayReplay(other, theirs, one, own)
+        : own.hasForkedFrom(theirs)
+            && (one.id().equals(other.id()) || haveOtherLeaders(one, other));
+  }
+
+  /// Whether a member may still apply the entries from before the other's continuation.
+  private static boolean mayReplay(
+      Health one, DataIdentity own, Health other, DataIdentity theirs) {
+    boolean follows = one.leader() != null && Objects.equals(one.leader(), other.leader());
+    return !one.id().equals(other.id())
+        && one.appliedIndex() < other.appliedIndex()
+        && (follows ? !theirs.origins().isEmpty() : theirs.origins().contains(own.timeline()));
+  }
+}
