@@ -2,8 +2,10 @@ package sampo.cli.server;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -108,12 +110,7 @@ public final class Server implements Callable<Integer> {
 
   private SampoNode startMember(Settings settings) throws Exception {
     try {
-      SampoNode member =
-          start.start(
-              MemberStartup.runWithRecovery(
-                  settings, words -> program.get().execute(words.toArray(String[]::new))));
-      var _ = member.whenReady().thenRunAsync(() -> MemberStartup.onReady(settings));
-      return member;
+      return start(settings, start, words -> program.get().execute(words.toArray(String[]::new)));
     } catch (IndexTooLarge tooLarge) {
       // A second JVM would find a pipe empty, and start with the default settings.
       Path file = spec.findOption("--config-file").getValue();
@@ -122,6 +119,16 @@ public final class Server implements Callable<Integer> {
       }
       throw tooLarge;
     }
+  }
+
+  /// Starts a member, after any recovery of its cluster.
+  ///
+  /// @param program runs a command of `sampo`, and returns its exit code
+  static SampoNode start(Settings settings, Start start, ToIntFunction<List<String>> program)
+      throws Exception {
+    SampoNode member = start.start(MemberStartup.runWithRecovery(settings, program));
+    var _ = member.whenReady().thenRunAsync(() -> MemberStartup.onReady(settings));
+    return member;
   }
 
   private Configuration configuration() {

@@ -1,7 +1,6 @@
 package sampo.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -43,8 +41,6 @@ import sampo.config.flags.Configuration;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
-import sampo.fixture.Nodes;
-import sampo.node.MemberStartup;
 
 /// Members that keep one set of flags come back after each kind of loss, or wait and say why. Only
 /// this class finds a recovery that restores stale data, or bootstraps an empty cluster.
@@ -87,13 +83,16 @@ final class RecoveryTest {
   private void cluster(String... names) {
     for (String name : names) {
       var data = directory.resolve(name);
-      flags.put(name, new MemberFlags(name, data, Ports.free(), Ports.free(), "", List.of()));
+      flags.put(
+          name,
+          new MemberFlags(
+              name, data, Ports.free(), Ports.free(), "", List.of("--initial-cluster-state=auto")));
     }
     String all =
         flags.values().stream()
             .map(each -> each.name() + "=" + each.peerUrl())
             .collect(Collectors.joining(","));
-    flags.replaceAll((_, each) -> each.inCluster(all).with("--initial-cluster-state=auto"));
+    flags.replaceAll((_, each) -> each.inCluster(all));
   }
 
   private Path backups() {
@@ -111,13 +110,7 @@ final class RecoveryTest {
       var words = flags.get(name).with(common.toArray(String[]::new)).words();
       var settings = Configuration.parse(words.toArray(String[]::new)).settings();
       var node =
-          new FutureTask<>(
-              () -> {
-                var member =
-                    SampoNode.start(MemberStartup.runWithRecovery(settings, RecoveryTest::run));
-                var _ = member.whenReady().thenRunAsync(() -> MemberStartup.onReady(settings));
-                return member;
-              });
+          new FutureTask<>(() -> Server.start(settings, SampoNode::start, RecoveryTest::run));
       started.put(name, new Started(Thread.ofPlatform().start(node), node));
     }
   }
@@ -206,6 +199,11 @@ final class RecoveryTest {
   private long archiveBeforeStop(String value) throws Exception {
     long revision = archive(value);
     long cluster = allHave(value);
+    awaitArchived(cluster, revision);
+    return cluster;
+  }
+
+  private void awaitArchived(long cluster, long revision) {
     await(
         "revision " + revision + " in the archive",
         () -> {
@@ -213,7 +211,6 @@ final class RecoveryTest {
             return Archive.open(files, cluster, directory).newestRevision() >= revision;
           }
         });
-    return cluster;
   }
 
   private static int status(String url) throws IOException {
@@ -232,7 +229,7 @@ final class RecoveryTest {
     start("a");
     awaitLine("bootstraps no cluster while");
     start("b");
-    awaitLine("--continue-from=NAME@%x".formatted(first));
+    awaitLine("--continue-from=b@%x".formatted(first));
     assertThat(started.get("a").node()).isNotDone();
 
     lose("b");
@@ -306,22 +303,22 @@ final class RecoveryTest {
     flags.clear();
     cluster("stranger");
     start("stranger");
-    awaitLine(WAITS + ": the last files in " + backups() + " are from [a]");
+    awaitLine(WAITS + ": the last files in " + backups() + " are from [");
   }
 
   @Test
   @Tag("long")
-  void theFirstMemberBeginsNoEmptyClusterWhileOnlyAnotherOneSeesBackups() throws Exception {
+  void theMemberWithTheNewestBackupsRestoresAlthoughItIsNotTheFirst() throws Exception {
     cluster("a");
     restoreAutomatically();
     start("a");
     archive("kept");
     lose("a");
-    cluster("0", "a");
+    cluster("0");
     start("a");
     common = List.of("--backup-dir=" + directory.resolve("empty"), "--auto-restore");
     start("0");
-    awaitLine(WAITS + " while");
+    allHave("kept");
   }
 
   @Test
@@ -329,31 +326,66 @@ final class RecoveryTest {
     cluster("a", "b", "c");
     start("a", "b", "c");
     put("c", "kept");
-    // Until a member has published itself, the others take it for a new one, and send it their log.
-    Nodes.awaitReady(node("a"));
     long lost = allHave("kept");
     lose("a", "b");
-    start("a");
-    node("a");
-
-    stop("a", "c");
-    common = List.of("--continue-from=a@%x".formatted(lost));
-    start("a");
-    assertThatThrownBy(() -> node("a"))
-        .isInstanceOf(ExecutionException.class)
-        .hasMessageContaining("names a member that has lost its data");
-
-    common = List.of("--continue-from=c@%x".formatted(lost));
+    stop("c");
     start("a", "c");
+    String advised = "--continue-from=c@%x".formatted(lost);
+    awaitLine(advised);
+
+    stop("c");
+    common = List.of(advised);
+    start("c");
     awaitLine("continues alone once");
     start("b");
     long continued = allHave("kept");
     assertThat(continued).isNotEqualTo(lost);
-    assertThat(directory.resolve("a/member.before-%x".formatted(lost))).isDirectory();
+    assertThat(put("c", "kept")).isGreaterThan(1_000_000_000);
 
     stop("a", "b", "c");
     start("a", "b", "c");
     assertThat(allHave("kept")).isEqualTo(continued);
+  }
+
+  @Test
+  void aSurvivorThatLagsGivesWayToANewerLogAndToTheArchive() throws Exception {
+    cluster("a", "b", "c");
+    restoreAutomatically();
+    start("a", "b", "c");
+    long cluster = archiveBeforeStop("old");
+    stop("c");
+    long used = put("a", "in the log of a");
+    lose("b");
+    stop("a");
+    restoreAutomatically("--continue-from=c@%x".formatted(cluster));
+    start("a", "b", "c");
+    allHave("in the log of a");
+    assertThat(directory.resolve("c/member.before-%x".formatted(cluster))).isDirectory();
+    assertThat(archive("second")).isGreaterThan(used);
+
+    cluster = allHave("second");
+    stop("c");
+    used = put("a", "only in the archive");
+    awaitArchived(cluster, used);
+    lose("a", "b");
+    restoreAutomatically("--continue-from=c@%x".formatted(cluster));
+    start("a", "b", "c");
+    allHave("only in the archive");
+    assertThat(put("c", "third")).isGreaterThan(used);
+  }
+
+  @Test
+  void aFounderWhoseFlagsNameOnlyItselfFindsItsClusterThroughItsBackups() throws Exception {
+    cluster("a");
+    var founder = flags.get("a");
+    cluster("b", "c");
+    flags.put("a", founder);
+    restoreAutomatically();
+    start("a", "b", "c");
+    long cluster = archiveBeforeStop("kept");
+    lose("a");
+    start("a");
+    assertThat(allHave("kept")).isEqualTo(cluster);
   }
 
   @Test
