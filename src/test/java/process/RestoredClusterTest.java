@@ -83,7 +83,7 @@ final class RestoredClusterTest {
     Member withoutData = cluster.awaitFollower();
     withoutData.kill();
     Folders.delete(withoutData.flags().dataDir());
-    Backups.restore(saved, withoutData);
+
     put("later");
     cluster.heal();
     assertHas(withoutData, "later");

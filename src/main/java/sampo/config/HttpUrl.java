@@ -78,6 +78,13 @@ public record HttpUrl(String text, boolean secure, String host, int port)
     return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
   }
 
+  /// A URL with an [#address].
+  ///
+  /// @throws InvalidSettings if that is malformed
+  public static HttpUrl ofAddress(String address) {
+    return parse("http://" + address);
+  }
+
   /// The addresses of peer URLs from the log, without those that are malformed.
   public static List<String> addresses(List<String> urls) {
     return urls.stream().flatMap(HttpUrl::addressOf).toList();

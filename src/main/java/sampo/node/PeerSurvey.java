@@ -196,7 +196,7 @@ final class PeerSurvey implements AutoCloseable {
   }
 
   private static String inPekko(String address) {
-    return NodeConfig.address(HttpUrl.parse("http://" + address));
+    return NodeConfig.address(HttpUrl.ofAddress(address));
   }
 
   private Map<String, Standing> askAll(ActorSystem<?> system, Set<String> addresses) {

@@ -71,6 +71,9 @@ final class TlsCommandTest {
   @Test
   @Tag("slow")
   void benchAndVerifySupportTls() {
+    // verify waits for leases to expire.
+    port.close();
+    port = ClientPort.inRealTime(tls);
     String[] who = {"--cacert", "ca", "--cert", "member"};
     assertThat(run("https://localhost", "bench put --total 20 --no-progress", who)).isZero();
     assertThat(run("localhost", "verify --seconds 2 --clients 10", who)).isZero();

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import sampo.config.HttpUrl;
 import sampo.config.Survivor;
 
 /// The evidence that a process shares while it has not started its member. All processes decide
@@ -49,6 +50,7 @@ public record StartupReport(
 
   public StartupReport {
     Stream.of(name, address, powers, backups).forEach(Objects::requireNonNull);
+    named.forEach(HttpUrl::ofAddress);
     named = Set.copyOf(named);
     asked = Set.copyOf(asked);
   }

@@ -94,6 +94,12 @@ public final class ClientPort implements AutoCloseable {
     this(TIMEOUT, AccessRules.OPEN, null, slow);
   }
 
+  /// A member with TLS whose leases expire in real time.
+  public static ClientPort inRealTime(LiveTls tls) {
+    return new ClientPort(
+        JvmMember.startInRealTime(), TIMEOUT, AccessRules.OPEN, tls, SlowCalls.NONE, true);
+  }
+
   /// A member that serves only gRPC.
   ///
   /// @param tls for the first of two ports; null for one port without TLS
