@@ -28,6 +28,7 @@ final class OlderReleasesTest {
             case FILE_PROBE -> 2;
             case RECEIVER_IN_REQUEST -> 4;
             case NOT_STARTED -> 8;
+            case STARTUP_REPORT -> 16;
           };
       assertThat(Capability.toBits(Set.of(capability))).isEqualTo(bit);
       assertThat(Capability.ofBits(bit | Long.MIN_VALUE)).containsExactly(capability);
