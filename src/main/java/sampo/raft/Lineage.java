@@ -130,8 +130,12 @@ public record Lineage(
   public Lineage child(long clusterId, long revision) {
     long epoch = epochs.isEmpty() ? 0 : epochs.getLast().id;
     var parent = Stream.of(new Origin(clusterId, timeline, epoch, revision));
-    var all = Stream.concat(parent, origins.stream()).limit(MAX_ORIGINS).toList();
-    return new Lineage(0, 0, all, List.of(), 0);
+    var all = new ArrayList<>(Stream.concat(parent, origins.stream()).toList());
+    if (all.size() > MAX_ORIGINS) {
+      // The first ancestor stays, because it may be an `--initial-snapshot` that is still set.
+      all.remove(all.size() - 2);
+    }
+    return new Lineage(0, 0, List.copyOf(all), List.of(), 0);
   }
 
   /// This lineage without the entries after an index.
@@ -162,16 +166,25 @@ public record Lineage(
     return position >= 0 && index <= epochs.get(position).lastIndex;
   }
 
-  /// Whether the store had the keys of an origin.
+  /// Whether the store had the keys of an origin. Before the oldest epoch, the timeline decides.
   public boolean contains(Origin origin) {
     int position = indexOf(origin.epoch);
-    return position >= 0
-        && (position == epochs.size() - 1 || origin.revision <= epochs.get(position + 1).revision);
+    if (position < 0) {
+      return hasDroppedEpochs()
+          && origin.timeline == timeline
+          && origin.revision <= epochs.get(epochs.size() - MAX_EPOCHS).revision;
+    }
+    return position == epochs.size() - 1 || origin.revision <= epochs.get(position + 1).revision;
+  }
+
+  /// Whether the log has had more epochs than a store keeps.
+  public boolean hasDroppedEpochs() {
+    return epochs.size() >= MAX_EPOCHS && epochs.get(epochs.size() - MAX_EPOCHS).id != timeline;
   }
 
   /// Whether it has all epochs of its timeline, so that any other one is foreign.
   public boolean isComplete() {
-    return bornMillis > 0 && epochs.getFirst().id == timeline;
+    return bornMillis > 0 && epochs.getFirst().id == timeline && !hasDroppedEpochs();
   }
 
   /// The bytes in a store and in backups, as in docs/internals/data-files.md.

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Predicate;
@@ -40,7 +41,7 @@ public final class Archive {
   /// The timeline that has begun last.
   private final Search latest;
 
-  private Archive(
+  Archive(
       Destination destination,
       Path scratch,
       List<TimelineFiles> timelines,
@@ -141,7 +142,8 @@ public final class Archive {
     List<Owner> owners = owners(destination);
     List<MemberFiles> members = list(destination, owners, clusterId);
     var beginning = new TimelineFiles.Beginning(own.timeline(), 0, 0, "this cluster");
-    var past = members.stream().map(member -> member.in(own)).toList();
+    Lineage whole = AgedFiles.extend(own, members, Set.of(own.timeline()));
+    var past = members.stream().map(member -> member.within(whole)).toList();
     var proven = new TimelineFiles(clusterId, List.of(own), beginning, past);
     if (!proven.backups().isEmpty()) {
       return new Archive(destination, scratch, List.of(proven), owners, true);
@@ -185,17 +187,6 @@ public final class Archive {
   private static NoBackupException noBackup(Destination destination) {
     return new NoBackupException(
         destination + " has no scheduled backups: give a member's --backup-dir");
-  }
-
-  /// This archive without the timelines that had ended before one of its candidates began.
-  public Archive since(Candidate first) {
-    var later =
-        choice.timelines().stream()
-            .filter(
-                each ->
-                    each.id() == first.timeline()
-                        || each.lastMillis() > first.from().toEpochMilli());
-    return new Archive(destination, scratch, later.toList(), List.of(), isCertain);
   }
 
   /// Whether the files are proven to be the past of the store of [#ofStore].

@@ -185,7 +185,7 @@ public final class Archiver {
   }
 
   private void resume() throws IOException {
-    var all = MemberFiles.list(destination, owner, false);
+    var all = MemberFiles.listRecent(destination, owner, false, files -> files.in(store.lineage()));
     MemberFiles own = all.in(store.lineage());
     // An upload under this name may be that of a running twin.
     if (all.without(own).stamped().isEmpty()) {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sampo.backup.destination.Destination;
@@ -27,7 +28,11 @@ public final class MemberFiles {
           .thenComparingLong(SavedBackup::index)
           .thenComparing(SavedBackup::at);
 
+  /// The files in one response of a bucket.
+  private static final int PAGE = 1000;
+
   private final Owner owner;
+  private final boolean isPartial;
 
   /// All files of the listing, by their names without the directory.
   private final Map<String, Destination.Entry> listing;
@@ -39,15 +44,22 @@ public final class MemberFiles {
   /// A label or a segment with a stamp.
   ///
   /// @param index the last entry of the log that it has
-  record Stamped(String path, Stamp stamp, long index) {}
+  /// @param millis a time at which the log had no later entry, since the epoch
+  record Stamped(String path, Stamp stamp, long index, long revision, long millis, long hash) {
+    boolean isLabel() {
+      return path.endsWith(".label");
+    }
+  }
 
   private MemberFiles(
       Owner owner,
+      boolean isPartial,
       Map<String, Destination.Entry> listing,
       List<SavedBackup> backups,
       List<Label> labels,
       List<Segment> segments) {
     this.owner = owner;
+    this.isPartial = isPartial;
     this.listing = listing;
     this.backups = backups.stream().sorted(ORDER).toList();
     this.labels = labels;
@@ -59,7 +71,54 @@ public final class MemberFiles {
   /// @param withHidden whether to list [Owner#hiddenDirectory] too, which is a second request
   public static MemberFiles list(Destination destination, Owner owner, boolean withHidden)
       throws IOException {
-    var entries = new ArrayList<>(destination.listAll(owner.prefix()));
+    return complete(destination, owner, withHidden, destination.listAll(owner.prefix()));
+  }
+
+  /// As [#list], but among many files it omits segments from before the last backup, so that its
+  /// cost does not grow with the age of an archive in which nothing is deleted.
+  ///
+  /// @param own selects the files whose last backup counts
+  public static MemberFiles listRecent(
+      Destination destination, Owner owner, boolean withHidden, UnaryOperator<MemberFiles> own)
+      throws IOException {
+    var first = destination.listAfter(owner.prefix(), "", PAGE);
+    if (first.size() < PAGE) {
+      return complete(destination, owner, withHidden, first);
+    }
+    var outside = new ArrayList<>(destination.list(owner.backups()));
+    outside.addAll(withHidden ? destination.list(owner.hiddenDirectory()) : List.of());
+    // Only the names of stamped segments begin with 0.
+    var saved = own.apply(after("1", destination, owner, outside)).backups.stream();
+    SavedBackup base =
+        saved.filter(SavedBackup::isWhole).max(Comparator.comparing(SavedBackup::at)).orElse(null);
+    // The segment around the backup begins an unknown number of revisions before it.
+    for (long back = 256;
+        base != null && back < Math.min(base.revision(), Timelines.BUMP);
+        back *= 32) {
+      String start = Segment.before(base.revision() - back);
+      MemberFiles recent = after(start, destination, owner, outside);
+      if (start.length() == Segment.before(base.revision() + Timelines.BUMP).length()
+          && own.apply(recent).segments.stream()
+              .anyMatch(each -> each.from().index() <= base.index())) {
+        return recent;
+      }
+    }
+    return list(destination, owner, withHidden);
+  }
+
+  private static MemberFiles after(
+      String start, Destination destination, Owner owner, List<Destination.Entry> outside)
+      throws IOException {
+    var entries = new ArrayList<>(outside);
+    entries.addAll(
+        destination.listAfter(owner.directory(), owner.directory() + start, Integer.MAX_VALUE));
+    return of(owner, entries, true);
+  }
+
+  private static MemberFiles complete(
+      Destination destination, Owner owner, boolean withHidden, List<Destination.Entry> all)
+      throws IOException {
+    var entries = new ArrayList<>(all);
     // Empty would mean that everything is lost, or that the store lists only one level at a time.
     if (entries.stream().noneMatch(file -> file.name().startsWith(owner.directory()))) {
       entries.addAll(destination.list(owner.directory()));
@@ -67,6 +126,10 @@ public final class MemberFiles {
     if (withHidden) {
       entries.addAll(destination.list(owner.hiddenDirectory()));
     }
+    return of(owner, entries, false);
+  }
+
+  private static MemberFiles of(Owner owner, List<Destination.Entry> entries, boolean isPartial) {
     var listing = new HashMap<String, Destination.Entry>();
     var labels = new ArrayList<Label>();
     var segments = new ArrayList<Segment>();
@@ -82,7 +145,12 @@ public final class MemberFiles {
       }
     }
     return new MemberFiles(
-        owner, listing, labeled(owner, listing, labels), labels, UnstampedFiles.linked(segments));
+        owner,
+        isPartial,
+        listing,
+        labeled(owner, listing, labels),
+        labels,
+        UnstampedFiles.linked(segments));
   }
 
   /// The backups with their labels. One that two writers claim is nobody's.
@@ -108,6 +176,51 @@ public final class MemberFiles {
 
   /// The files of the log of a store.
   public MemberFiles in(Lineage lineage) {
+    return within(extend(lineage));
+  }
+
+  /// See [AgedFiles#extend].
+  Lineage extend(Lineage lineage) {
+    return AgedFiles.extend(lineage, List.of(this), Set.of(lineage.timeline()));
+  }
+
+  /// Whether [#listRecent] may have omitted segments.
+  public boolean isPartial() {
+    return isPartial;
+  }
+
+  /// These files without the labels that have no backup, which promise nothing.
+  MemberFiles saved() {
+    return with(_ -> true, label -> hasBackupAt(label.backup()), _ -> true);
+  }
+
+  List<ForkMark> forkMarks() {
+    return listing.keySet().stream().flatMap(name -> ForkMark.parse(name).stream()).toList();
+  }
+
+  /// The marks that the forks of a log still need.
+  ///
+  /// @param lineage that of a store with all commits, read after the listing
+  public List<ForkMark> missingMarks(Lineage lineage) {
+    Lineage whole = extend(lineage);
+    List<ForkMark> marks = forkMarks();
+    return saved().without(within(whole)).stamped().stream()
+        .filter(file -> file.stamp.timeline() == lineage.timeline())
+        .filter(file -> marks.stream().noneMatch(mark -> mark.covers(file)))
+        .map(file -> file.stamp.epoch())
+        .distinct()
+        .map(
+            epoch ->
+                new ForkMark(
+                    epoch,
+                    whole.indexOf(epoch) < 0
+                        ? 0
+                        : whole.epochs().get(whole.indexOf(epoch)).lastIndex()))
+        .toList();
+  }
+
+  /// The files of the epochs that a lineage has.
+  MemberFiles within(Lineage lineage) {
     return in((stamp, index) -> lineage.contains(stamp.epoch(), index));
   }
 
@@ -129,6 +242,7 @@ public final class MemberFiles {
       Predicate<SavedBackup> backup, Predicate<Label> label, Predicate<Segment> segment) {
     return new MemberFiles(
         owner,
+        isPartial,
         listing,
         backups.stream().filter(backup).toList(),
         labels.stream().filter(label).toList(),
@@ -136,7 +250,7 @@ public final class MemberFiles {
   }
 
   /// These files without some of them.
-  MemberFiles without(MemberFiles some) {
+  public MemberFiles without(MemberFiles some) {
     Set<String> names = some.names();
     return with(
         backup -> !names.contains(backup.name()),
@@ -161,9 +275,26 @@ public final class MemberFiles {
   /// The labels and then the segments that have a stamp.
   List<Stamped> stamped() {
     return Stream.concat(
-            labels.stream().map(l -> new Stamped(path(l), l.stamp(), l.position().index())),
+            labels.stream()
+                .map(
+                    l ->
+                        new Stamped(
+                            path(l),
+                            l.stamp(),
+                            l.position().index(),
+                            l.position().revision(),
+                            l.millis(),
+                            l.hash())),
             segments.stream()
-                .map(s -> new Stamped(owner.directory() + s.name(), s.stamp(), s.to().index())))
+                .map(
+                    s ->
+                        new Stamped(
+                            owner.directory() + s.name(),
+                            s.stamp(),
+                            s.to().index(),
+                            s.to().revision(),
+                            s.until(),
+                            s.hash())))
         .filter(file -> file.stamp.exists())
         .toList();
   }
@@ -242,10 +373,11 @@ public final class MemberFiles {
   }
 
   /// The earliest time from which a chain can be restored, in milliseconds since the epoch; 0 if
-  /// none can.
+  /// none can. In a partial listing, the oldest backup stands for it.
   public long oldestMillis() {
-    return chains().stream()
-        .flatMap(chain -> chain.backups().stream())
+    return (isPartial
+            ? backups.stream()
+            : chains().stream().flatMap(chain -> chain.backups().stream()))
         .mapToLong(SavedBackup::millis)
         .min()
         .orElse(0);

@@ -48,8 +48,9 @@ public final class Retention {
   /// @param lineage that of the member's store, read after the listing
   public Retention(MemberFiles all, Lineage lineage) {
     this.all = all;
-    this.own = all.in(lineage);
-    this.shared = shared(lineage);
+    Lineage whole = all.extend(lineage);
+    this.own = all.within(whole);
+    this.shared = shared(whole);
   }
 
   /// A fork shows where it has left this log: by a file beyond the end of one of its epochs, or by

@@ -61,6 +61,12 @@ record Segment(
         stamp.text());
   }
 
+  /// A text that sorts just before the names of the segments from a revision on, as long as their
+  /// revisions have as many digits.
+  static String before(long revision) {
+    return String.format(Locale.ROOT, "0-%012d", revision);
+  }
+
   private static Segment named(String text, long hash) {
     return parse("%s-%016x.changes".formatted(text, hash)).orElseThrow();
   }

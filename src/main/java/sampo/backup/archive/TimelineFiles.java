@@ -76,6 +76,12 @@ record TimelineFiles(
         .anyMatch(other::isSourceOf);
   }
 
+  /// Whether it descends from the last revision of another timeline.
+  boolean hasAllOf(TimelineFiles old) {
+    return lineage().origins().stream()
+        .anyMatch(origin -> old.isSourceOf(origin) && origin.revision() >= old.end().revision());
+  }
+
   /// The last epoch of a parent may have begun after its last file, so its id counts too.
   private boolean isSourceOf(Lineage.Origin origin) {
     return origin.timeline() == id()

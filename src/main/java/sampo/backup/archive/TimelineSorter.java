@@ -22,6 +22,7 @@ import sampo.raft.Lineage.Epoch;
 /// 1. The newest file of a member is a *tip*. The lineage in it tells which other files are its
 ///    past. The newest of the rest is the next tip. So one file is read per member and timeline.
 /// 2. A tip that is not in the past of another begins a timeline. Others join those that have them.
+///    The past includes the [AgedFiles].
 /// 3. Of two timelines with a common epoch, the one that has left it first is a fork of the other.
 /// 4. Unstamped lines join a timeline that they fit, or are timelines of their own. Backups that
 ///    have lost their labels are sorted by the source that they name.
@@ -34,7 +35,23 @@ final class TimelineSorter {
 
   /// @param lineage ends with the file
   /// @param failure why the lineage has only the epoch of the name; empty if it was read
-  private record Tip(long clusterId, Stamped file, Lineage lineage, String failure) {}
+  private record Tip(long clusterId, Stamped file, Lineage lineage, String failure) {
+
+    boolean isIn(Lineage log) {
+      return log.contains(file.stamp().epoch(), file.index());
+    }
+
+    boolean hasForkedFrom(Tip other) {
+      return !isIn(other.lineage)
+          && !other.isIn(lineage)
+          && (lineage.indexOf(other.lineage.epochs().getFirst().id()) >= 0);
+    }
+
+    /// Whether its cluster is older than lineages, so that its members know different timelines.
+    boolean isUpgraded() {
+      return failure.isEmpty() && lineage.bornMillis() == 0;
+    }
+  }
 
   /// The tips of one timeline, the newest first.
   private record Branch(List<Tip> tips) {
@@ -57,6 +74,7 @@ final class TimelineSorter {
 
   private final Destination destination;
   private final List<MemberFiles> members;
+  private final boolean mayBeDenied;
   private final List<Branch> branches = new ArrayList<>();
 
   /// The recipients whose private keys are missing.
@@ -64,7 +82,8 @@ final class TimelineSorter {
 
   private String failure = "";
 
-  private TimelineSorter(Destination destination, List<MemberFiles> members) {
+  private TimelineSorter(Destination destination, List<MemberFiles> members, boolean mayBeDenied) {
+    this.mayBeDenied = mayBeDenied;
     this.destination = destination;
     this.members = members;
   }
@@ -72,7 +91,13 @@ final class TimelineSorter {
   /// The timelines in the order in which they have begun.
   static List<TimelineFiles> sort(Destination destination, List<MemberFiles> members)
       throws IOException {
-    var sorter = new TimelineSorter(destination, members);
+    return sort(destination, members, false);
+  }
+
+  /// @param mayBeDenied whether names stand in for files that may not be read, as without a key
+  static List<TimelineFiles> sort(
+      Destination destination, List<MemberFiles> members, boolean mayBeDenied) throws IOException {
+    var sorter = new TimelineSorter(destination, members, mayBeDenied);
     var tips = new ArrayList<Tip>();
     for (MemberFiles member : members) {
       sorter.addTips(member, tips);
@@ -81,9 +106,10 @@ final class TimelineSorter {
         Comparator.comparingLong((Tip tip) -> tip.file.index())
             .thenComparingInt(tip -> tip.lineage.epochs().size())
             .reversed());
-    tips.forEach(sorter::place);
+    tips.forEach(tip -> sorter.place(sorter.extended(tip, tips)));
     var timelines = new ArrayList<>(sorter.branches.stream().map(sorter::timeline).toList());
     timelines.removeIf(timeline -> timeline.members().isEmpty());
+    distinguish(timelines);
     members.stream()
         .flatMap(member -> UnstampedFiles.lines(member).stream())
         .sorted(Comparator.comparingLong(MemberFiles::lastMillis).reversed())
@@ -93,9 +119,7 @@ final class TimelineSorter {
   }
 
   private void addTips(MemberFiles member, List<Tip> tips) throws IOException {
-    // A label without a backup promises nothing.
-    var saved = member.with(_ -> true, label -> member.hasBackupAt(label.backup()), _ -> true);
-    var rest = new ArrayList<>(saved.stamped());
+    var rest = new ArrayList<>(member.saved().stamped());
     while (!rest.isEmpty()) {
       Stamped newest = rest.stream().max(Comparator.comparingLong(Stamped::index)).orElseThrow();
       Tip tip = read(member.owner(), newest, rest);
@@ -117,7 +141,8 @@ final class TimelineSorter {
         }
       } catch (IOException unreadable) {
         if (unreadable instanceof AccessFailure access) {
-          if (access.kind() != AccessFailure.Kind.NO_KEY) {
+          if (access.kind() != AccessFailure.Kind.NO_KEY
+              && !(mayBeDenied && access.kind() == AccessFailure.Kind.DENIED)) {
             throw unreadable;
           }
           locked.add(file.stamp().recipients());
@@ -128,6 +153,43 @@ final class TimelineSorter {
     var named = List.of(new Epoch(stamp.epoch(), 0, tip.index(), 0, 0));
     var lineage = new Lineage(stamp.timeline(), 0, List.of(), named, 0);
     return new Tip(owner.clusterId(), tip, lineage, "unreadable: " + failure);
+  }
+
+  /// A tip with the epochs that its lineage has dropped.
+  private Tip extended(Tip tip, List<Tip> all) {
+    if (!tip.lineage.hasDroppedEpochs()) {
+      return tip;
+    }
+    var files = members.stream().filter(each -> each.owner().clusterId() == tip.clusterId).toList();
+    var ids = new HashSet<>(Set.of(tip.lineage.timeline()));
+    all.stream()
+        .filter(each -> tip.isUpgraded() && each.isUpgraded())
+        .forEach(each -> ids.add(each.lineage.timeline()));
+    Lineage presumed = AgedFiles.extend(tip.lineage, files, ids);
+    var past = all.stream().filter(each -> each.isIn(presumed)).toList();
+    boolean hasFork = past.stream().anyMatch(one -> past.stream().anyMatch(one::hasForkedFrom));
+    return new Tip(
+        tip.clusterId,
+        tip.file,
+        hasFork ? AgedFiles.extend(tip.lineage, files, Set.of()) : presumed,
+        "");
+  }
+
+  /// Gives a fork an id of its own if no epoch shows any more where it has begun.
+  private static void distinguish(List<TimelineFiles> timelines) {
+    var taken = new HashSet<List<Long>>();
+    timelines.replaceAll(
+        each -> {
+          if (taken.add(List.of(each.clusterId(), each.id())) || each.lineage().recorded() == 0) {
+            return each;
+          }
+          Beginning old = each.beginning();
+          long id = Stamp.hash(Long.toHexString(each.lineage().epochs().getLast().id()));
+          var own =
+              new Beginning(
+                  id, old.millis(), old.revision(), "a fork of timeline %016x".formatted(old.id()));
+          return new TimelineFiles(each.clusterId(), each.lineages(), own, each.members());
+        });
   }
 
   private void place(Tip tip) {

@@ -28,27 +28,37 @@ final class BucketDestination implements Destination {
   }
 
   /// @throws NoClassDefFoundError in an application that embeds a member without the SDK
-  static Destination of(Location.Bucket bucket, ServerSideEncryption encryption) {
+  static Destination of(
+      Location.Bucket bucket, ServerSideEncryption encryption, int timeoutDivisor) {
     var _ = List.of(S3Client.class, UrlConnectionHttpClient.class);
     return new BucketDestination(
-        bucket, new BucketSettings(System.getenv(), BucketSettings.TIMEOUT, encryption));
+        bucket,
+        new BucketSettings(
+            System.getenv(), BucketSettings.TIMEOUT.dividedBy(timeoutDivisor), encryption));
   }
 
   @Override
   public List<Entry> list(String prefix) throws IOException {
-    return list(prefix, "/");
+    return list(prefix, "/", "", Integer.MAX_VALUE);
   }
 
   @Override
   public List<Entry> listAll(String prefix) throws IOException {
-    return list(prefix, null);
+    return listAfter(prefix, "", Integer.MAX_VALUE);
   }
 
-  private List<Entry> list(String prefix, @Nullable String delimiter) throws IOException {
+  @Override
+  public List<Entry> listAfter(String prefix, String after, int enough) throws IOException {
+    return list(prefix, null, after, enough);
+  }
+
+  private List<Entry> list(String prefix, @Nullable String delimiter, String after, int enough)
+      throws IOException {
     var request =
         ListObjectsV2Request.builder()
             .bucket(bucket.name())
             .prefix(client.key(prefix))
+            .startAfter(after.isEmpty() ? null : client.key(after))
             .delimiter(delimiter);
     var entries = new ArrayList<Entry>();
     while (true) {
@@ -60,7 +70,7 @@ final class BucketDestination implements Destination {
           entries.add(new Entry(name, object.size(), object.lastModified()));
         }
       }
-      if (!Boolean.TRUE.equals(page.isTruncated())) {
+      if (!Boolean.TRUE.equals(page.isTruncated()) || entries.size() >= enough) {
         entries.sort(Comparator.comparing(Entry::name));
         return entries;
       }

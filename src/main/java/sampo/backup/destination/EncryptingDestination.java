@@ -50,6 +50,16 @@ final class EncryptingDestination implements Destination {
     return named(stored.listAll(prefix), prefix, true);
   }
 
+  @Override
+  public List<Entry> listAfter(String prefix, String after, int enough) throws IOException {
+    List<Entry> listing = stored.listAfter(prefix, after, enough);
+    List<Entry> named = named(listing, prefix, true);
+    // A file that is stored in both forms counts once.
+    return listing.size() >= enough && named.size() < enough
+        ? listAfter(prefix, after, 2 * listing.size())
+        : named;
+  }
+
   /// Gives the files of a listing the names that callers see, and remembers their forms.
   private List<Entry> named(List<Entry> listing, String prefix, boolean hasAll) {
     var entries = new TreeMap<String, Entry>();

@@ -103,17 +103,24 @@ public sealed interface Location {
 
   /// @param atStore applies only to a bucket
   default Destination open(Encryption encryption, ServerSideEncryption atStore) {
+    return open(encryption, atStore, 1);
+  }
+
+  /// @param timeoutDivisor divides the timeouts of a bucket
+  default Destination open(
+      Encryption encryption, ServerSideEncryption atStore, int timeoutDivisor) {
     return new EncryptingDestination(
         switch (this) {
           case Directory(var path) -> new DirectoryDestination(path);
-          case Bucket bucket -> openBucket(bucket, atStore);
+          case Bucket bucket -> openBucket(bucket, atStore, timeoutDivisor);
         },
         encryption);
   }
 
-  private static Destination openBucket(Bucket bucket, ServerSideEncryption atStore) {
+  private static Destination openBucket(
+      Bucket bucket, ServerSideEncryption atStore, int timeoutDivisor) {
     try {
-      return BucketDestination.of(bucket, atStore);
+      return BucketDestination.of(bucket, atStore, timeoutDivisor);
     } catch (NoClassDefFoundError embedded) {
       throw new IllegalArgumentException(
           bucket + " needs the libraries s3 and url-connection-client of software.amazon.awssdk",

@@ -1,6 +1,7 @@
 package sampo.node.tasks;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,8 +88,12 @@ final class BackupDirectory {
     return owner.clusterId();
   }
 
-  MemberFiles list() throws IOException {
-    return MemberFiles.list(destination, owner, settings.folder() != null);
+  /// Only retention needs the segments from before the last backup.
+  MemberFiles list(Lineage lineage) throws IOException {
+    boolean withHidden = settings.folder() != null;
+    return settings.keep().deletes()
+        ? MemberFiles.list(destination, owner, withHidden)
+        : MemberFiles.listRecent(destination, owner, withHidden, all -> all.in(lineage));
   }
 
   /// The number of backups that were saved or have failed.
@@ -110,7 +115,7 @@ final class BackupDirectory {
   /// @param store has all commits, and an epoch
   /// @return the listing before that
   MemberFiles prepare(Store store, Throttle throttle) throws IOException {
-    MemberFiles all = list();
+    MemberFiles all = list(store.lineage());
     MemberFiles own = all.in(store.lineage());
     if (!isPrepared && all.labels().stream().noneMatch(label -> label.stamp().exists())) {
       destination.discardUnfinished(owner.backups());
@@ -142,16 +147,23 @@ final class BackupDirectory {
     }
   }
 
-  private String path(Label label) {
+  /// @param lineage as for [MemberFiles#missingMarks]
+  void markForks(MemberFiles all, Lineage lineage) throws IOException {
+    for (var mark : all.missingMarks(lineage)) {
+      destination.write(path(mark.name()), mark.name().getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+
+  private String path(String name) {
     boolean isPlain =
         settings.folder() != null
             && !settings.continuous()
             && settings.encryption().fingerprint() == 0;
-    return (isPlain ? owner.hiddenDirectory() : owner.directory()) + label.name();
+    return (isPlain ? owner.hiddenDirectory() : owner.directory()) + name;
   }
 
   void write(Label label, Lineage lineage) throws IOException {
-    destination.write(path(label), label.content(owner, lineage));
+    destination.write(path(label.name()), label.content(owner, lineage));
   }
 
   void delete(String name) throws IOException {
@@ -173,8 +185,8 @@ final class BackupDirectory {
     }
     requireSpace(label.bytes(), 1);
     write(label, lineage);
-    if (isClaimed(list(), label)) {
-      withdraw(path(label));
+    if (isClaimed(list(lineage), label)) {
+      withdraw(path(label.name()));
       return false;
     }
     return true;
@@ -236,7 +248,11 @@ final class BackupDirectory {
         && lineage.epochs().getFirst().revision() == 1) {
       for (Owner each : Archive.owners(destination)) {
         if (each.clusterId() == owner.clusterId()) {
-          var files = MemberFiles.list(destination, each, settings.folder() != null);
+          boolean withHidden = settings.folder() != null;
+          var files = MemberFiles.listRecent(destination, each, withHidden, all -> all.in(lineage));
+          if (files.isPartial() && !files.foreignTo(files.in(lineage)).isEmpty()) {
+            files = MemberFiles.list(destination, each, withHidden);
+          }
           keys = Math.max(keys, files.keysBefore(lineage.bornMillis()));
         }
       }

@@ -78,6 +78,10 @@ final class BackupHealth {
   private volatile String failure = "";
   private volatile long secondWriterMillis;
 
+  /// Whether the last listing has omitted segments, so that a second writer may show only by its
+  /// backups.
+  private volatile boolean isPartial;
+
   /// The keys of the cluster that this one has displaced; -1 until that is known.
   private volatile long displacedKeys = -1;
 
@@ -168,7 +172,8 @@ final class BackupHealth {
   }
 
   boolean hasSecondWriter() {
-    var timeout = archiver == null ? settings.interval().multipliedBy(2) : Duration.ZERO;
+    var timeout =
+        archiver == null || isPartial ? settings.interval().multipliedBy(2) : Duration.ZERO;
     return secondWriterMillis > 0
         && clock.millis() - secondWriterMillis < timeout.plus(WRITER_TIMEOUT).toMillis();
   }
@@ -224,6 +229,7 @@ final class BackupHealth {
     // Both show that a leader has confirmed the lineage, which may be stale after a rollback.
     if (progress != null || directory.lastSaved() != null) {
       cleanup.plan(retention, attempts, now);
+      directory.markForks(all, lineage);
     }
     if (displacedKeys < 0 && lineage.timeline() != 0) {
       displacedKeys = directory.displacedKeys(lineage);
@@ -244,7 +250,7 @@ final class BackupHealth {
 
   /// Lists the files, and writes the labels again that have vanished without their backups.
   private MemberFiles list() throws IOException {
-    MemberFiles all = directory.list();
+    MemberFiles all = directory.list(store.lineage());
     List<SavedBackup> unlabeled = all.backups().stream().filter(b -> b.label() == null).toList();
     boolean hasWritten = false;
     for (SavedBackup backup : unlabeled) {
@@ -254,7 +260,7 @@ final class BackupHealth {
         hasWritten = true;
       }
     }
-    all = hasWritten ? directory.list() : all;
+    all = hasWritten ? directory.list(store.lineage()) : all;
     labels.clear();
     all.in(store.lineage()).labels().forEach(label -> labels.put(label.backup(), label));
     return all;
@@ -277,7 +283,11 @@ final class BackupHealth {
     Set<String> before = listed;
     listed = all.names();
     Set<String> foreign = all.foreignTo(own);
-    if (before != null && !before.containsAll(foreign)) {
+    // Old segments can enter a partial listing.
+    boolean mayBeNew =
+        !isPartial || all.without(own).lastMillis() > now.minus(WRITER_TIMEOUT).toEpochMilli();
+    isPartial = all.isPartial();
+    if (before != null && mayBeNew && !before.containsAll(foreign)) {
       if (!hasSecondWriter()) {
         LOGGER.warn(
             "another running cluster has the same id and member name, and writes to {}. Both keep"

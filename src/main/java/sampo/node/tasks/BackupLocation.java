@@ -1,7 +1,6 @@
 package sampo.node.tasks;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,13 +10,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
-import sampo.backup.archive.Archive;
+import org.jspecify.annotations.Nullable;
 import sampo.backup.archive.Candidate;
-import sampo.backup.archive.Owner;
-import sampo.backup.archive.UncertainTimelineException;
+import sampo.backup.archive.Timelines;
 import sampo.backup.destination.Destination;
 import sampo.backup.destination.Encryption;
+import sampo.backup.file.BackupFile;
 import sampo.backup.history.HistoryException;
 import sampo.config.BackupSettings;
 import sampo.config.RestoreSettings;
@@ -25,27 +23,35 @@ import sampo.config.Settings;
 import sampo.node.startup.Backups;
 import sampo.node.startup.DataState;
 import sampo.node.startup.Machine;
+import sampo.node.startup.MemberRecord;
+import sampo.storage.IoFailure;
 
 /// A member's `--backup-dir`, as evidence for its startup.
-///
-/// The file `restores/DECLARATION-CLUSTER` says that a declared state was restored. The declaration
-/// is used up as soon as a backup has followed.
 public final class BackupLocation {
 
   /// A member that has written this shortly before the last file is taken for a member at the end.
   /// An idle one writes a segment more often.
   private static final Duration RECENT = Duration.ofMinutes(10);
 
-  private static final String NOTES = "restores/";
+  /// The first reading has a fifth of the usual timeouts, because a new member waits for it.
+  private static final int FIRST_TIMEOUT_DIVISOR = 5;
+
+  /// @param failure why no state can be restored; null if one can, or there is no backup
+  record Reading(Backups backups, Declaration.Use use, @Nullable Exception failure) {}
 
   private final Settings settings;
   private final RestoreSettings declared;
   private final BackupSettings backups;
+  private final Declaration declaration;
+  private final InstantSource clock;
+  private boolean hasRead;
 
   public BackupLocation(Settings settings, InstantSource clock) {
     this.settings = settings;
     this.declared = settings.service().membership().restore();
     this.backups = settings.service().backups();
+    this.declaration = new Declaration(declared, backups);
+    this.clock = clock;
   }
 
   /// The file with the private keys; empty for none. It may be kept elsewhere until a restore needs
@@ -61,87 +67,109 @@ public final class BackupLocation {
         : ". If the backups are encrypted: the key " + declared.identity() + " does not exist";
   }
 
+  /// See [Machine#readBackups].
   public Backups read() {
-    if (backups.location() == null) {
-      return Backups.NONE;
-    }
-    try (var destination =
-        Objects.requireNonNull(backups.location())
-            .open(
-                Encryption.withIdentities(
-                    identity().isEmpty() ? List.of() : List.of(Path.of(identity()))))) {
-      List<Owner> owners = Archive.owners(destination);
-      return owners.isEmpty() ? without(Backups.Status.READ, "") : read(destination, owners);
-    } catch (IOException | IllegalArgumentException unreadable) {
-      return without(Backups.Status.UNREADABLE, String.valueOf(unreadable.getMessage()));
-    }
+    return backups.location() == null ? Backups.NONE : read(false).backups;
   }
 
-  private Backups without(Backups.Status status, String problem) {
-    return new Backups(
-        status,
-        backups.absoluteLocation(),
-        backups.folder() == null,
-        problem,
-        List.of(),
-        0,
-        List.of(),
-        Set.of(),
-        false);
-  }
-
-  private Backups read(Destination destination, List<Owner> owners) throws IOException {
-    Archive all = Archive.open(destination, 0, 0, settings.dataDir());
-    long newest = 0;
-    String problem = "";
+  /// @param isRunning whether a running member checks what it would find without its data
+  Reading read(boolean isRunning) {
+    int divisor = hasRead || isRunning ? 1 : FIRST_TIMEOUT_DIVISOR;
+    hasRead = true;
+    Encryption keys = Encryption.NONE;
+    String badKey = missingKey();
     try {
-      newest = sinceLastDeclaration(all, destination).newest().timeline();
-    } catch (UncertainTimelineException | HistoryException uncertain) {
-      problem = uncertain.getMessage() + missingKey();
+      keys = identity().isEmpty() ? keys : Encryption.withIdentities(List.of(Path.of(identity())));
+    } catch (IOException | IllegalArgumentException unusable) {
+      badKey = ". The key %s cannot be used: %s".formatted(identity(), IoFailure.text(unusable));
     }
-    var ends =
-        all.candidates().stream()
-            .map(
-                each ->
-                    new DataState(
-                        each.clusterId(),
-                        each.timeline(),
-                        0,
-                        0,
-                        0,
-                        Math.max(0, each.revision()),
-                        each.from().toEpochMilli(),
-                        each.to().toEpochMilli()));
-    return new Backups(
-        Backups.Status.READ,
-        backups.absoluteLocation(),
-        backups.folder() == null,
-        problem,
-        ends.toList(),
-        newest,
-        List.of(),
-        lastWriters(all, newest),
-        declared.isDeclared() && isUsedUp(destination, owners));
+    List<MemberRecord> records = List.of();
+    try (var destination =
+        Objects.requireNonNull(backups.location()).open(keys, backups.atStore(), divisor)) {
+      records = MemberRecords.list(destination).newest();
+      return choose(destination, Timelines.list(destination, isRunning), records, keys, badKey);
+    } catch (IOException | IllegalArgumentException unreadable) {
+      var found =
+          new Backups(
+              Backups.Status.UNREADABLE,
+              backups.absoluteLocation(),
+              backups.folder() == null,
+              IoFailure.text(unreadable),
+              List.of(),
+              0,
+              records,
+              Set.of(),
+              false);
+      return new Reading(found, new Declaration.Unused(), unreadable);
+    }
   }
 
-  /// A declared restore has decided against all timelines that had ended by then. Otherwise one of
-  /// them would make each later choice uncertain.
-  private static Archive sinceLastDeclaration(Archive all, Destination destination)
+  private Reading choose(
+      Destination destination,
+      Timelines timelines,
+      List<MemberRecord> records,
+      Encryption keys,
+      String badKey)
       throws IOException {
-    var notes = destination.list(NOTES).stream().map(Destination.Entry::name).toList();
-    for (Candidate each : all.candidates().reversed()) {
-      if (notes.stream()
-          .anyMatch(name -> name.endsWith("-" + Long.toHexString(each.clusterId())))) {
-        return all.since(each);
+    Path scratch =
+        Files.isDirectory(settings.dataDir())
+            ? settings.dataDir()
+            : BackupFile.temporaryDirectory();
+    List<Timelines.Entry> all = timelines.entries();
+    Declaration.Use use = declaration.use(destination, all, keys, scratch);
+    long newest = 0;
+    Exception failure = null;
+    try {
+      if (!all.isEmpty()) {
+        var point = timelines.newest(Declaration.notedClusters(destination), scratch);
+        timelines.requireReadable(point);
+        requireKnown(use);
+        newest = point.timeline();
       }
+    } catch (IOException | HistoryException failed) {
+      failure = failed;
     }
-    return all;
+    var found =
+        new Backups(
+            Backups.Status.READ,
+            backups.absoluteLocation(),
+            backups.folder() == null,
+            failure == null ? "" : failure.getMessage() + badKey,
+            all.stream().map(BackupLocation::end).toList(),
+            newest,
+            records,
+            lastWriters(all, newest),
+            !(use instanceof Declaration.Unused));
+    return new Reading(found, use, failure);
+  }
+
+  private void requireKnown(Declaration.Use use) throws IOException {
+    if (use instanceof Declaration.Unknown(String cause)) {
+      throw new IOException(
+          ("the backups in %s may descend from --initial-snapshot=%s, and be newer (%s). For their"
+                  + " newest state, remove that flag (Helm: startFromSnapshot). To begin with the"
+                  + " snapshot, and without their writes, give another --backup-dir")
+              .formatted(backups.location(), declared.snapshot(), cause));
+    }
+  }
+
+  private static DataState end(Timelines.Entry timeline) {
+    Candidate files = timeline.candidate();
+    return new DataState(
+        files.clusterId(),
+        files.timeline(),
+        timeline.lineage().bornMillis() > 0 ? timeline.lineage().timeline() : 0,
+        timeline.term(),
+        timeline.index(),
+        Math.max(0, files.revision()),
+        files.from().toEpochMilli(),
+        files.to().toEpochMilli());
   }
 
   /// The members of a timeline at its end.
-  private static Set<String> lastWriters(Archive archive, long timeline) {
+  private static Set<String> lastWriters(List<Timelines.Entry> all, long timeline) {
     var names = new TreeSet<String>();
-    for (Candidate each : archive.candidates()) {
+    for (Candidate each : all.stream().map(Timelines.Entry::candidate).toList()) {
       if (each.timeline() == timeline) {
         var members = new TreeMap<>(each.members());
         members.values().removeIf(written -> written.isBefore(each.to().minus(RECENT)));
@@ -151,39 +179,27 @@ public final class BackupLocation {
     return names;
   }
 
-  /// The id survives a copy of the files, and the time the deletion of that cluster's backups.
-  private boolean isUsedUp(Destination destination, List<Owner> owners) throws IOException {
-    for (Destination.Entry note : destination.list(notePrefix())) {
-      for (Owner owner : owners) {
-        if (note.name().equals(noteName(owner.clusterId()))
-            || destination.list(owner.backups()).stream()
-                .anyMatch(backup -> backup.modified().isAfter(note.modified()))) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
   /// See [Machine#reserve].
   public void reserve(Machine.NewCluster cluster, Set<String> addresses, boolean isDeclared)
       throws IOException {
-    if (backups.location() != null && isDeclared) {
-      try (var destination = backups.open()) {
-        destination.write(noteName(cluster.clusterId()), declaration());
-      }
+    if (backups.location() == null) {
+      return;
+    }
+    try (var destination = backups.open()) {
+      var records = MemberRecords.list(destination);
+      Set<Long> tokens = records.tokensOf(cluster.clusterId());
+      tokens.add(MemberRecord.hash(settings.initialCluster().token()));
+      records.write(cluster.clusterId(), tokens, addresses, cluster.revision(), clock.millis());
+    }
+    if (isDeclared) {
+      noteDeclaration(cluster.clusterId());
     }
   }
 
-  private byte[] declaration() {
-    return declared.declaration().getBytes(StandardCharsets.UTF_8);
-  }
-
-  private String notePrefix() {
-    return NOTES + UUID.nameUUIDFromBytes(declaration()) + "-";
-  }
-
-  private String noteName(long clusterId) {
-    return notePrefix() + Long.toHexString(clusterId);
+  /// Notes that a cluster descends from the declared state.
+  void noteDeclaration(long clusterId) throws IOException {
+    try (var destination = backups.open()) {
+      declaration.note(destination, clusterId);
+    }
   }
 }

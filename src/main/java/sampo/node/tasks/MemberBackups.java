@@ -4,10 +4,12 @@ import com.google.gson.Gson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -18,6 +20,7 @@ import sampo.backup.archive.Owner;
 import sampo.backup.destination.Destination;
 import sampo.backup.history.wire.SaveBackupResponse;
 import sampo.config.BackupSettings;
+import sampo.config.HttpUrl;
 import sampo.etcd.etcdserverpb.AlarmMember;
 import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.etcd.etcdserverpb.Member;
@@ -45,18 +48,23 @@ public final class MemberBackups implements AutoCloseable {
   private final Destination destination;
   private final ScheduledBackups backups;
   private final BackupHealth health;
+  private final BackupDirectory directory;
+  private final MemberRecorder recorder;
   private final @Nullable ContinuousArchive archive;
   private final Worker backupThread;
   private final Worker archiveThread;
   private final Worker mergeThread;
   private final Worker healthThread;
+  private final Worker recordThread;
 
-  private MemberBackups(MemberComponents parts, Owner owner, ScheduledBackups.Member member) {
+  private MemberBackups(
+      MemberComponents parts, MemberRecorder.Cluster cluster, ScheduledBackups.Member member) {
+    var owner = new Owner(parts.settings().name(), cluster.id());
     var config = parts.config();
     var time = parts.time();
     this.settings = parts.settings().service().backups();
     this.destination = settings.open();
-    var directory =
+    this.directory =
         new BackupDirectory(
             settings,
             destination,
@@ -75,6 +83,8 @@ public final class MemberBackups implements AutoCloseable {
     var archiver = archive == null ? null : archive.archiver();
     this.health = new BackupHealth(settings, directory, member.store(), archiver, time);
     this.backups = new ScheduledBackups(settings, directory, member, health, time);
+    this.recorder = new MemberRecorder(settings, destination, cluster, time);
+    this.recordThread = Worker.start("member-record", time);
     this.backupThread = Worker.start("scheduled-backups", time);
     this.archiveThread = Worker.start("archive", time);
     this.mergeThread = Worker.start("archive-merge", time);
@@ -102,8 +112,14 @@ public final class MemberBackups implements AutoCloseable {
             () -> parts.state().alarms().effective().stream().anyMatch(isAbout(context.memberId())),
             parts.state().store(),
             Throttle.of(parts.config().file().getDouble("sampo.integrity.walk-share")));
-    var started =
-        new MemberBackups(parts, new Owner(parts.settings().name(), context.clusterId()), member);
+    var cluster =
+        new MemberRecorder.Cluster(
+            context.clusterId(),
+            parts.settings().initialCluster().token(),
+            () -> addresses(members.get()),
+            requests::confirm,
+            parts.state().store());
+    var started = new MemberBackups(parts, cluster, member);
     started.run(parts);
     return started;
   }
@@ -118,13 +134,22 @@ public final class MemberBackups implements AutoCloseable {
     health.register(metrics);
     var _ =
         healthThread.every("the check of the backups", Duration.ZERO, ARCHIVE_TICK, health::tick);
-    var _ = backupThread.every("a scheduled backup", TICK, backups::tick);
+    var _ = backupThread.every("a scheduled backup", TICK, () -> backups.tick(recorder::update));
+    var _ =
+        recordThread.every(
+            "the record of the members", Duration.ZERO, ARCHIVE_TICK, recorder::tick);
     if (archive != null) {
       archive.register(metrics, health);
       var _ =
           mergeThread.every("merging segments", TICK, () -> archive.merge(parts.time().instant()));
       var _ = archiveThread.every("the archive", Duration.ZERO, ARCHIVE_TICK, archive::tick);
     }
+  }
+
+  private static Set<String> addresses(List<Member> members) {
+    return members.stream()
+        .flatMap(each -> HttpUrl.addresses(each.getPeerURLsList()).stream().limit(1))
+        .collect(Collectors.toSet());
   }
 
   private static BackupTimes.Turn turn(long self, List<Member> members) {
@@ -148,7 +173,11 @@ public final class MemberBackups implements AutoCloseable {
 
   public BackupState state() {
     var failures =
-        Stream.of(archive == null ? "" : archive.failure(), backups.failure(), health.failure());
+        Stream.of(
+            archive == null ? "" : archive.failure(),
+            backups.failure(),
+            health.failure(),
+            recorder.failure().map(directory::reason).orElse(""));
     return new BackupState(
         destination.toString(),
         backups.lastMillis(),
@@ -170,6 +199,7 @@ public final class MemberBackups implements AutoCloseable {
   /// Stops, after a last segment.
   @Override
   public void close() {
+    recordThread.close();
     backupThread.close();
     healthThread.close();
     mergeThread.close();

@@ -153,6 +153,15 @@ final class ScheduledBackups {
   /// Saves a backup if it is time for one. Must be called regularly, by one thread that may wait
   /// for the destination.
   void tick() throws InterruptedException {
+    tick(() -> {});
+  }
+
+  /// A step before each backup, when a leader has confirmed the store.
+  interface Preparation {
+    void run() throws InterruptedException;
+  }
+
+  void tick(Preparation preparation) throws InterruptedException {
     Instant now = clock.instant();
     try {
       look(now);
@@ -160,7 +169,7 @@ final class ScheduledBackups {
       if (isDue
           && !(now.isBefore(notBefore) && now.plusSeconds(LONGEST_DELAY).isAfter(notBefore))) {
         requests.begin();
-        save();
+        save(preparation);
       }
     } catch (CancellationException stopped) {
       throw new InterruptedException();
@@ -212,7 +221,7 @@ final class ScheduledBackups {
         times.next(member.turn.get(), now));
   }
 
-  private void save() throws IOException, InterruptedException {
+  private void save(Preparation preparation) throws IOException, InterruptedException {
     member.requireIntact();
     try {
       var _ = member.current.get().get();
@@ -221,6 +230,7 @@ final class ScheduledBackups {
           "no leader confirms that this member has all data (%s), see \"sampo status\""
               .formatted(IoFailure.text(noLeader)));
     }
+    preparation.run();
     MemberFiles files = directory.prepare(member.store, member.throttle);
     Instant now = clock.instant();
     SavedBackup saved = write(now.truncatedTo(ChronoUnit.SECONDS), files);

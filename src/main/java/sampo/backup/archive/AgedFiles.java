@@ -1,0 +1,105 @@
+package sampo.backup.archive;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sampo.backup.archive.MemberFiles.Stamped;
+import sampo.raft.Lineage;
+import sampo.raft.Lineage.Epoch;
+
+/// Finds the files of a log whose epochs its [Lineage] has dropped, by their names alone:
+///
+/// 1. A file that one of the log names as its predecessor is of the log.
+/// 2. So is any other of its timeline from before the oldest epoch, by index, revision and time,
+///    unless a [ForkMark] covers it, or those files cannot all be of one log.
+final class AgedFiles {
+
+  /// The difference between clocks that is no contradiction.
+  private static final long SKEW_MILLIS = 2000;
+
+  private AgedFiles() {}
+
+  /// The lineage, with an epoch of term 0 for each that these files name. It is not for storing.
+  ///
+  /// @param timelines the ids by which members know the timeline; none to apply only rule 1
+  static Lineage extend(Lineage lineage, List<MemberFiles> members, Set<Long> timelines) {
+    if (!lineage.hasDroppedEpochs()) {
+      return lineage;
+    }
+    var known =
+        lineage.epochs().stream().collect(Collectors.toMap(Epoch::id, Epoch::lastIndex, Math::max));
+    var files = members.stream().flatMap(each -> each.saved().stamped().stream()).toList();
+    var marks = members.stream().flatMap(each -> each.forkMarks().stream()).toList();
+    Predicate<Stamped> isKnown =
+        file -> file.index() <= known.getOrDefault(file.stamp().epoch(), -1L);
+    Predicate<Stamped> isAged =
+        file ->
+            timelines.contains(file.stamp().timeline())
+                && isBefore(file, lineage.epochs().getFirst())
+                && marks.stream().noneMatch(mark -> mark.covers(file));
+    List<Stamped> presumed = withPredecessors(files, isKnown.or(isAged));
+    var epochs = new LinkedHashMap<Long, Epoch>();
+    for (Stamped file : areOfOneLog(presumed) ? presumed : withPredecessors(files, isKnown)) {
+      long id = file.stamp().epoch();
+      if (!known.containsKey(id)) {
+        epochs.merge(
+            id,
+            new Epoch(id, 0, file.index(), file.revision(), file.millis()),
+            (first, _) -> new Epoch(id, 0, file.index(), first.revision(), first.millis()));
+      }
+    }
+    var all = Stream.concat(epochs.values().stream(), lineage.epochs().stream()).toList();
+    return new Lineage(
+        lineage.timeline(), lineage.bornMillis(), lineage.origins(), all, lineage.recorded());
+  }
+
+  private static boolean isBefore(Stamped file, Epoch epoch) {
+    return file.index() < epoch.lastIndex()
+        && file.revision() <= epoch.revision()
+        && (epoch.millis() == 0 || file.millis() <= epoch.millis() + SKEW_MILLIS);
+  }
+
+  /// In the order of their indexes.
+  private static List<Stamped> withPredecessors(List<Stamped> files, Predicate<Stamped> wanted) {
+    var byHash = files.stream().collect(Collectors.groupingBy(Stamped::hash));
+    var found = new LinkedHashSet<Stamped>();
+    for (var next = new ArrayDeque<>(files.stream().filter(wanted).toList()); !next.isEmpty(); ) {
+      Stamped file = next.remove();
+      if (found.add(file)) {
+        next.addAll(byHash.getOrDefault(file.stamp().previous(), List.of()));
+      }
+    }
+    return found.stream()
+        .sorted(Comparator.comparingLong(Stamped::index).thenComparingLong(Stamped::revision))
+        .toList();
+  }
+
+  /// In one log, a backup has one successor, an index has one revision, and revisions rise.
+  private static boolean areOfOneLog(List<Stamped> files) {
+    var succeeded = new HashSet<Long>();
+    Stamped before = null;
+    for (Stamped file : files) {
+      long previous = file.stamp().previous();
+      if (file.isLabel() && previous != 0 && !succeeded.add(previous)) {
+        return false;
+      }
+      // An adopted backup can have the index 0.
+      if (before != null
+          && before.index() > 0
+          && (file.index() == before.index()
+              ? file.revision() != before.revision()
+              : file.revision() < before.revision())) {
+        return false;
+      }
+      before = file;
+    }
+    return true;
+  }
+}
