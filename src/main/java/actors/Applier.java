@@ -265,6 +265,7 @@ public final class Applier extends ExtensibleBehavior<Message> {
   }
 
   private void apply(Batch batch, Entry entry) {
+    batch.recordTerm(entry);
     switch (entry.kind()) {
       case NO_OP -> batch.recordNoOp(entry.index(), entry.term());
       case PROPOSAL -> applyTimed(batch, entry);

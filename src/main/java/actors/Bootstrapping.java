@@ -133,6 +133,8 @@ final class Bootstrapping extends ExtensibleBehavior<Message> {
   @Override
   public Behavior<Message> receive(TypedActorContext<Message> context, Message message) {
     return switch (message) {
+      case Raft.Claimed claimed ->
+          claimed.passes(raftContext.fence()) ? receive(context, claimed.rpc()) : this;
       case Raft.IsBootstrapped question -> answer(question);
       case Raft.IsBootstrappedReply reply -> onReply(context, reply);
       case Raft.Propose propose -> keep(propose);
@@ -154,16 +156,21 @@ final class Bootstrapping extends ExtensibleBehavior<Message> {
 
   /// Answers another member without data.
   private Behavior<Message> answer(Raft.IsBootstrapped question) {
-    tell(raftContext, 0, membership, question);
+    tell(raftContext, 0, membership, question, false);
     return this;
   }
 
   /// Answers whether the sender of the request has been a member before.
   ///
   /// @param membership the members that this one knows
+  /// @param hasTakenPart whether this member has seen the sender vote or acknowledge entries
   static void tell(
-      RaftContext raftContext, long term, Membership membership, Raft.IsBootstrapped question) {
-    boolean known = raftContext.bootstrap().known().test(question.from());
+      RaftContext raftContext,
+      long term,
+      Membership membership,
+      Raft.IsBootstrapped question,
+      boolean hasTakenPart) {
+    boolean known = hasTakenPart || raftContext.bootstrap().known().test(question.from());
     raftContext
         .peers()
         .tell(

@@ -98,7 +98,7 @@ final class Follower extends Role {
       case Raft.ProposalTooLarge refusal -> onTooLarge(refusal);
       case Raft.RequestPreVote ask -> answerPreVote(ask);
       case Raft.RequestVote ask -> onRequestVote(ask);
-      case Raft.Election _, Raft.ToLeader _, Raft.Bootstrap _ -> ignore();
+      case Raft.Election _, Raft.ToLeader _, Raft.Bootstrap _, Raft.Claimed _ -> ignore();
       case Raft.Propose propose -> onPropose(propose);
       case Raft.Read read -> onRead(read);
       case Raft.Bookkeeping news -> note(news);
@@ -137,6 +137,10 @@ final class Follower extends Role {
   private Behavior<Message> accept(Raft.FromLeader rpc, List<Entry> news, long matchIndex) {
     var accepted = new Raft.AppendEntriesAccepted(state.self(), state.term(), matchIndex);
     state.write(news, List.of(new Delivery(rpc.from(), accepted)));
+    if (state.participants().announcesIn(state.term())) {
+      var others = state.otherVoters().stream().filter(peer -> !peer.equals(rpc.from()));
+      state.write(List.of(), others.map(peer -> new Delivery(peer, accepted)).toList());
+    }
     return this;
   }
 

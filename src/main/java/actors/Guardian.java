@@ -170,7 +170,8 @@ public final class Guardian {
                   identity.dice(),
                   proposal -> ProposalGate.stamp(proposal, WallClock.SYSTEM.read()),
                   guardianContext.listeners().raft(),
-                  identity.bootstrap()));
+                  identity.bootstrap(),
+                  identity.addresses().fence()));
         });
   }
 

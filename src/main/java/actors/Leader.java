@@ -115,7 +115,7 @@ final class Leader extends Role {
       case Raft.Applied applied -> noteApplied(applied);
       case Raft.Compaction compaction -> onCompaction(compaction);
       case Raft.TransferLeadership request -> onTransferLeadership(request);
-      case Raft.Recovered _ -> ignore();
+      case Raft.Recovered _, Raft.Claimed _ -> ignore();
       case LeaderTimer.HEARTBEAT_TICK -> onHeartbeatTick();
       case LeaderTimer.HOLD_BACK_TIMEOUT -> onHoldBackTimeout();
       case LeaderTimer.COMMIT_NOTICE_TIMEOUT -> onCommitNoticeTimeout();
@@ -248,6 +248,7 @@ final class Leader extends Role {
   /// out ([RaftSettings#idleHeartbeatIntervals]).
   private Behavior<Message> onHeartbeatTick() {
     notices.noteHeartbeatInterval();
+    proposals.noteHeartbeatInterval();
     intervalsWithoutHeartbeat++;
     if (intervalsWithoutHeartbeat >= state.settings().idleHeartbeatIntervals()
         || !replicator.isIdle()

@@ -41,6 +41,11 @@ final class LeaderProposals {
   private long forwardedBytes;
   private long uncommittedBytes;
 
+  /// The last commit index that was put into a proposal, and whether the next one is due.
+  private long taggedIndex;
+
+  private boolean isTagDue = true;
+
   /// @param changes receives the proposals that change the members
   LeaderProposals(RaftState state, Replicator replicator, MembershipChanges changes) {
     this.state = state;
@@ -132,7 +137,7 @@ final class LeaderProposals {
         changes.add(proposal);
         continue;
       }
-      var entry = Entry.proposal(++index, state.term(), state.stamp(proposal));
+      var entry = tagged(Entry.proposal(++index, state.term(), state.stamp(proposal)));
       if (!piece.isEmpty() && bytes + entry.size() > state.settings().maxAppendBytes()) {
         write(piece);
         piece = new ArrayList<>();
@@ -145,6 +150,20 @@ final class LeaderProposals {
       write(piece);
       replicator.replicate();
     }
+  }
+
+  /// Puts the commit index into one proposal of each heartbeat interval.
+  private Entry tagged(Entry entry) {
+    if (!isTagDue || state.commitIndex() == taggedIndex) {
+      return entry;
+    }
+    isTagDue = false;
+    taggedIndex = state.commitIndex();
+    return state.fence().tagCommitted(entry, taggedIndex);
+  }
+
+  void noteHeartbeatInterval() {
+    isTagDue = true;
   }
 
   /// Appends the next change of the members, if it is due. Called with each heartbeat.

@@ -62,7 +62,7 @@ final class PreCandidate extends Role {
       case Raft.Propose propose -> hold(propose);
       case Raft.Read read -> hold(read);
       case Raft.Bookkeeping news -> note(news);
-      case Raft.ForLeader _, Raft.Recovered _ -> ignore();
+      case Raft.ForLeader _, Raft.Recovered _, Raft.Claimed _ -> ignore();
       case ElectionTimer.ELECTION_TIMEOUT -> onElectionTimeout();
       case Raft.FollowerTimer _, Raft.LeaderTimer _, Raft.BootstrapTimer _ -> ignore();
     };

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
+import sampo.raft.HistoryClaim;
+import sampo.raft.HistoryFence;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.raft.proposal.ProposalBatch;
@@ -25,7 +27,7 @@ public final class Raft {
   private Raft() {}
 
   /// A message to the Raft actor of a member.
-  public sealed interface Message permits Rpc, Local {}
+  public sealed interface Message permits Rpc, Claimed, Local {}
 
   // -- messages between members
 
@@ -37,6 +39,21 @@ public final class Raft {
     /// The sender's current term. A pre-vote request carries the term that the sender would start,
     /// and a granted pre-vote repeats it.
     long term();
+  }
+
+  /// A message with the claim of its sender. The Raft actor checks the claim itself, because its
+  /// log may change while the message is in its mailbox.
+  public record Claimed(Rpc rpc, HistoryClaim claim) implements Message {
+
+    /// @param claim null if the sender has made none
+    public static Message of(Rpc rpc, @Nullable HistoryClaim claim) {
+      return claim == null ? rpc : new Claimed(rpc, claim);
+    }
+
+    boolean passes(HistoryFence fence) {
+      return fence.admits(rpc.from(), claim)
+          && (!(rpc instanceof FromLeader) || fence.mayFollow(claim));
+    }
   }
 
   /// A message of an election (paper §5.2, thesis §9.6).

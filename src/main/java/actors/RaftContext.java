@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import sampo.raft.EntryId;
+import sampo.raft.HistoryFence;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 
@@ -30,7 +31,8 @@ public record RaftContext(
     RandomGenerator dice,
     UnaryOperator<ByteString> stamp,
     Listener listener,
-    Bootstrap bootstrap) {
+    Bootstrap bootstrap,
+    HistoryFence fence) {
 
   /// An id that tells the responses to a request from those to an earlier process.
   long randomId() {

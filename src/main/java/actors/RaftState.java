@@ -4,6 +4,7 @@ import actors.Journal.Delivery;
 import actors.Raft.Timer;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import sampo.etcd.EtcdError;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
+import sampo.raft.HistoryFence;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.raft.PendingWrites;
@@ -46,6 +48,7 @@ final class RaftState {
   private long syncedIndex;
 
   private final ApplierFeed feed;
+  private final Participants participants;
   private long lastFreshId;
   private long leaderChanges;
   private @Nullable MemberId lastLeader;
@@ -82,6 +85,18 @@ final class RaftState {
     if (commitIndex > log.lastIndex()) {
       throw new IllegalStateException("applied " + commitIndex + " of a log up to " + log.last());
     }
+    this.participants = new Participants(raftContext, hardState);
+    var read = new ArrayList<>(recovered.memberships());
+    read.addAll(recovered.entries());
+    fence().recover(log, read, commitIndex, term());
+  }
+
+  HistoryFence fence() {
+    return raftContext.fence();
+  }
+
+  Participants participants() {
+    return participants;
   }
 
   /// The data of the entry for a proposal.
@@ -187,6 +202,7 @@ final class RaftState {
   /// @param whenDurable messages that the journal sends once the entries are durable
   void write(List<Entry> entries, List<Delivery> whenDurable) {
     if (!entries.isEmpty()) {
+      fence().appended(entries, log.termAt(entries.getFirst().index() - 1));
       writes.begin(entries.getFirst().index(), entries.getLast().id());
     }
     raftContext.journal().tell(new Journal.Write(null, entries, whenDurable));
@@ -194,12 +210,12 @@ final class RaftState {
 
   /// An entry without a proposal.
   Entry noOp() {
-    return Entry.noOp(log.lastIndex() + 1, term());
+    return fence().tagFirst(Entry.noOp(log.lastIndex() + 1, term()));
   }
 
   /// An entry that names the members with which the cluster began.
   Entry firstMembership() {
-    return membershipEntry(MemberChange.Kind.FIRST, membership(), term());
+    return fence().tagFirst(membershipEntry(MemberChange.Kind.FIRST, membership(), term()));
   }
 
   private Entry membershipEntry(MemberChange.Kind kind, Membership members, long term) {
@@ -292,6 +308,7 @@ final class RaftState {
     if (index > log.lastIndex()) {
       throw LostData.beyond(log.last(), index);
     }
+    fence().committed(new EntryId(index, log.termAt(index)), term());
     commitIndex = index;
     applyCommitted();
   }
@@ -362,7 +379,8 @@ final class RaftState {
 
   /// Answers whether the sender has been a member before.
   void tellIfBootstrapped(Raft.IsBootstrapped question) {
-    Bootstrapping.tell(raftContext, term(), membership(), question);
+    Bootstrapping.tell(
+        raftContext, term(), membership(), question, participants.contains(question.from()));
   }
 
   void start(Timer timer, Duration delay) {
@@ -389,8 +407,9 @@ final class RaftState {
 
   // -- status
 
-  /// Logs a transition.
+  /// Logs a transition, and tells the fence the role.
   void announce(RoleName role, String what) {
+    fence().leads(role == RoleName.LEADER ? term() : 0);
     raftContext.listener().transition(self(), role, term(), what);
   }
 

@@ -39,7 +39,7 @@ public final class Recovering extends ExtensibleBehavior<Message> {
       case Raft.Propose propose -> keep(propose);
       case Raft.Read read -> keep(read);
       case Raft.Rpc _, Raft.Written _, Raft.DiskStall _, Raft.Applied _ -> this;
-      case Raft.EntriesRead _, Raft.Compaction _ -> this;
+      case Raft.EntriesRead _, Raft.Compaction _, Raft.Claimed _ -> this;
       case Raft.ForLeader _, Raft.Timer _ -> this;
     };
   }

@@ -44,6 +44,10 @@ abstract sealed class Role extends ExtensibleBehavior<Message>
 
   @Override
   public final Behavior<Message> receive(TypedActorContext<Message> context, Message message) {
+    if (message instanceof Raft.Claimed claimed) {
+      return claimed.passes(state.fence()) ? receive(context, claimed.rpc()) : this;
+    }
+    state.participants().note(message);
     if (message instanceof Raft.IsBootstrapped question) {
       state.tellIfBootstrapped(question);
       return this;

@@ -18,6 +18,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
+import sampo.raft.HistoryFence;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.raft.RaftLog;
@@ -95,7 +96,8 @@ final class TestMember {
             dice,
             proposal -> proposal,
             listener(),
-            bootstrap);
+            bootstrap,
+            HistoryFence.none());
     kit = BehaviorTestKit.create(Recovering.create(raftContext));
   }
 

@@ -54,6 +54,8 @@ final class Scenario {
       var bytes = arguments.size() > 1 ? Integer.parseInt(arguments.get(1)) : 1 << 20;
       var weather = Weather.calm(Integer.parseInt(arguments.getFirst()), bytes);
       cluster = new SimulatedCluster(new BehaviorPool(), weather, Chance.of(0), new Trace(false));
+      // Scenarios count on the sizes of entries.
+      cluster.fences().omitTags();
       return List.of();
     }
     var output = new ArrayList<String>();

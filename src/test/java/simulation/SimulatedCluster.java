@@ -53,6 +53,7 @@ final class SimulatedCluster {
   private final Map<MemberId, SimulatedMember> members = new TreeMap<>();
   private final PeerAddresses peers;
   private final SimulatedNetwork network;
+  private final SimulatedFences fences = new SimulatedFences();
   private final Logs logs;
   private final StateMachineSafety stateMachineSafety = new StateMachineSafety();
   private Consumer<SimulatedMember> onElected = _ -> {};
@@ -234,6 +235,10 @@ final class SimulatedCluster {
     return network;
   }
 
+  SimulatedFences fences() {
+    return fences;
+  }
+
   Logs logs() {
     return logs;
   }
@@ -363,13 +368,13 @@ final class SimulatedCluster {
       member(to).receive(message);
     } else {
       trace.sent(eventQueue.now(), message.from(), to, message);
-      send(new PeerMessage(peers.clusterId(), to, message));
+      send(fences.envelope(peers.clusterId(), to, message));
     }
   }
 
   void send(MemberId to, Lessor.Rpc message) {
     trace.sent(eventQueue.now(), message.from(), to, message);
-    send(new PeerMessage(peers.clusterId(), to, message));
+    send(fences.envelope(peers.clusterId(), to, message));
   }
 
   private void send(PeerMessage message) {
@@ -380,8 +385,12 @@ final class SimulatedCluster {
   void arrives(MemberId at, PeerMessage message) {
     if (peers.isOfPeer(message, at) && members.containsKey(at)) {
       switch (message.body()) {
-        case Raft.Rpc rpc -> member(at).receive(rpc);
-        case Lessor.Rpc rpc -> member(at).receive(rpc);
+        case Raft.Rpc rpc -> member(at).receive(Raft.Claimed.of(rpc, message.claim()));
+        case Lessor.Rpc rpc -> {
+          if (fences.of(at).admits(rpc.from(), message.claim())) {
+            member(at).receive(rpc);
+          }
+        }
         default -> throw new IllegalArgumentException("not simulated: " + message);
       }
     }
@@ -399,6 +408,7 @@ final class SimulatedCluster {
   }
 
   void handles(MemberId member, String receiver, Object message) {
+    fences.requireOneHistory(member);
     tally.add("handled");
     tally.add("pair " + receiver + " " + Trace.kind(message));
     trace.handled(eventQueue.now(), member, message);

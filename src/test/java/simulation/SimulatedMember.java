@@ -305,7 +305,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
 
   // -- messages and time
 
-  void receive(Raft.Rpc message) {
+  void receive(Raft.Message message) {
     if (process != null) {
       process.raft.deliver(message);
     }
@@ -318,9 +318,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
   }
 
   void tellRaft(Raft.Local message) {
-    if (process != null) {
-      process.raft.deliver(message);
-    }
+    receive(message);
   }
 
   /// The time on the member's own clock, in nanoseconds.
@@ -492,7 +490,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
       leases.restore(store);
       cluster.logs().lostMemory(id);
       cluster.stateMachineSafety().startsAt(id, store.appliedIndex());
-      raft.onHandle(this::observe);
+      raft.onHandle(message -> observe(SimulatedFences.bare(message)));
       journal.onArrival(this::observe);
       applier.onArrival(this::observe);
       journal.start(
@@ -515,7 +513,8 @@ final class SimulatedMember implements SimulatedActor.Pace {
                       random(),
                       proposal -> proposal,
                       this,
-                      new RaftContext.Bootstrap(lostDisk, true, false, false, _ -> true))));
+                      new RaftContext.Bootstrap(lostDisk, true, false, false, _ -> true),
+                      cluster.fences().open(id, store))));
       var last = new EntryId(store.appliedIndex(), store.appliedTerm());
       var named = MemberTable.of(store.rows(MemberTable.TABLE)).membership();
       events.recover(new JournalStore.Applied(last, store.isAsInstalled(), named), raft::deliver);

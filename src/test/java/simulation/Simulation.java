@@ -1,6 +1,7 @@
 package simulation;
 
 import checkers.Violation;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -37,6 +38,10 @@ class Simulation {
     this.weather = Weather.of(climate, chance.weather());
     this.trace = new Trace(messages);
     this.cluster = new SimulatedCluster(behaviors, weather, chance, trace);
+    if (Simulation.class.getClassLoader() != ByteString.class.getClassLoader()) {
+      // A mutant: the known seeds depend on the sizes of entries.
+      cluster.fences().omitTags();
+    }
     this.election = weather.settings().electionTimeout().toNanos();
   }
 

@@ -149,6 +149,9 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   /// The peers that refuse this member, each with the intervals since its refusal was logged.
   private final Map<MemberId, Integer> refusing = new HashMap<>();
 
+  /// The intervals for which some peer has had another history.
+  private long divergedIntervals;
+
   private Handshake(ActorContext<Message> context, Context member) {
     super(context);
     this.member = member;
@@ -188,8 +191,32 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   private void greet() {
     refusing.replaceAll((_, intervals) -> intervals + 1);
     member.addresses().forgetRemoved();
+    warnOfDivergence();
     var hello = new Hello(member.self(), member.addresses().members());
     member.peers().forEach(peer -> remote.tell(peer, hello, getContext().getSelf()));
+  }
+
+  private void warnOfDivergence() {
+    var fence = member.addresses().fence();
+    fence.age();
+    var diverged = fence.divergedPeers();
+    if (diverged.isEmpty()) {
+      divergedIntervals = 0;
+    } else if (divergedIntervals++ % INTERVALS_PER_WARNING == 0) {
+      LOGGER.error("{}", explainDivergence(diverged, member.addresses().clusterId()));
+    }
+  }
+
+  /// One line that tells an operator about peers with another history, and what to do.
+  public static String explainDivergence(Set<MemberId> peers, long clusterId) {
+    return ("the peers %s have another history than this member, so it exchanges nothing with them:"
+                + " one side has gone on from empty disks, from old copies or from another restore."
+                + " Save both sides with `sampo snapshot save --allow-stale`, and choose one. Stop"
+                + " the members of the other side, move their data directories aside, and start"
+                + " them with --initial-cluster-state=existing. If the chosen side is no quorum,"
+                + " start all members with --continue-from=NAME@%x, where NAME is a member of that"
+                + " side")
+        .formatted(peers.stream().sorted().toList(), clusterId);
   }
 
   private void onRefusal(Refusal refusal) {

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
+import sampo.raft.HistoryFence;
 import sampo.raft.MemberId;
 import sampo.remoting.Capability;
 
@@ -32,6 +33,7 @@ public final class PeerAddresses {
   private static final int MAX_LENGTH = 400;
 
   private final long clusterId;
+  private final HistoryFence fence;
 
   /// The members that the log has named before and does not name any more, each with the calls for
   /// which it is still a peer.
@@ -42,7 +44,13 @@ public final class PeerAddresses {
   private Map<MemberId, String> named;
   private volatile Map<MemberId, String> members;
 
+  /// For a process without a history.
   public PeerAddresses(long clusterId, Map<MemberId, String> members) {
+    this(clusterId, members, HistoryFence.none());
+  }
+
+  public PeerAddresses(long clusterId, Map<MemberId, String> members, HistoryFence fence) {
+    this.fence = fence;
     this.clusterId = clusterId;
     this.named = Map.copyOf(members);
     this.members = named;
@@ -50,6 +58,11 @@ public final class PeerAddresses {
 
   public long clusterId() {
     return clusterId;
+  }
+
+  /// Tells the peers that have the history of this member from those that have only its ids.
+  public HistoryFence fence() {
+    return fence;
   }
 
   /// The address of each member.

@@ -64,12 +64,17 @@ public final class RemotePeers<M extends PeerMessage.Body> implements Peers<M> {
     return ref == null || ref.path().address().hasLocalScope() ? null : ref;
   }
 
+  private PeerMessage envelope(MemberId to, M message) {
+    return new PeerMessage(addresses.clusterId(), to, message)
+        .claiming(addresses.fence().claimFor(to));
+  }
+
   /// Sends a message. Drops it if `to` is not a member of this cluster.
   @Override
   public void tell(MemberId to, M message) {
     ActorRef<PeerMessage> ref = find(to, message);
     if (ref != null) {
-      ref.tell(new PeerMessage(addresses.clusterId(), to, message));
+      ref.tell(envelope(to, message));
     }
   }
 
@@ -79,8 +84,7 @@ public final class RemotePeers<M extends PeerMessage.Body> implements Peers<M> {
   void tell(MemberId to, M message, ActorRef<?> sender) {
     ActorRef<PeerMessage> ref = find(to, message);
     if (ref != null) {
-      Adapter.toClassic(ref)
-          .tell(new PeerMessage(addresses.clusterId(), to, message), Adapter.toClassic(sender));
+      Adapter.toClassic(ref).tell(envelope(to, message), Adapter.toClassic(sender));
     }
   }
 }

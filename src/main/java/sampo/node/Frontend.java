@@ -303,7 +303,7 @@ public final class Frontend {
 
   /// The problems besides the alarms: missing votes and refused entries.
   private static List<String> problems(MemberComponents parts, long started) {
-    var all = new ArrayList<>(parts.status().missingVotes());
+    var all = new ArrayList<>(parts.status().errors());
     all.addAll(RefusedEntries.after(parts.state().store(), started));
     return all;
   }

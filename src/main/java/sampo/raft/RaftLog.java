@@ -98,6 +98,11 @@ public final class RaftLog {
     return head == window.size() ? start : window.getLast().id();
   }
 
+  /// The first known entry of each term, from the base on.
+  List<EntryId> termStarts() {
+    return terms.upTo(lastIndex());
+  }
+
   /// The term of the entry at `index`; 0 at index 0.
   ///
   /// @throws IllegalArgumentException if the log has no such entry

@@ -13,6 +13,8 @@ import sampo.monitoring.audit.AuditLog;
 import sampo.monitoring.audit.AuditSettings;
 import sampo.monitoring.insight.Insight;
 import sampo.monitoring.metrics.Metrics;
+import sampo.raft.EntryId;
+import sampo.raft.HistoryFence;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.raft.impairment.WithdrawalStatus;
@@ -24,6 +26,7 @@ import sampo.service.request.DeletionCost;
 import sampo.service.request.LeaderHistory;
 import sampo.service.request.MemberContext;
 import sampo.service.request.Quota;
+import sampo.state.mvcc.Store;
 import sampo.storage.IoFailure;
 import sampo.util.time.Time;
 
@@ -73,7 +76,7 @@ public record MemberComponents(
     var audit = open.add(audit(config));
     var moved = moved(settings, state);
     var peers = peers(settings, state, moved);
-    var status = status(config, state, now -> peers.follow(moved.addresses(now)), time);
+    var status = status(config, state, peers, now -> peers.follow(moved.addresses(now)), time);
     count(status, instruments.registry());
     var timeout = config.limits().electionTimeout();
     var leaderHistory = new LeaderHistory(status::status, connections, timeout, time::nanoTime);
@@ -95,13 +98,18 @@ public record MemberComponents(
   }
 
   private static MemberStatus status(
-      NodeConfig config, MemberState state, Consumer<Membership> onMembers, Time time) {
+      NodeConfig config,
+      MemberState state,
+      PeerAddresses peers,
+      Consumer<Membership> onMembers,
+      Time time) {
     return new MemberStatus(
         config.settings().name(),
         config.settings().memberId(),
         config.journal().stallAfter(),
         onMembers,
         state.store()::appliedIndex,
+        peers,
         time);
   }
 
@@ -141,7 +149,14 @@ public record MemberComponents(
 
   private static PeerAddresses peers(Settings settings, MemberState state, MovedPeers moved) {
     var first = settings.initialCluster();
-    return new PeerAddresses(first.clusterId(), moved.addresses(state.membership(first)));
+    return new PeerAddresses(
+        first.clusterId(), moved.addresses(state.membership(first)), fence(state.store()));
+  }
+
+  private static HistoryFence fence(Store store) {
+    var applied = new EntryId(store.appliedIndex(), store.appliedTerm());
+    return new HistoryFence(
+        new SecureRandom().nextLong(), true, applied, store.termMarks(), store::lineage);
   }
 
   private static void count(MemberStatus status, Metrics registry) {

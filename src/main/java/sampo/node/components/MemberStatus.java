@@ -7,6 +7,7 @@ import actors.RaftContext;
 import actors.RaftStatus;
 import actors.RoleName;
 import actors.peers.Handshake;
+import actors.peers.PeerAddresses;
 import actors.peers.RemovedFromCluster;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -14,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -59,6 +61,7 @@ public final class MemberStatus implements RaftContext.Listener {
   private final Duration stallAfter;
   private final Consumer<Membership> onMembers;
   private final LongSupplier applied;
+  private final PeerAddresses peers;
   private final Time time;
   private final CountDownLatch recovered = new CountDownLatch(1);
   private volatile RaftStatus status;
@@ -84,7 +87,9 @@ public final class MemberStatus implements RaftContext.Listener {
       Duration stallAfter,
       Consumer<Membership> onMembers,
       LongSupplier applied,
+      PeerAddresses peers,
       Time time) {
+    this.peers = peers;
     this.applied = applied;
     this.time = time;
     this.name = name;
@@ -305,6 +310,19 @@ public final class MemberStatus implements RaftContext.Listener {
   /// while a leader is known.
   public List<String> missingVotes() {
     return missingVotes.values().stream().sorted().toList();
+  }
+
+  /// The running peers that have another history than this member, and exchange nothing with it.
+  public Set<MemberId> divergedPeers() {
+    return peers.fence().divergedPeers();
+  }
+
+  /// The errors for the status: another history, or else the [#missingVotes] that it would cause.
+  public List<String> errors() {
+    var diverged = divergedPeers();
+    return diverged.isEmpty()
+        ? missingVotes()
+        : List.of(Handshake.explainDivergence(diverged, peers.clusterId()));
   }
 
   /// The number of forwarded proposals that this member has dropped as leader, because they may not

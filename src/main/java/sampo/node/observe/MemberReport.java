@@ -93,7 +93,7 @@ public final class MemberReport implements AutoCloseable {
     parts.state().alarms().raised().forEach(alarm -> errors.add("alarm " + alarm.getAlarm()));
     Optional.ofNullable(parts.withdrawal().cause())
         .ifPresent(cause -> errors.add("withdrawn: " + cause.text()));
-    parts.status().missingVotes().forEach(errors::add);
+    parts.status().errors().forEach(errors::add);
     json.add("errors", errors);
     json.add("roundTrips", roundTrips());
     json.add("elections", elections());

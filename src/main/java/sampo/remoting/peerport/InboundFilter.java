@@ -1,5 +1,6 @@
 package sampo.remoting.peerport;
 
+import actors.Raft;
 import actors.peers.Handshake;
 import actors.peers.Handshake.Reason;
 import actors.peers.PeerAddresses;
@@ -117,7 +118,7 @@ public final class InboundFilter extends Setup {
     if (message instanceof PeerMessage envelope) {
       Class<?> protocol = ofMembers.get(path);
       if (protocol != null && protocol.isInstance(envelope.body())) {
-        return isOfPeer(envelope) ? envelope.body() : refuse(envelope, sender);
+        return isOfPeer(envelope) ? fenced(envelope) : refuse(envelope, sender);
       }
     } else if (isAllowed(path, named, message, sender)) {
       // Pekko itself responds to an Identify, with its id.
@@ -128,6 +129,15 @@ public final class InboundFilter extends Setup {
     }
     refusals.message(path, message, sender);
     return null;
+  }
+
+  /// The message for the actor; null if it is of another history.
+  private @Nullable Object fenced(PeerMessage message) {
+    var claim = message.claim();
+    if (claim != null && message.body() instanceof Raft.Rpc rpc) {
+      return new Raft.Claimed(rpc, claim);
+    }
+    return cluster.fence().admits(message.body().from(), claim) ? message.body() : null;
   }
 
   private boolean isAllowed(String path, boolean named, Object message, @Nullable ActorRef sender) {

@@ -26,6 +26,9 @@ import sampo.raft.MemberId;
 /// second. This is still a valid round trip. Thread-safe.
 final class RoundTrips {
 
+  /// Stands for the time in a response that follows no heartbeat, if other metadata come after it.
+  static final long NO_TIME = Long.MIN_VALUE;
+
   /// etcd's buckets: from 0.1 ms to 3.3 s.
   private static final double FIRST_BUCKET = 0.0001;
 
@@ -71,6 +74,11 @@ final class RoundTrips {
             "To");
   }
 
+  /// Whether the metadata of a message begin with a time.
+  static boolean isTimed(Object message) {
+    return message instanceof Raft.Heartbeat || message instanceof Raft.HeartbeatReply;
+  }
+
   /// Writes the metadata of a message that is sent to another member.
   void write(Address to, Object message, ByteBuffer metadata) {
     if (message instanceof Raft.Heartbeat) {
@@ -89,7 +97,10 @@ final class RoundTrips {
     if (message instanceof Raft.Heartbeat heartbeat) {
       heartbeatTimes.put(heartbeat.from(), metadata.getLong());
     } else if (message instanceof Raft.HeartbeatReply reply) {
-      observe(reply.from(), nanoTime.getAsLong() - metadata.getLong());
+      long sent = metadata.getLong();
+      if (sent != NO_TIME) {
+        observe(reply.from(), nanoTime.getAsLong() - sent);
+      }
     }
   }
 

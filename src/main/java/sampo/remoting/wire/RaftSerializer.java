@@ -76,7 +76,7 @@ public final class RaftSerializer extends MessageSerializer {
   @Override
   protected void write(CodedOutputStream out, Object message) throws IOException {
     switch (message) {
-      case PeerMessage(long clusterId, MemberId to, var body) -> {
+      case PeerMessage(long clusterId, MemberId to, var body, _) -> {
         out.writeFixed64NoTag(clusterId);
         writeMemberId(out, to);
         codecOf(body).write(out, body);

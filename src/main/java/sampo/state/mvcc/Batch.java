@@ -23,8 +23,10 @@ import sampo.etcd.etcdserverpb.ResponseOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.raft.Entry;
 import sampo.raft.Lineage;
 import sampo.raft.Recovered;
+import sampo.raft.TermMarks;
 import sampo.raft.proposal.wire.MemberChange;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.mvcc.index.KeyRevision;
@@ -56,6 +58,8 @@ public final class Batch {
   private boolean synced;
   private OpenMark time;
   private Lineage lineage;
+  private TermMarks termMarks;
+  private long lastTerm;
   private final List<Runnable> undo = new ArrayList<>();
   private boolean responding = true;
   private LateReads.@Nullable Allowance allowance;
@@ -70,6 +74,8 @@ public final class Batch {
     this.writer = new Writer(base, leases);
     this.time = store.times().newest();
     this.lineage = store.lineage();
+    this.termMarks = store.termMarks();
+    this.lastTerm = store.appliedTerm();
   }
 
   /// Sets whether a client of this member waits for the responses to the next proposals. If not,
@@ -282,6 +288,12 @@ public final class Batch {
     time = next;
   }
 
+  /// Adds an entry to the [TermMarks] if it begins a term. To be called for each entry.
+  public void recordTerm(Entry entry) {
+    termMarks = termMarks.after(entry, lastTerm);
+    lastTerm = entry.term();
+  }
+
   /// Adds an entry to the [Lineage], before its proposal is applied.
   public void recordEntry(long index, long term, Proposal proposal) {
     lineage = lineage.after(index, term, proposal, revision());
@@ -327,9 +339,10 @@ public final class Batch {
     long compactRevision = writer.compactRevision();
     StoreHead head = new StoreHead(revision(), compactRevision, appliedIndex, appliedTerm);
     CommittedState next = new CommittedState(store, writer.index(), head);
-    if (!lineage.equals(store.lineage())) {
-      tableChanges.add(sink -> sink.put(RowKey.LINEAGE, lineage.toBytes().toByteArray()));
-      store.publish(lineage);
+    if (!lineage.equals(store.lineage()) || !termMarks.equals(store.termMarks())) {
+      byte[] row = termMarks.appendTo(lineage.toBytes()).toByteArray();
+      tableChanges.add(sink -> sink.put(RowKey.LINEAGE, row));
+      store.publish(lineage, termMarks);
     }
     store.commit(base, next, this::write, time, synced);
     store.tail().committed(head, forTail);

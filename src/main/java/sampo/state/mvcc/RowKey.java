@@ -14,7 +14,7 @@ import sampo.state.mvcc.index.KeyRevision;
 /// - `s`: the [StoreHead] of the last batch. `sd`: the one of the last synced batch. `si`: the one
 ///   that the store had when it was received from another member. These rows belong to one member
 ///   and are in no backup.
-/// - `sl`: the [sampo.raft.Lineage].
+/// - `sl`: the [sampo.raft.Lineage], then the [sampo.raft.TermMarks].
 /// - `sm` number: a row of [RevisionTimes].
 /// - `t` table 0 key: a row of a table beside the keys.
 ///

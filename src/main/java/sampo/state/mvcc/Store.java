@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.history.OpenMark;
 import sampo.raft.Lineage;
+import sampo.raft.TermMarks;
 import sampo.state.mvcc.index.IndexEdit;
 import sampo.state.mvcc.read.RowPins;
 import sampo.storage.Backend;
@@ -38,7 +39,8 @@ public final class Store implements AutoCloseable {
   private StoreHead durable;
 
   private volatile View view;
-  private volatile Lineage lineage;
+  private volatile Lineage lineage = Lineage.NONE;
+  private volatile TermMarks termMarks = TermMarks.NONE;
   private volatile long lastProposalIndex;
 
   private final AtomicLong removedRevisions = new AtomicLong();
@@ -58,7 +60,7 @@ public final class Store implements AutoCloseable {
     this.view = new View(this, new CommittedState(this, recovery.index(), recovery.head()));
     this.events = new EventLog(limits.eventLogBytes(), view.revision());
     this.tail = new StoreTail(backend, recovery.head());
-    this.lineage = readLineage();
+    readLineage();
     this.lastProposalIndex = recovery.head().appliedIndex();
     this.times = new RevisionTimes(backend, () -> view.revision());
   }
@@ -186,8 +188,14 @@ public final class Store implements AutoCloseable {
 
   /// To be called before the batch is written. Its entries are committed, so they are the store's
   /// lineage even if the write fails.
-  void publish(Lineage next) {
+  void publish(Lineage next, TermMarks marks) {
     lineage = next;
+    termMarks = marks;
+  }
+
+  /// The marks of the applied terms. Thread-safe.
+  public TermMarks termMarks() {
+    return termMarks;
   }
 
   /// The index after which any state that was read before has only no-op entries. Thread-safe.
@@ -200,10 +208,11 @@ public final class Store implements AutoCloseable {
     lastProposalIndex = index;
   }
 
-  private Lineage readLineage() {
+  private void readLineage() {
     byte[] row = backend.get(RowKey.LINEAGE);
     try {
-      return row == null ? Lineage.NONE : Lineage.of(ByteString.copyFrom(row));
+      var bytes = row == null ? ByteString.EMPTY : ByteString.copyFrom(row);
+      publish(Lineage.of(bytes), TermMarks.atEndOf(bytes));
     } catch (IOException unreadable) {
       throw damaged("the row of the lineage is unreadable");
     }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import actors.RaftStatus;
 import actors.RoleName;
+import actors.peers.PeerAddresses;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import sampo.config.InvalidSettings;
@@ -20,7 +22,14 @@ final class MemberStatusTest {
 
   private long applied;
   private final MemberStatus status =
-      new MemberStatus("m1", SELF, Duration.ofSeconds(2), _ -> {}, () -> applied, new ManualTime());
+      new MemberStatus(
+          "m1",
+          SELF,
+          Duration.ofSeconds(2),
+          _ -> {},
+          () -> applied,
+          new PeerAddresses(7, Map.of()),
+          new ManualTime());
 
   private void hear(@Nullable MemberId leader) {
     status.status(
