@@ -189,7 +189,12 @@ public final class SampoNode implements AutoCloseable {
   /// Observes the parts of the member from now on.
   private void watch(Running started) {
     var core = started.core();
-    var _ = started.frontend().whenReady().thenRun(() -> onReady(started.frontend()));
+    var _ =
+        started
+            .frontend()
+            .whenReady()
+            .thenRun(core::noteReady)
+            .thenRun(() -> onReady(started.frontend()));
     core.whenTerminated(() -> onTerminated(core));
     core.whenSnapshotArrived(() -> startAgainLater("with the store of another member"));
   }

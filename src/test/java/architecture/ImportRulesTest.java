@@ -291,6 +291,22 @@ final class ImportRulesTest {
         .isEmpty();
   }
 
+  /// Members change while a process runs. Other code asks `PeerAddresses`, the Raft status or the
+  /// `MemberTable` at each use.
+  @Test
+  void onlyTheStartupReadsTheMembersOfTheFlags() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("sampo.config..", "sampo.node.startup")
+        .and()
+        .haveNameNotMatching(
+            ".*\\.(DirectoryOwner|RestoredMembers|MovedPeers|SnapshotCommand\\$.*)")
+        .should()
+        .accessTargetWhere(
+            target(fullNameMatching(".*\\.InitialCluster\\.(members|namesById|urls)\\(.*")))
+        .check(OURS);
+  }
+
   @Test
   void rolesUseNoConcurrency() {
     noClasses()

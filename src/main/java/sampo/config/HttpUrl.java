@@ -5,6 +5,7 @@ import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -87,15 +88,32 @@ public record HttpUrl(String text, boolean secure, String host, int port)
 
   /// The addresses of peer URLs from the log, without those that are malformed.
   public static List<String> addresses(List<String> urls) {
-    return urls.stream().flatMap(HttpUrl::addressOf).toList();
+    return urls.stream().flatMap(HttpUrl::wellFormed).map(HttpUrl::address).toList();
   }
 
-  private static Stream<String> addressOf(String url) {
+  /// The one of a member's peer URLs from the log that its peers use.
+  public static Optional<HttpUrl> firstOf(List<String> urls) {
+    return urls.stream().flatMap(HttpUrl::wellFormed).findFirst();
+  }
+
+  private static Stream<HttpUrl> wellFormed(String url) {
     try {
-      return Stream.of(parse(url).address());
+      return Stream.of(parse(url));
     } catch (InvalidSettings malformed) {
       return Stream.empty();
     }
+  }
+
+  /// This peer URL, with TLS if another one has it.
+  public HttpUrl withSchemeOf(HttpUrl other) {
+    return secure == other.secure
+        ? this
+        : parse((other.secure ? "https://" : "http://") + address());
+  }
+
+  /// Whether the host stands for all addresses of the machine.
+  public boolean isWildcard() {
+    return host.matches("[0.:]+");
   }
 
   public boolean isUnixSocket() {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sampo.raft.MemberId;
@@ -29,6 +30,7 @@ import sampo.tls.TlsSettings;
 /// @param security TLS and users
 /// @param service limits and options of the services
 /// @param log level, format and outputs of the log
+/// @param given the `--initial-` flags before the data have replaced any of them
 public record Settings(
     String name,
     Path dataDir,
@@ -42,7 +44,8 @@ public record Settings(
     Duration electionTimeout,
     SecuritySettings security,
     ServiceSettings service,
-    LogSettings log) {
+    LogSettings log,
+    GivenFlags given) {
 
   private static final Duration LONGEST_ELECTION_TIMEOUT = Duration.ofSeconds(50);
   private static final int HEARTBEATS_PER_ELECTION = 5;
@@ -66,6 +69,11 @@ public record Settings(
     /// Whether the member asks the others to add it. It also joins again if it was removed.
     public boolean joinsByItself() {
       return this == AUTO || this == JOINING;
+    }
+
+    /// This state for a member that must not bootstrap a cluster.
+    public ClusterState withoutBootstrap() {
+      return joinsByItself() ? JOINING : EXISTING;
     }
   }
 
@@ -135,6 +143,29 @@ public record Settings(
     return with(initialCluster, state, service);
   }
 
+  /// These settings for a member whose data name its cluster. If the flags have another URL for it,
+  /// those of the others are outdated too, and are dropped. No cluster is bootstrapped from a list
+  /// that was dropped or left out.
+  ///
+  /// @param hasPeers whether the data name other members
+  public Settings resumingAt(HttpUrl peerUrl, boolean hasPeers) {
+    var own = List.of(peerUrl.withSchemeOf(listenPeerUrls.getFirst()));
+    var state = initialClusterState;
+    if (own.equals(initialAdvertisePeerUrls)) {
+      boolean isLeftOut =
+          hasPeers && state == ClusterState.NEW && initialCluster.members().size() == 1;
+      return with(
+          initialCluster, isLeftOut ? state.withoutBootstrap() : state, service, given.resolved());
+    }
+    var alone =
+        new InitialCluster(
+            Map.of(name, own),
+            initialCluster.token(),
+            initialCluster.origin(),
+            initialCluster.identity());
+    return with(alone, state.withoutBootstrap(), service, given.resolved());
+  }
+
   /// These settings with other peer URLs of this member.
   public Settings advertising(List<HttpUrl> peerUrls) {
     var members = new LinkedHashMap<>(initialCluster.members());
@@ -170,7 +201,8 @@ public record Settings(
         electionTimeout,
         security,
         service,
-        log);
+        log,
+        given);
   }
 
   private Settings with(InitialCluster cluster) {
@@ -178,6 +210,11 @@ public record Settings(
   }
 
   private Settings with(InitialCluster cluster, ClusterState state, ServiceSettings service) {
+    return with(cluster, state, service, given);
+  }
+
+  private Settings with(
+      InitialCluster cluster, ClusterState state, ServiceSettings service, GivenFlags given) {
     return new Settings(
         name,
         dataDir,
@@ -191,7 +228,8 @@ public record Settings(
         electionTimeout,
         security,
         service,
-        log);
+        log,
+        given);
   }
 
   /// The id of this member.

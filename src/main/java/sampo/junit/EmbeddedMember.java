@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import sampo.SampoNode;
+import sampo.config.GivenFlags;
 import sampo.config.HttpUrl;
 import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
@@ -133,7 +134,8 @@ final class EmbeddedMember implements TestMember {
         defaults.electionTimeout(),
         defaults.security(),
         defaults.service(),
-        defaults.log());
+        defaults.log(),
+        new GivenFlags(peers, null, false));
   }
 
   @Override

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import sampo.config.InvalidSettings;
@@ -26,7 +27,7 @@ import sampo.util.time.Time;
 /// cluster must stay small on a large machine. Caches fill whatever they get, so the percentages of
 /// the [Part]s then refer to at most [#USUAL_HEAP]. Those of the index and of responses, which take
 /// only what data and requests need, always refer to the whole heap.
-public record MemoryPlan(Config config, long heap, long direct, int members) {
+public record MemoryPlan(Config config, long heap, long direct) {
 
   /// A part of the heap with a limit of its own.
   public enum Part {
@@ -83,19 +84,18 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
   /// The plan for the memory of this process.
   ///
   /// @param config has sizes or percentages
-  /// @param members the number of members of the cluster
   /// @throws InvalidSettings if the parts are larger than the heap
-  public static MemoryPlan of(Config config, int members) {
-    return of(config, Runtime.getRuntime().maxMemory(), maxDirectMemory(), members);
+  public static MemoryPlan of(Config config) {
+    return of(config, Runtime.getRuntime().maxMemory(), maxDirectMemory());
   }
 
-  static MemoryPlan of(Config config, long heap, long direct, int members) {
+  static MemoryPlan of(Config config, long heap, long direct) {
     boolean automatic = config.hasPath(AUTOMATIC_HEAP) && config.getBoolean(AUTOMATIC_HEAP);
     var sizes = inBytes(inBytes(config, LARGE_READS, heap), INDEX, heap);
     for (var part : Part.values()) {
       sizes = inBytes(sizes, part.setting(), automatic ? Math.min(heap, USUAL_HEAP) : heap);
     }
-    var plan = new MemoryPlan(sizes, heap, direct, members);
+    var plan = new MemoryPlan(sizes, heap, direct);
     if (plan.shared() < MIN_SHARED_BYTES) {
       throw new InvalidSettings(plan.tooSmall());
     }
@@ -176,19 +176,22 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
   /// the disk faster, but let the requests wait there until they time out.
   ///
   /// @param largest the size limit of a request
-  public long requestLimit(int largest) {
-    long share = Math.min(limit(Part.UNCOMMITTED_ENTRIES) / members, limit(Part.PROPOSALS) * 3 / 4);
-    long most = Math.min(MAX_REQUEST_BYTES, (long) (direct * DIRECT_FOR_REQUESTS));
-    return Math.max(largest, Math.min(share, most));
+  private LongSupplier requestLimit(IntSupplier members, int largest) {
+    long ofAll = limit(Part.UNCOMMITTED_ENTRIES);
+    long offHeap = Math.min(MAX_REQUEST_BYTES, (long) (direct * DIRECT_FOR_REQUESTS));
+    long most = Math.min(offHeap, limit(Part.PROPOSALS) * 3 / 4);
+    return () -> Math.max(largest, Math.min(ofAll / Math.max(1, members.getAsInt()), most));
   }
 
   /// The memory for clients.
   ///
   /// @param index the current bytes of the index
+  /// @param members the current number of members of the cluster
   /// @param largest the size limit of a request
   /// @param timeout how long a gRPC request may make no progress
-  public ClientMemory clients(LongSupplier index, int largest, Duration timeout, Time time) {
-    long limit = requestLimit(largest);
+  public ClientMemory clients(
+      LongSupplier index, IntSupplier members, int largest, Duration timeout, Time time) {
+    LongSupplier limit = requestLimit(members, largest);
     // A member with a small heap has little memory beside it, whatever the JVM would allow.
     long unfinished = (long) (Math.min(direct, heap) * DIRECT_FOR_UNFINISHED_REQUESTS);
     long heapShare = shared();
@@ -196,7 +199,7 @@ public record MemoryPlan(Config config, long heap, long direct, int members) {
     long directShare = (long) (direct * DIRECT_FOR_CLIENTS);
     long responses = config.getLong(LARGE_READS);
     LongSupplier all = () -> Math.min(Math.max(floor, heapShare - index.getAsLong()), directShare);
-    var budget = new MemoryBudget(() -> limit, () -> limit, () -> {}, time::nanoTime);
+    var budget = new MemoryBudget(limit, limit, () -> {}, time::nanoTime);
     return new ClientMemory(all, responses, new RequestMemory(budget, unfinished, timeout));
   }
 }

@@ -4,6 +4,7 @@ import actors.Guardian;
 import actors.Raft;
 import actors.peers.Handshake;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -106,7 +107,9 @@ public final class Core {
       var contacts = new CompletableFuture<PeerContacts>();
       LeaderHistory.Connections connections =
           (peer, since) -> contacts.join().holdSince(peer, since);
-      var parts = MemberComponents.open(config, time, disk, connections, background, store);
+      var parts =
+          MemberComponents.open(
+              config, time, disk, connections, folder.members()::follow, background, store);
       var named = parts.state().members().membership();
       folder.requireOwn(
           given,
@@ -194,6 +197,11 @@ public final class Core {
     folder.confirm();
   }
 
+  /// Notes in the data directory that the member has found a leader with its peer URL.
+  public void noteReady() {
+    folder.members().noteReached();
+  }
+
   /// Whether the store lacks entries that the log no longer has. The member can then serve no
   /// client before it has the store of another member.
   public boolean lacksSnapshot() {
@@ -204,7 +212,7 @@ public final class Core {
   ///
   /// @throws InvalidSettings if there is no other member, or this one fails before
   public void awaitSnapshot() throws InterruptedException {
-    if (status().status().voters().size() == 1) {
+    if (status().status().voters().equals(List.of(parts.settings().memberId()))) {
       throw new InvalidSettings(
           "the store is lost, the log no longer has its first entries, and there is no other member"
               + " to take the store from: restore a snapshot into another --data-dir with sampo"

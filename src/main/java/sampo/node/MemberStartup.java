@@ -49,9 +49,10 @@ public final class MemberStartup {
   /// @param program runs a command of `sampo`, and returns its exit code
   /// @return settings that have the decision, so that [#run] does not repeat it
   /// @throws InvalidSettings if the member must not start
-  public static Settings runWithRecovery(Settings settings, ToIntFunction<List<String>> program)
+  public static Settings runWithRecovery(Settings given, ToIntFunction<List<String>> program)
       throws InterruptedException {
-    PortCheck.requireFree(settings);
+    PortCheck.requireFree(given);
+    Settings settings = StoredSettings.resolve(given);
     var flags = StartupFlags.of(settings);
     Settings decided = new MemberStartup(settings).decide(flags, false, program);
     // A later decision in this process restores nothing, and must not begin empty instead.
@@ -74,8 +75,9 @@ public final class MemberStartup {
     return withoutRecovery(settings.beganWith(0), true);
   }
 
-  private static Settings withoutRecovery(Settings settings, boolean isRejected)
+  private static Settings withoutRecovery(Settings given, boolean isRejected)
       throws InterruptedException {
+    Settings settings = StoredSettings.resolve(given);
     return new MemberStartup(settings)
         .decide(StartupFlags.of(settings).withoutRecovery(), isRejected, _ -> 1);
   }
@@ -103,6 +105,9 @@ public final class MemberStartup {
       throws InterruptedException {
     try (var survey = new PeerSurvey(settings)) {
       Disk disk = isRejected ? Disk.Vacant.REJECTED : readDisk(flags);
+      if (disk instanceof Disk.Vacant) {
+        settings.given().requireConsistent();
+      }
       if (flags.survivor() != null || (flags.restore().isOn() && !(disk instanceof Disk.Used))) {
         var _ = probes();
       }

@@ -62,6 +62,7 @@ final class PeerSurvey implements AutoCloseable {
   private final Settings settings;
   private @Nullable Certificates certificates;
   private @Nullable ActorSystem<Void> system;
+  private boolean mayUsePeerPort = true;
   private boolean atPeerPort;
   private int roundsInVain;
   private ByteString note = ByteString.EMPTY;
@@ -73,6 +74,14 @@ final class PeerSurvey implements AutoCloseable {
   /// Tells the running members with each further question why this one waits.
   void explain(String reason) {
     note = WaitingMembers.note(settings.initialAdvertisePeerUrls().getFirst().address(), reason);
+  }
+
+  /// A survey for a member with data, which must not pass for a process without any at its peer
+  /// port.
+  static PeerSurvey atFreePort(Settings settings) {
+    var survey = new PeerSurvey(settings);
+    survey.mayUsePeerPort = false;
+    return survey;
   }
 
   /// One round of questions.
@@ -87,7 +96,7 @@ final class PeerSurvey implements AutoCloseable {
     // Others reach this process only at its peer port.
     boolean movesOn =
         !atPeerPort && settings.initialClusterState() != Settings.ClusterState.EXISTING;
-    if (roundsInVain == (movesOn ? 1 : ROUNDS)) {
+    if (mayUsePeerPort && roundsInVain == (movesOn ? 1 : ROUNDS)) {
       stop();
       atPeerPort = !atPeerPort;
       roundsInVain = 0;

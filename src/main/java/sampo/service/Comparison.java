@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.MemberId;
 import sampo.state.integrity.Agreement;
@@ -32,19 +33,14 @@ public final class Comparison {
 
   /// The member that compares.
   ///
-  /// @param others the peers
+  /// @param others the current peers; each comparison asks for them once
   /// @param exchange asks a peer for its hash
   public record Context(
       MemberId self,
-      Set<MemberId> others,
+      Supplier<Set<MemberId>> others,
       StoreHashes hashes,
       Consumer<? super HashExchange.Ask> exchange,
-      Time time) {
-
-    public Context {
-      others = Set.copyOf(others);
-    }
-  }
+      Time time) {}
 
   private record Response(MemberId member, StoreReport report) {}
 
@@ -79,18 +75,20 @@ public final class Comparison {
     StoreReport before = context.hashes().now(own);
     BlockingQueue<Optional<Response>> responses = new LinkedBlockingQueue<>();
     Set<CompletableFuture<StoreReport>> asked = new HashSet<>();
-    context.others().forEach(other -> asked.add(ask(other, before, own, responses)));
+    Set<MemberId> others = context.others().get();
+    others.forEach(other -> asked.add(ask(other, before, own, responses)));
     var timer =
         context.time().schedule(timeout, Runnable::run, () -> responses.add(Optional.empty()));
     try {
-      return await(responses, new Settings(own, before, enough));
+      return await(responses, new Settings(others.size(), own, before, enough));
     } finally {
       timer.cancel();
       asked.forEach(answer -> answer.cancel(false));
     }
   }
 
-  private record Settings(KeyHash own, StoreReport before, Predicate<Agreement.Verdict> enough) {}
+  private record Settings(
+      int peers, KeyHash own, StoreReport before, Predicate<Agreement.Verdict> enough) {}
 
   private CompletableFuture<StoreReport> ask(
       MemberId other,
@@ -112,7 +110,7 @@ public final class Comparison {
       throws InterruptedException {
     Map<MemberId, StoreReport> reports = new HashMap<>();
     Agreement.Verdict verdict = judge(settings, reports);
-    while (reports.size() < context.others().size() && !settings.enough.test(verdict)) {
+    while (reports.size() < settings.peers && !settings.enough.test(verdict)) {
       Response next = responses.take().orElse(null);
       if (next == null) {
         break;
@@ -127,6 +125,6 @@ public final class Comparison {
     var asker =
         new Agreement.Asker(
             context.self(), settings.own, settings.before, context.hashes().now(null));
-    return Agreement.of(context.others().size() + 1, asker, reports);
+    return Agreement.of(settings.peers + 1, asker, reports);
   }
 }

@@ -25,11 +25,11 @@ final class MemoryPlanTest {
 
   private static MemoryPlan plan(int mebibytes) {
     long heap = (long) mebibytes << 20;
-    return MemoryPlan.of(CONFIG, heap, heap, 3);
+    return MemoryPlan.of(CONFIG, heap, heap);
   }
 
   private static ClientMemory clients(MemoryPlan plan, long index) {
-    return plan.clients(() -> index, LARGEST, Duration.ofSeconds(10), new ManualTime());
+    return plan.clients(() -> index, () -> 3, LARGEST, Duration.ofSeconds(10), new ManualTime());
   }
 
   @ParameterizedTest
@@ -62,7 +62,7 @@ final class MemoryPlanTest {
   @Test
   void anAutomaticHeapGrowsForKeysAndResponsesButNotForCaches() {
     var automatic = CONFIG.withValue("sampo.automatic-heap", ConfigValueFactory.fromAnyRef(true));
-    var plan = MemoryPlan.of(automatic, 12L << 30, 6L << 30, 3);
+    var plan = MemoryPlan.of(automatic, 12L << 30, 6L << 30);
     for (var part : MemoryPlan.Part.values()) {
       assertThat(plan.limit(part)).isEqualTo(plan(512).limit(part));
       assertThat(plan(4096).limit(part)).isGreaterThan(7 * plan.limit(part));

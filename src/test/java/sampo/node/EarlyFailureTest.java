@@ -46,7 +46,8 @@ final class EarlyFailureTest {
         var open = new CloseStack()) {
       var config = new NodeConfig(folder.settings());
       var disk = open.add(DiskSpace.open(config, Time.SYSTEM));
-      var parts = MemberComponents.open(config, Time.SYSTEM, disk, (_, _) -> true, open, open);
+      var parts =
+          MemberComponents.open(config, Time.SYSTEM, disk, (_, _) -> true, _ -> {}, open, open);
       var assembled = new CompletableFuture<Void>();
       var actors = MemberActors.start(parts, folder, assembled);
       try {

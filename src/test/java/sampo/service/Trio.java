@@ -118,7 +118,11 @@ final class Trio {
     others.remove(member.id);
     return new Comparison(
         new Comparison.Context(
-            member.id, others, member.hashes, ask -> one(ask.member()).answer(ask), Time.SYSTEM));
+            member.id,
+            () -> others,
+            member.hashes,
+            ask -> one(ask.member()).answer(ask),
+            Time.SYSTEM));
   }
 
   private One one(MemberId id) {

@@ -87,6 +87,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
         values.put(option.longestName().substring(2), typed(option, value));
       }
     }
+    values.putIfAbsent("initial-advertise-peer-urls", Flags.PEER_URL);
     // As in etcd, other values have no effect.
     values.put(UnsupportedFlags.V2_DEPRECATION, "write-only");
     return values;

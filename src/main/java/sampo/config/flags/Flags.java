@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import sampo.config.GivenFlags;
 import sampo.config.HttpUrl;
 import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
@@ -62,9 +64,11 @@ public final class Flags {
   @Option(
       names = "--initial-advertise-peer-urls",
       paramLabel = "URL",
-      defaultValue = PEER_URL,
-      description = "Peer URL to advertise to other members (default: " + PEER_URL + ").")
-  private String initialAdvertisePeerUrls = "";
+      description =
+          "Peer URL to advertise to other members (default: the one in the member's data, or "
+              + PEER_URL
+              + ").")
+  private @Nullable String initialAdvertisePeerUrls;
 
   @Option(
       names = "--initial-cluster",
@@ -154,22 +158,55 @@ public final class Flags {
     var peerUrls =
         Urls.parseForPeers(
             "--initial-advertise-peer-urls", orElse(initialAdvertisePeerUrls, PEER_URL));
-    var firstMembers = firstMembers(peerUrls);
-    var state = state(firstMembers);
+    try {
+      var first = firstMembers(peerUrls);
+      var state = state(first);
+      var members = state.joinsByItself() ? first.including(name, peerUrls) : first;
+      return settings(peerUrls, members, state, null);
+    } catch (InvalidSettings wrong) {
+      if (peerUrls.isEmpty() || peerListeners().isEmpty() || !mayHaveData()) {
+        throw wrong;
+      }
+      // An error of any other flag occurs again.
+      var own = List.of(peerUrls.getFirst().withSchemeOf(peerListeners().getFirst()));
+      var alone = new InitialCluster(Map.of(name, own), initialClusterToken);
+      return settings(own, alone, state(alone).withoutBootstrap(), wrong.getMessage());
+    }
+  }
+
+  /// Whether a member or a restore has written the directory. The startup then finds out whether
+  /// the data name the members ([GivenFlags#requireConsistent]).
+  private boolean mayHaveData() {
+    return Stream.of("member/manifest", "member/wal", "member.taking-over")
+        .map(folder()::resolve)
+        .anyMatch(Files::exists);
+  }
+
+  private List<HttpUrl> peerListeners() {
+    return Urls.parseForPeers("--listen-peer-urls", orElse(listenPeerUrls, PEER_URL));
+  }
+
+  private Settings settings(
+      List<HttpUrl> peerUrls,
+      InitialCluster members,
+      Settings.ClusterState state,
+      @Nullable String error) {
+    boolean hasUrl = !orElse(initialAdvertisePeerUrls, "").isEmpty() && !peerUrls.isEmpty();
     return new Settings(
         name,
         folder(),
         Urls.parseForClients("--listen-client-urls", orElse(listenClientUrls, CLIENT_URL)),
         Urls.parseForClients("--advertise-client-urls", orElse(advertiseClientUrls, CLIENT_URL)),
-        Urls.parseForPeers("--listen-peer-urls", orElse(listenPeerUrls, PEER_URL)),
+        peerListeners(),
         peerUrls,
-        state.joinsByItself() ? firstMembers.including(name, peerUrls) : firstMembers,
+        members,
         state,
         Duration.ofMillis(heartbeatIntervalMs),
         Duration.ofMillis(electionTimeoutMs),
         new SecuritySettings(tls.clients(), tls.peers(), service.auth()),
         service.settings(),
-        log.settings());
+        log.settings(),
+        new GivenFlags(hasUrl ? peerUrls.getFirst() : null, error, false));
   }
 
   private InitialCluster firstMembers(List<HttpUrl> peerUrls) {

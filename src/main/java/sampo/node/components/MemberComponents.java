@@ -58,6 +58,7 @@ public record MemberComponents(
   /// Opens the store and creates the other parts.
   ///
   /// @param connections says which peers have been connected; not called before the actors run
+  /// @param onMembers called by the Raft actor when the log names other members
   /// @param open gets each part that has a thread or a file at once, because the next one may fail
   /// @param store gets the store, which stays open longer than the actors
   public static MemberComponents open(
@@ -65,6 +66,7 @@ public record MemberComponents(
       Time time,
       DiskSpace disk,
       LeaderHistory.Connections connections,
+      Consumer<Membership> onMembers,
       CloseStack open,
       CloseStack store) {
     var settings = config.settings();
@@ -76,7 +78,8 @@ public record MemberComponents(
     var audit = open.add(audit(config));
     var moved = moved(settings, state);
     var peers = peers(settings, state, moved);
-    var status = status(config, state, peers, now -> peers.follow(moved.addresses(now)), time);
+    var status =
+        status(config, state, peers, onMembers.andThen(now -> peers.follow(moved.addresses(now))), time);
     count(status, instruments.registry());
     var timeout = config.limits().electionTimeout();
     var leaderHistory = new LeaderHistory(status::status, connections, timeout, time::nanoTime);
@@ -182,7 +185,7 @@ public record MemberComponents(
         new BulkReads(bulkReads, config.file().getInt("sampo.limits.max-waiting-bulk-reads"), time),
         config.limits(),
         auth.permissions(),
-        config.clientMemory(this::indexBytes, time),
+        config.clientMemory(this::indexBytes, () -> peers.members().size(), time),
         insight,
         withdrawal,
         settings.service().membership().role().servesAsLearner(),

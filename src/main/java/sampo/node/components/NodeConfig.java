@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +79,7 @@ public final class NodeConfig {
             .withFallback(ConfigFactory.parseMap(journal(settings)))
             .withFallback(ConfigFactory.parseMap(remoting(settings, defaults)))
             .withFallback(defaults);
-    this.memory = MemoryPlan.of(whole, settings.initialCluster().members().size());
+    this.memory = MemoryPlan.of(whole);
     this.file = memory.config();
   }
 
@@ -305,9 +306,14 @@ public final class NodeConfig {
   /// The memory that clients can make the member hold.
   ///
   /// @param index the current bytes of the index of keys
-  ClientMemory clientMemory(LongSupplier index, Time time) {
+  /// @param members the current number of members
+  ClientMemory clientMemory(LongSupplier index, IntSupplier members, Time time) {
     return memory.clients(
-        index, limits().maxMessageBytes(), file.getDuration("sampo.limits.request-patience"), time);
+        index,
+        members,
+        limits().maxMessageBytes(),
+        file.getDuration("sampo.limits.request-patience"),
+        time);
   }
 
   /// Bytes of live data that the store may hold; negative without a quota.

@@ -36,22 +36,18 @@ public final class DataDirectory implements AutoCloseable {
   private final Settings settings;
   private final DirectoryLock lock;
   private final ReceivedStore received;
-  private final @Nullable RestoredMembers restored;
+  private final DirectoryOwner owner;
+  private final CurrentMembers members;
   private DirectoryManifest manifest;
 
-  private DataDirectory(
-      Path folder,
-      Settings settings,
-      DirectoryLock lock,
-      DirectoryManifest manifest,
-      @Nullable RestoredMembers restored,
-      Time time) {
-    this.restored = restored;
+  private DataDirectory(Path folder, DirectoryOwner owner, DirectoryLock lock, Time time) {
     this.folder = folder;
-    this.settings = settings;
+    this.owner = owner;
+    this.settings = owner.settings();
+    this.members = new CurrentMembers(folder, owner);
     this.lock = lock;
     this.received = new ReceivedStore(folder, time);
-    this.manifest = manifest;
+    this.manifest = owner.manifest().of(settings);
   }
 
   /// The folder of all data of a member.
@@ -86,12 +82,9 @@ public final class DataDirectory implements AutoCloseable {
     try {
       prepare(folder, settings);
       lock = DirectoryLock.acquire(folder, "another member");
-      var owner = DirectoryOwner.find(folder, settings);
-      Settings own = owner.settings();
-      var claimed =
-          new DataDirectory(folder, own, lock, owner.manifest().of(own), owner.restored(), time);
+      var claimed = new DataDirectory(folder, DirectoryOwner.find(folder, settings), lock, time);
       claimed.received.putInPlace();
-      claimed.manifest = new DirectoryRepair(folder, own, claimed.manifest).run();
+      claimed.manifest = claimed.repair().run();
       PrivateFiles.restrictAll(folder);
       claimed.manifest.write(folder);
       return claimed;
@@ -124,7 +117,12 @@ public final class DataDirectory implements AutoCloseable {
       noteRemoval();
       throw new InvalidSettings(folder + ": " + RemovedFromCluster.explain(settings.memberId()));
     }
-    new OwnerCheck(folder, settings, manifest, restored).require(given, membership, name);
+    var check = new OwnerCheck(folder, settings, manifest, owner.restored());
+    if (owner.stored() instanceof StoredMembers stored) {
+      check.require(given, stored.members(), given.name().equals(name) ? name : stored.name());
+    } else {
+      check.require(given, membership, name);
+    }
   }
 
   // -- the life of a claimed folder
@@ -132,6 +130,11 @@ public final class DataDirectory implements AutoCloseable {
   /// The settings of the member, with the snapshot that its cluster began with.
   public Settings settings() {
     return settings;
+  }
+
+  /// The members that the next startup will find here.
+  public CurrentMembers members() {
+    return members;
   }
 
   /// Whether a journal of this member was ever replaced by an empty one.
@@ -157,7 +160,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private DirectoryRepair repair() {
-    return new DirectoryRepair(folder, settings, manifest);
+    // The data of a member that gives the others up are the only ones.
+    boolean givesOthersUp = settings.service().membership().forceNewCluster();
+    return new DirectoryRepair(folder, members.hasOtherVoter() && !givesOthersUp, manifest);
   }
 
   /// Tells an operator why the store has failed and what to do.
@@ -203,6 +208,7 @@ public final class DataDirectory implements AutoCloseable {
       var confirmed = manifest.with(log, store);
       confirmed.write(folder);
       manifest = confirmed;
+      members.open(store);
     } catch (IOException e) {
       throw new InvalidSettings(IoFailure.explain(folder, e));
     }
@@ -226,6 +232,7 @@ public final class DataDirectory implements AutoCloseable {
   /// Releases the folder, after all files in it have been closed.
   @Override
   public void close() {
+    members.close();
     close(lock);
   }
 

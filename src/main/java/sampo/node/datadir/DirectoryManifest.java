@@ -156,6 +156,11 @@ record DirectoryManifest(
     return origin != 0 && store == origin;
   }
 
+  /// Whether a member has opened its journal and its store here.
+  boolean hasRun() {
+    return store != 0 && !isAsRestored();
+  }
+
   /// This manifest, for the member of some settings.
   DirectoryManifest of(Settings settings) {
     return of(settings.initialCluster().clusterId(), settings.memberId());

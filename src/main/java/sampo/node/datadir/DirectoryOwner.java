@@ -14,6 +14,7 @@ import sampo.config.Identity;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.raft.MemberId;
+import sampo.raft.Membership;
 
 /// The member that a locked data directory belongs to. Its ids come from the first of these that
 /// applies:
@@ -26,8 +27,12 @@ import sampo.raft.MemberId;
 ///   with
 /// @param manifest that of the data which the directory has now
 /// @param restored null unless a restore has named the members
+/// @param stored null unless a member has run here, and its data name the members
 record DirectoryOwner(
-    Settings settings, DirectoryManifest manifest, @Nullable RestoredMembers restored) {
+    Settings settings,
+    DirectoryManifest manifest,
+    @Nullable RestoredMembers restored,
+    @Nullable StoredMembers stored) {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
@@ -38,15 +43,25 @@ record DirectoryOwner(
       clearForJoin(folder, flags, found);
       found = DirectoryManifest.EMPTY;
     }
+    if (StoredMembers.find(folder, found, flags.name()) instanceof StoredMembers stored) {
+      return new DirectoryOwner(resuming(flags, found, stored.members()), found, null, stored);
+    }
     var restored = found.origin() == 0 ? null : restoredMembers(folder);
     if (restored == null) {
+      if (basis(flags) == Identity.Basis.ASSUMED) {
+        flags.given().requireConsistent();
+      }
       return belonging(folder, flags, found);
     }
     if (found.isAsRestored() && !Files.exists(DataDirectory.journal(folder))) {
       restored = beginWith(restored, flags, folder);
       found = restored.identify(found);
     }
-    return new DirectoryOwner(belonging(flags, found, restored), found, restored);
+    return new DirectoryOwner(
+        resuming(restored.complete(flags), found, restored.cluster().membership()),
+        found,
+        restored,
+        null);
   }
 
   private static @Nullable RestoredMembers restoredMembers(Path folder) throws IOException {
@@ -95,6 +110,7 @@ record DirectoryOwner(
       }
     }
     Files.deleteIfExists(folder.resolve(RestoredMembers.FILE));
+    Files.deleteIfExists(folder.resolve(StoredMembers.FILE));
     DirectoryManifest.EMPTY.write(folder);
   }
 
@@ -102,23 +118,18 @@ record DirectoryOwner(
   private static DirectoryOwner belonging(Path folder, Settings given, DirectoryManifest manifest)
       throws IOException {
     Identity decided = given.initialCluster().identity();
-    var basis = decided == null ? Identity.Basis.ASSUMED : decided.basis();
+    var basis = basis(given);
     Settings settings = given.beganWith(manifest.origin());
     if (manifest.isClaimed() && (manifest.store() != 0 || basis == Identity.Basis.ASSUMED)) {
-      var stored =
-          new Identity(
-              clusterId(given, manifest),
-              new MemberId(manifest.member()),
-              JoinedMembers.read(folder),
-              basis);
-      return new DirectoryOwner(settings.identifiedAs(stored), manifest, null);
+      return new DirectoryOwner(
+          resuming(given, manifest, JoinedMembers.read(folder)), manifest, null, null);
     }
     if (decided == null) {
       if (manifest.origin() == 0 && given.initialClusterState() != Settings.ClusterState.NEW) {
         throw new InvalidSettings(
             folder + " has been emptied during the startup: start the member again");
       }
-      return new DirectoryOwner(settings, manifest, null);
+      return new DirectoryOwner(settings, manifest, null, null);
     }
     if (decided.members() != null) {
       JoinedMembers.write(folder, decided.members());
@@ -128,15 +139,23 @@ record DirectoryOwner(
         basis == Identity.Basis.REJOINS
             && ApplicationConf.load().getBoolean("sampo.raft.rejoin-after-loss");
     return new DirectoryOwner(
-        settings.identifiedAs(decided), isLost ? manifest.withoutJournal() : manifest, null);
+        settings.identifiedAs(decided), isLost ? manifest.withoutJournal() : manifest, null, null);
   }
 
-  /// Adds to the settings the ids and the members of a restore.
-  private static Settings belonging(
-      Settings given, DirectoryManifest manifest, RestoredMembers restored) {
-    var members = restored.cluster().membership();
-    var ids = new Identity(clusterId(given, manifest), new MemberId(manifest.member()), members);
-    return restored.complete(given).beganWith(manifest.origin()).identifiedAs(ids);
+  /// Adds to the settings the ids in the manifest.
+  ///
+  /// @param members null if only the flags name them
+  private static Settings resuming(
+      Settings given, DirectoryManifest manifest, @Nullable Membership members) {
+    var ids =
+        new Identity(
+            clusterId(given, manifest), new MemberId(manifest.member()), members, basis(given));
+    return given.beganWith(manifest.origin()).identifiedAs(ids);
+  }
+
+  private static Identity.Basis basis(Settings given) {
+    Identity decided = given.initialCluster().identity();
+    return decided == null ? Identity.Basis.ASSUMED : decided.basis();
   }
 
   /// A member that gives the others up belongs to a new cluster, so that none of them can return.

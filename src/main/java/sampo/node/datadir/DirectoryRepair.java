@@ -8,7 +8,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
-import sampo.config.Settings;
 import sampo.node.datadir.StampedDirectory.State;
 import sampo.storage.Directories;
 
@@ -39,12 +38,13 @@ final class DirectoryRepair {
   private static final String MISSING = "is missing";
 
   private final Path folder;
-  private final Settings settings;
+  private final boolean hasPeers;
   private final DirectoryManifest manifest;
 
-  DirectoryRepair(Path folder, Settings settings, DirectoryManifest manifest) {
+  /// @param hasPeers whether the cluster has other voters now, from which the data can come back
+  DirectoryRepair(Path folder, boolean hasPeers, DirectoryManifest manifest) {
     this.folder = folder;
-    this.settings = settings;
+    this.hasPeers = hasPeers;
     this.manifest = manifest;
   }
 
@@ -81,7 +81,7 @@ final class DirectoryRepair {
   /// The fault of a part; null if it can be used.
   ///
   /// @param number the number of the part in the manifest; 0 if the part has none yet
-  private static @Nullable String fault(StampedDirectory part, long number) throws IOException {
+  static @Nullable String fault(StampedDirectory part, long number) throws IOException {
     return switch (part.state(number)) {
       case OWN -> number != 0 && part.hasLostItsRoot() ? NO_ROOT : part.damageFound();
       case FOREIGN -> FOREIGN;
@@ -94,19 +94,15 @@ final class DirectoryRepair {
     return ApplicationConf.load();
   }
 
-  private boolean hasPeers() {
-    return settings.initialCluster().members().size() > 1;
-  }
-
   /// Whether a damaged journal is replaced without an operator.
   boolean repairsJournal() {
-    return hasPeers() && file().getBoolean("sampo.raft.rejoin-after-loss");
+    return hasPeers && file().getBoolean("sampo.raft.rejoin-after-loss");
   }
 
   /// Whether a damaged store is replaced without an operator. Without other members the log may not
   /// contain everything.
   boolean repairsStore() {
-    return hasPeers() && file().getBoolean("sampo.store.self-repair");
+    return hasPeers && file().getBoolean("sampo.store.self-repair");
   }
 
   /// An operator moves a store away to get a new one, so a missing one needs no permission.

@@ -12,9 +12,9 @@ import sampo.raft.proposal.wire.ClusterMember;
 /// The members of the cluster when this member joined it, in the file `joined`: one `ClusterMember`
 /// in hexadecimal per line.
 ///
-/// The ids of added members cannot be computed from `--initial-cluster`. So a member needs this
-/// list if it restarts while its store does not name the members, as during its first transfer. So
-/// does an initial member that has lost its data: its flags may name only itself.
+/// The ids of added members cannot be computed from `--initial-cluster`. The list counts only while
+/// neither the file of [StoredMembers] nor the store names the members. It never changes, because
+/// older releases read it after a rollback.
 final class JoinedMembers {
 
   private static final String FILE = "joined";
@@ -22,11 +22,13 @@ final class JoinedMembers {
   private JoinedMembers() {}
 
   static void write(Path member, Membership members) throws IOException {
-    CheckedText.replace(
-        member.resolve(FILE),
-        members.encode().stream()
-            .map(one -> HexFormat.of().formatHex(one.toByteArray()) + "\n")
-            .collect(Collectors.joining()));
+    CheckedText.replace(member.resolve(FILE), encode(members));
+  }
+
+  static String encode(Membership members) {
+    return members.encode().stream()
+        .map(one -> HexFormat.of().formatHex(one.toByteArray()) + "\n")
+        .collect(Collectors.joining());
   }
 
   /// The members; null if the file is missing or corrupt. Most startups do not need it.
@@ -37,9 +39,10 @@ final class JoinedMembers {
     } catch (CheckedText.Damaged corrupt) {
       return null;
     }
-    if (text == null) {
-      return null;
-    }
+    return text == null ? null : decode(text);
+  }
+
+  static Membership decode(String text) throws IOException {
     var members = new ArrayList<ClusterMember>();
     for (String line : text.lines().toList()) {
       members.add(ClusterMember.parseFrom(HexFormat.of().parseHex(line)));

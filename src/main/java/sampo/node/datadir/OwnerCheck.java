@@ -41,7 +41,7 @@ record OwnerCheck(
     }
   }
 
-  /// Until the store names the members, the flags must describe the member and the cluster in the
+  /// Until the data name the members, the flags must describe the member and the cluster in the
   /// manifest. A member that joins a cluster has its ids from the others, so its flags prove
   /// nothing. If a restore has named the members, the flags must only describe this one.
   private boolean isOwnByFlags(Settings given) {
@@ -54,12 +54,12 @@ record OwnerCheck(
         given.initialClusterState() != Settings.ClusterState.NEW
             || (identity != null && identity.members() != null);
     boolean isSameCluster = manifest.cluster() == flags.initialCluster().clusterId();
-    boolean hasLostStore = manifest.store() != 0 && !manifest.isAsRestored();
+    boolean hasLostStore = manifest.hasRun();
     return joins
         || (settings.memberId().equals(flags.memberId()) && (isSameCluster || hasLostStore));
   }
 
-  /// Once the store names the members, the URL of this member must not be that of another one, and
+  /// Once the data name the members, the URL of this member must not be that of another one, and
   /// the name and the URL must not both have changed.
   private boolean isOwnByMembership(Settings given, Membership membership, @Nullable String name) {
     var self = settings.memberId();
@@ -68,10 +68,11 @@ record OwnerCheck(
       return true;
     }
     var own = given.initialAdvertisePeerUrls().stream().map(HttpUrl::text).toList();
+    String address = given.initialAdvertisePeerUrls().getFirst().address();
     boolean hasMoved = own.stream().noneMatch(membership.urlsOf(self)::contains);
     boolean isAnother =
         membership.peersOf(self).stream()
-            .anyMatch(peer -> membership.urlsOf(peer).stream().anyMatch(own::contains));
+            .anyMatch(peer -> HttpUrl.addresses(membership.urlsOf(peer)).contains(address));
     if (isAnother || (hasMoved && !given.name().equals(name))) {
       return false;
     }

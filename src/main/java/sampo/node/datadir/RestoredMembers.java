@@ -71,14 +71,14 @@ public record RestoredMembers(InitialCluster cluster, String name) {
     List<HttpUrl> named = restored.getOrDefault(flags.name(), List.of());
     HttpUrl listened = flags.listenPeerUrls().getFirst();
     boolean isFromRestore =
-        given.getFirst().text().equals(Flags.PEER_URL)
+        (flags.given().peerUrl() == null || given.getFirst().text().equals(Flags.PEER_URL))
             && named.size() == 1
             && named.getFirst().port() == listened.port()
             && named.getFirst().secure() == listened.secure();
     return isFromRestore ? named : given;
   }
 
-  /// The flags with the peer URL that they leave out.
+  /// The flags with the peer URL that they leave out, until there are [StoredMembers].
   Settings complete(Settings flags) {
     return flags.advertising(peerUrls(cluster.members(), flags));
   }
@@ -97,8 +97,9 @@ public record RestoredMembers(InitialCluster cluster, String name) {
   /// @throws InvalidSettings if the directory was restored for another member
   RestoredMembers startedWith(Settings flags, Path directory) {
     boolean isOwner = isOwner(flags);
-    if (cluster.members().size() == 1
-        && (isOwner || flags.name().equals(name) || flags.initialCluster().members().size() == 1)) {
+    boolean listsNoOther =
+        flags.initialCluster().members().size() == 1 && flags.given().error() == null;
+    if (cluster.members().size() == 1 && (isOwner || flags.name().equals(name) || listsNoOther)) {
       var alone = Map.of(flags.name(), peerUrls(cluster.members(), flags));
       return new RestoredMembers(new InitialCluster(alone, cluster.token()), flags.name());
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,14 +90,30 @@ public final class CorruptionChecks implements AutoCloseable {
     return new StoreHashes(store::view, () -> RefusedEntries.last(store), throttle);
   }
 
-  private static Set<MemberId> peers(MemberComponents parts) {
-    return parts.peers().othersThan(parts.settings().memberId());
+  /// The other members that have a store now. One that was removed, or added and never started,
+  /// would count against every majority.
+  private Set<MemberId> peers() {
+    var status = parts.status().status();
+    return parts.peers().named().keySet().stream()
+        .filter(member -> !member.equals(status.self()))
+        .filter(
+            member -> status.voters().contains(member) || parts.state().members().hasJoined(member))
+        .collect(Collectors.toSet());
+  }
+
+  /// Spares a single member the hashes, which read the whole store.
+  private Worker.Task withPeers(Worker.Task check) {
+    return () -> {
+      if (!peers().isEmpty()) {
+        check.run();
+      }
+    };
   }
 
   private Comparison comparison(StoreHashes by) {
     return new Comparison(
         new Comparison.Context(
-            parts.settings().memberId(), peers(parts), by, exchange::tell, parts.time()));
+            parts.settings().memberId(), this::peers, by, exchange::tell, parts.time()));
   }
 
   /// Compares the data that this member starts with.
@@ -105,7 +122,7 @@ public final class CorruptionChecks implements AutoCloseable {
   ///   the store, if that is allowed
   public void checkStart(Path memberDir) throws InterruptedException {
     var store = parts.state().store();
-    if (peers(parts).isEmpty() || store.appliedIndex() == 0) {
+    if (peers().isEmpty() || store.appliedIndex() == 0) {
       return;
     }
     var unthrottled = hashes(store, Throttle.FULL);
@@ -128,17 +145,14 @@ public final class CorruptionChecks implements AutoCloseable {
     var watch =
         new CorruptionWatch(comparison(hashes), alarms, limits.getDuration("answer-timeout"));
     every(comparing, ALARM_INTERVAL, ALARM_INTERVAL, () -> reviewOwnAlarm(watch));
-    if (peers(parts).isEmpty()) {
-      return;
-    }
     IntegritySettings settings = parts.settings().service().integrity();
     Duration interval = settings.corruptCheckTime();
-    every(comparing, interval, interval, watch::compareStores);
-    every(comparing, REFUSAL_INTERVAL, REFUSAL_INTERVAL, watch::compareAfterRefusal);
+    every(comparing, interval, interval, withPeers(watch::compareStores));
+    every(comparing, REFUSAL_INTERVAL, REFUSAL_INTERVAL, withPeers(watch::compareAfterRefusal));
     Duration compactions = settings.compactHashCheckTime();
     if (settings.isOn(FeatureGate.CompactHashCheck) && !compactions.isZero()) {
-      every(hashing, compactions, COMPACTION_INTERVAL, hashes::keep);
-      every(comparing, compactions, compactions, watch::compareCompactions);
+      every(hashing, compactions, COMPACTION_INTERVAL, withPeers(hashes::keep));
+      every(comparing, compactions, compactions, withPeers(watch::compareCompactions));
     }
   }
 

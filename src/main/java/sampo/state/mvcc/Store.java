@@ -259,6 +259,11 @@ public final class Store implements AutoCloseable {
 
   /// The committed rows of a table, in key order. A table that was never written is empty.
   public List<Row> rows(String table) {
+    return rows(backend, table);
+  }
+
+  /// The rows of a table, without the cost of opening the store.
+  public static List<Row> rows(Backend backend, String table) {
     byte[] prefix = RowKey.table(table);
     List<Row> rows = new ArrayList<>();
     backend.scan(

@@ -1,0 +1,25 @@
+package sampo.config;
+
+import org.jspecify.annotations.Nullable;
+
+/// The `--initial-` flags as the operator has given them. [Settings] may have other values, because
+/// the data of a member outrank these flags.
+///
+/// @param peerUrl `--initial-advertise-peer-urls`; null if the flag is absent
+/// @param error the reason why no member can bootstrap or join with the flags; null if one can
+/// @param isResolved whether the settings have the peer URL that follows from the data
+public record GivenFlags(@Nullable HttpUrl peerUrl, @Nullable String error, boolean isResolved) {
+
+  /// To be called where no data name the members, so that the flags count.
+  ///
+  /// @throws InvalidSettings if they contradict each other
+  public void requireConsistent() {
+    if (error != null) {
+      throw new InvalidSettings(error);
+    }
+  }
+
+  GivenFlags resolved() {
+    return new GivenFlags(peerUrl, error, true);
+  }
+}

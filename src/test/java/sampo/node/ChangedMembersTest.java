@@ -1,0 +1,74 @@
+package sampo.node;
+
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import process.fixture.MemberFlags;
+import process.fixture.Ports;
+import sampo.cli.Commands;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.Nodes;
+
+/// Only this class finds a running member that uses the members of its flags or of its startup, and
+/// one that does not find its peers again with the URL from its data.
+@Tag("slow")
+final class ChangedMembersTest {
+
+  private static final String[] NO_INITIAL_FLAGS = {
+    "--initial-advertise-peer-urls=", "--initial-cluster=", "--initial-cluster-state="
+  };
+
+  @AutoClose private final Nodes cluster = new Nodes();
+
+  ChangedMembersTest() throws IOException {
+    cluster.allowElections();
+  }
+
+  private void restart(int member, MemberFlags flags) throws InterruptedException {
+    cluster.nodes.get(member).close();
+    cluster.nodes.set(member, Nodes.start(flags));
+    Nodes.awaitReady(cluster.nodes.get(member));
+  }
+
+  private void run(String... words) {
+    await()
+        .until(() -> Commands.output(cluster.flags(0).endpoint(), List.of(words)).exitCode() == 0);
+  }
+
+  /// Returns the flag with which the member listens at its new URL.
+  private String update(String member) {
+    String url = "http://127.0.0.1:" + Ports.free();
+    run("member", "update", member, url);
+    return "--listen-peer-urls=" + url;
+  }
+
+  @Test
+  void aMemberRejoinsAtTheUrlInTheMemberList() throws Exception {
+    cluster.startCluster(3);
+    MemberFlags flags = cluster.flags(2);
+    restart(2, flags.with(NO_INITIAL_FLAGS));
+    Path file = flags.dataDir().resolve("member/members");
+    byte[] outdated = Files.readAllBytes(file);
+
+    restart(2, flags.with(update("m3")));
+
+    cluster.nodes.get(2).close();
+    MemberFlags missed = flags.with(update("m3"));
+    restart(2, missed);
+
+    // As after a rollback to a release that does not write the file.
+    cluster.nodes.get(2).kv().put(PutRequest.newBuilder().setKey(KEY).build()).join();
+    cluster.nodes.get(2).close();
+    Files.write(file, outdated);
+    restart(2, missed.with(NO_INITIAL_FLAGS).with("--name=renamed"));
+  }
+
+  private static final ByteString KEY = ByteString.copyFromUtf8("key");
+}
