@@ -28,9 +28,11 @@ import process.fixture.Ports;
 import sampo.SampoNode;
 import sampo.cli.Commands;
 import sampo.config.InvalidSettings;
+import sampo.config.flags.Flags;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.fixture.Nodes;
+import sampo.node.MemberStartup;
 
 /// Data that a release has stored opens whole. [KeepRelease] has written it.
 final class ReleasedDataTest {
@@ -106,6 +108,16 @@ final class ReleasedDataTest {
     assertThat(flags.dataDir().resolve("member/reserve")).doesNotExist();
     var unused = start(flags);
     assertThat(ask(flags, Contents::of)).isEqualTo(release.description("folder"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theDataOfAKilledMemberNameItsUrl(Archive release) throws Exception {
+    release.unpack("killed", folder);
+    var flags =
+        Flags.parse("--name=m1", "--data-dir=" + folder, "--listen-peer-urls=http://127.0.0.1:1");
+    assertThat(MemberStartup.run(flags).initialAdvertisePeerUrls().getFirst())
+        .hasToString(release.description("killed").getFirst());
   }
 
   @ParameterizedTest

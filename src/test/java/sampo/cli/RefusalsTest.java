@@ -71,6 +71,10 @@ final class RefusalsTest {
     return new Refusal(flags, _ -> {}, List.of(flags.split(" ", -1)), List.of(said));
   }
 
+  private static Refusal withoutData(String flag, String... said) {
+    return new Refusal(flag, Folders::delete, List.of(flag), List.of(said));
+  }
+
   private static Refusal data(String name, Spoil spoil, String... said) {
     return new Refusal(name, spoil, List.of(), List.of(said));
   }
@@ -132,9 +136,11 @@ final class RefusalsTest {
             "no address of this machine"),
         flags("--advertise-client-urls=", "--advertise-client-urls is required"),
         flags("--listen-peer-urls=ftp://127.0.0.1:1", "ftp", "http or https"),
-        flags("--initial-cluster=other=http://127.0.0.1:1", "no member of this --name", "other"),
-        flags("--initial-cluster=m1=http://127.0.0.1:1", "missing from", "http://127.0.0.1:1"),
-        flags("--initial-cluster=m1", "--initial-cluster wants name=url"),
+        withoutData(
+            "--initial-cluster=other=http://127.0.0.1:1", "no member of this --name", "other"),
+        withoutData(
+            "--initial-cluster=m1=http://127.0.0.1:1", "missing from", "http://127.0.0.1:1"),
+        withoutData("--initial-cluster=m1", "--initial-cluster wants name=url"),
         flags("--initial-cluster-state=old", "new, existing or auto", "old"),
         flags("--election-timeout=100", "5 times", "--heartbeat-interval"),
         flags("--heartbeat-interval=soon", "--heartbeat-interval", "soon"),

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,16 @@ final class MemoryPlanTest {
     double limit = plan((int) need.heapMib()).indexLimit();
     assertThat(need.indexBytes() / limit).isBetween(0.4, 0.81);
     assertThat(plan((int) need.leastHeapMib()).indexCeiling()).isGreaterThan(need.indexBytes());
+  }
+
+  @Test
+  void theLimitOfLargeRequestsFollowsTheMembers() {
+    var members = new AtomicInteger(1);
+    var clients =
+        plan(512).clients(() -> 0, members::get, LARGEST, Duration.ZERO, new ManualTime());
+    long alone = clients.requests().budget().limit();
+    members.set(7);
+    assertThat(clients.requests().budget().limit()).isLessThan(alone);
   }
 
   @Test

@@ -15,6 +15,7 @@ import process.fixture.Ports;
 import sampo.cli.Commands;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fixture.Nodes;
+import sampo.state.mvcc.Damage;
 
 /// Only this class finds a running member that uses the members of its flags or of its startup, and
 /// one that does not find its peers again with the URL from its data.
@@ -27,9 +28,7 @@ final class ChangedMembersTest {
 
   @AutoClose private final Nodes cluster = new Nodes();
 
-  ChangedMembersTest() throws IOException {
-    cluster.allowElections();
-  }
+  ChangedMembersTest() throws IOException {}
 
   private void restart(int member, MemberFlags flags) throws InterruptedException {
     cluster.nodes.get(member).close();
@@ -64,11 +63,43 @@ final class ChangedMembersTest {
     restart(2, missed);
 
     // As after a rollback to a release that does not write the file.
-    cluster.nodes.get(2).kv().put(PutRequest.newBuilder().setKey(KEY).build()).join();
-    cluster.nodes.get(2).close();
+    putAndStop(2);
     Files.write(file, outdated);
     restart(2, missed.with(NO_INITIAL_FLAGS).with("--name=renamed"));
   }
 
-  private static final ByteString KEY = ByteString.copyFromUtf8("key");
+  private MemberFlags join(String name) throws InterruptedException {
+    var flags =
+        MemberFlags.alone(cluster.directory, name)
+            .inCluster(cluster.flags(0).initialCluster())
+            .with("--initial-cluster-state=auto");
+    cluster.nodes.add(Nodes.start(flags));
+    Nodes.awaitReady(cluster.nodes.getLast());
+    await().until(() -> cluster.nodes.getFirst().status().voters().size() == cluster.nodes.size());
+    return flags;
+  }
+
+  /// The learner has no store, so two equal stores are a majority.
+  @Test
+  void theFirstMemberFindsTheCorruptOneAmongThoseThatHaveJoined() throws Exception {
+    cluster.startCluster(1, "--corrupt-check-time=200ms");
+    join("m2");
+    MemberFlags third = join("m3");
+    run("member", "add", "m4", "--learner", "--peer-urls=http://127.0.0.1:" + Ports.free());
+    putAndStop(2);
+    Damage.value(third.dataDir().resolve("member/store"), "key");
+    cluster.nodes.set(2, Nodes.start(third.with("--feature-gates=InitialCorruptCheck=false")));
+    await().until(() -> Files.exists(third.dataDir().resolve("member/store.damaged")));
+    run("put", "key", "writable");
+  }
+
+  /// The member has applied all earlier entries when it stops.
+  private void putAndStop(int member) {
+    var key = ByteString.copyFromUtf8("key");
+    var put = PutRequest.newBuilder().setKey(key).setValue(key).build();
+    await()
+        .ignoreExceptions()
+        .until(() -> cluster.nodes.get(member).kv().put(put).get().hasHeader());
+    cluster.nodes.get(member).close();
+  }
 }

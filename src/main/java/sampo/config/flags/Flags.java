@@ -170,7 +170,11 @@ public final class Flags {
       // An error of any other flag occurs again.
       var own = List.of(peerUrls.getFirst().withSchemeOf(peerListeners().getFirst()));
       var alone = new InitialCluster(Map.of(name, own), initialClusterToken);
-      return settings(own, alone, state(alone).withoutBootstrap(), wrong.getMessage());
+      var state = state(alone).withoutBootstrap();
+      var recovery = service.settings().membership();
+      boolean recovers = recovery.restore().automatic() || recovery.survivor() != null;
+      return settings(
+          own, alone, recovers ? Settings.ClusterState.JOINING : state, wrong.getMessage());
     }
   }
 

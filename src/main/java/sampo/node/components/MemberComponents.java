@@ -79,7 +79,12 @@ public record MemberComponents(
     var moved = moved(settings, state);
     var peers = peers(settings, state, moved);
     var status =
-        status(config, state, peers, onMembers.andThen(now -> peers.follow(moved.addresses(now))), time);
+        status(
+            config,
+            state,
+            peers,
+            onMembers.andThen(now -> peers.follow(moved.addresses(now))),
+            time);
     count(status, instruments.registry());
     var timeout = config.limits().electionTimeout();
     var leaderHistory = new LeaderHistory(status::status, connections, timeout, time::nanoTime);

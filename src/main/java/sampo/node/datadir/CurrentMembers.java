@@ -88,7 +88,8 @@ public final class CurrentMembers {
     if (stamp == 0 || (now.equals(assumed) && written == null && reachedAt.isEmpty())) {
       return;
     }
-    if (settings.given().peerUrl() instanceof HttpUrl flag && !flag.address().equals(usedFlag)) {
+    HttpUrl flag = settings.given().peerUrl();
+    if (flag != null && !flag.address().equals(usedFlag)) {
       boolean isNew =
           settings.initialAdvertisePeerUrls().getFirst().address().equals(flag.address())
               && !HttpUrl.addresses(now.urlsOf(settings.memberId())).contains(flag.address());

@@ -118,7 +118,8 @@ public final class DataDirectory implements AutoCloseable {
       throw new InvalidSettings(folder + ": " + RemovedFromCluster.explain(settings.memberId()));
     }
     var check = new OwnerCheck(folder, settings, manifest, owner.restored());
-    if (owner.stored() instanceof StoredMembers stored) {
+    var stored = owner.stored();
+    if (stored != null) {
       check.require(given, stored.members(), given.name().equals(name) ? name : stored.name());
     } else {
       check.require(given, membership, name);

@@ -43,7 +43,8 @@ record DirectoryOwner(
       clearForJoin(folder, flags, found);
       found = DirectoryManifest.EMPTY;
     }
-    if (StoredMembers.find(folder, found, flags.name()) instanceof StoredMembers stored) {
+    var stored = StoredMembers.find(folder, found, flags.name());
+    if (stored != null) {
       return new DirectoryOwner(resuming(flags, found, stored.members()), found, null, stored);
     }
     var restored = found.origin() == 0 ? null : restoredMembers(folder);

@@ -88,7 +88,8 @@ public record PeerUrlChoice(Settings flags, StoredMembers stored) {
   }
 
   private boolean isFlag(HttpUrl url) {
-    return flags.given().peerUrl() instanceof HttpUrl flag && flag.address().equals(url.address());
+    HttpUrl flag = flags.given().peerUrl();
+    return flag != null && flag.address().equals(url.address());
   }
 
   private boolean hasOwnersName() {
