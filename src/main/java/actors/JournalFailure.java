@@ -2,6 +2,7 @@ package actors;
 
 import actors.peers.Handshake;
 import actors.peers.RemovedFromCluster;
+import actors.peers.SecondCluster;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,14 +21,15 @@ public final class JournalFailure {
   private JournalFailure() {}
 
   /// The reason in one line: the message of a [JournalDamaged], [LostData],
-  /// [Handshake.RefusedByPeers] or [RemovedFromCluster] among the causes, or else what the root
-  /// cause says about the files.
+  /// [Handshake.RefusedByPeers], [SecondCluster] or [RemovedFromCluster] among the causes, or else
+  /// what the root cause says about the files.
   public static String explain(Throwable failure) {
     List<Throwable> causes = causes(failure);
     for (Throwable cause : causes) {
       if (cause instanceof JournalDamaged
           || cause instanceof LostData
           || cause instanceof Handshake.RefusedByPeers
+          || cause instanceof SecondCluster
           || cause instanceof RemovedFromCluster) {
         return String.valueOf(cause.getMessage());
       }

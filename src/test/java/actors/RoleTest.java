@@ -80,7 +80,9 @@ final class RoleTest {
           case Raft.AppendEntries _, Raft.Heartbeat _ ->
               List.of(new Raft.HeartbeatReply(SELF, TERM, 0));
           case Raft.IsBootstrapped _ ->
-              List.of(new Raft.IsBootstrappedReply(SELF, TERM, 6, false, List.of(SELF, B, C)));
+              List.of( // B has voted for the leader.
+                  new Raft.IsBootstrappedReply(
+                      SELF, TERM, 6, role == InRole.LEADER, List.of(SELF, B, C)));
           default -> List.of();
         };
     assertThat(member.sentTo(B)).isEqualTo(expected);

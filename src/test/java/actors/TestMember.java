@@ -82,6 +82,15 @@ final class TestMember {
 
   private TestMember(
       MemberId self, int voters, RaftSettings settings, RaftContext.Bootstrap bootstrap) {
+    this(self, voters, settings, bootstrap, HistoryFence.none());
+  }
+
+  TestMember(
+      MemberId self,
+      int voters,
+      RaftSettings settings,
+      RaftContext.Bootstrap bootstrap,
+      HistoryFence fence) {
     this.self = self;
     var ids = LongStream.rangeClosed(1, voters).mapToObj(MemberId::new).toList();
     var raftContext =
@@ -97,7 +106,7 @@ final class TestMember {
             proposal -> proposal,
             listener(),
             bootstrap,
-            HistoryFence.none());
+            fence);
     kit = BehaviorTestKit.create(Recovering.create(raftContext));
   }
 

@@ -69,6 +69,9 @@ final class LostFirstMemberTest {
     assertThat(first.awaitExit()).isEqualTo(1);
     assertThat(first.log())
         .anyMatch(line -> line.contains("has no data, and has been in the cluster before"));
+    first.start();
+    assertThat(first.awaitExit()).isEqualTo(1);
+    assertThat(first.logLines("To serve these data instead")).isNotEmpty();
 
     Folders.delete(first.flags().dataDir());
     var today = others + ",m2=" + second.flags().peerUrl();

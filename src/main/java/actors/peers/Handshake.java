@@ -14,7 +14,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.raft.MemberId;
 import sampo.raft.Quorum;
-import sampo.raft.journal.LostData;
 import sampo.util.Coded;
 
 /// Introduces this member to its peers, and learns whether they refuse it.
@@ -44,6 +43,14 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
 
   /// The number of intervals after which the refusal of a peer is logged again.
   private static final int INTERVALS_PER_WARNING = 60;
+
+  /// A recovery gives a cluster another id, so equal flags do not help then.
+  private static final String AFTER_RECOVERY =
+      ". If they are the same, one side is left over from before a recovery, or was restored from"
+          + " another backup. Compare the sides with `sampo doctor` and all endpoints, and choose"
+          + " one. Stop the members of the other side, move their data directories aside, and start"
+          + " them with --initial-cluster-state=existing. If the chosen side has no leader, they"
+          + " wait and print the next step";
 
   /// So many peers refuse this member that it can never be part of a quorum. It has no stack trace,
   /// because its cause is a setting.
@@ -155,6 +162,8 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   private Handshake(ActorContext<Message> context, Context member) {
     super(context);
     this.member = member;
+    var self = context.getSelf();
+    member.addresses().onUnknownPeer(from -> self.tell(new UnknownPeer(from)));
     this.remote = RemotePeers.of(context.getSystem(), member.addresses(), PATH);
   }
 
@@ -184,7 +193,7 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   /// cluster a second time, because its flags name no other member that it could have asked.
   private void onUnknownPeer(MemberId from) {
     if (member.addresses().members().keySet().equals(Set.of(member.self()))) {
-      throw LostData.knownTo(from, member.self());
+      throw new SecondCluster(from, member.self());
     }
   }
 
@@ -210,12 +219,12 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   /// One line that tells an operator about peers with another history, and what to do.
   public static String explainDivergence(Set<MemberId> peers, long clusterId) {
     return ("the peers %s have another history than this member, so it exchanges nothing with them:"
-                + " one side has gone on from empty disks, from old copies or from another restore."
-                + " Save both sides with `sampo snapshot save --allow-stale`, and choose one. Stop"
-                + " the members of the other side, move their data directories aside, and start"
-                + " them with --initial-cluster-state=existing. If the chosen side is no quorum,"
-                + " start all members with --continue-from=NAME@%x, where NAME is a member of that"
-                + " side")
+            + " one side has gone on from empty disks, from old copies or from another restore."
+            + " Save both sides with `sampo snapshot save --allow-stale`, and choose one. Stop"
+            + " the members of the other side, move their data directories aside, and start"
+            + " them with --initial-cluster-state=existing. If the chosen side is no quorum,"
+            + " start all members with --continue-from=NAME@%x, where NAME is a member of that"
+            + " side; see docs/guides/disasters.md")
         .formatted(peers.stream().sorted().toList(), clusterId);
   }
 
@@ -249,12 +258,13 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   private String explain(Refusal refusal) {
     return ("the process at %s refuses this member (%s): it %s. Its cluster is %x, that of this"
             + " member is %x. Start all members of a cluster with the same --initial-cluster and"
-            + " --initial-cluster-token")
+            + " --initial-cluster-token%s")
         .formatted(
             member.addresses().members().get(refusal.refuser()),
             member.self(),
             refusal.reason().text,
             refusal.clusterId(),
-            member.addresses().clusterId());
+            member.addresses().clusterId(),
+            refusal.reason() == Reason.OTHER_CLUSTER ? AFTER_RECOVERY : "");
   }
 }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
@@ -41,6 +42,7 @@ public final class PeerAddresses {
 
   private final Map<MemberId, Set<Capability>> capabilities = new ConcurrentHashMap<>();
 
+  private volatile Consumer<MemberId> onUnknownPeer = _ -> {};
   private Map<MemberId, String> named;
   private volatile Map<MemberId, String> members;
 
@@ -149,6 +151,17 @@ public final class PeerAddresses {
   /// Whether a process with this id is another member of this cluster.
   public boolean isPeer(MemberId member, MemberId self) {
     return members.containsKey(member) && !member.equals(self);
+  }
+
+  /// Sets the listener for [#noteUnknownPeer], which must not block.
+  void onUnknownPeer(Consumer<MemberId> listener) {
+    onUnknownPeer = listener;
+  }
+
+  /// Reports a process of this cluster that takes this member for its peer, but was never a member
+  /// by the log.
+  public void noteUnknownPeer(MemberId from) {
+    onUnknownPeer.accept(from);
   }
 
   /// The members beside this one.

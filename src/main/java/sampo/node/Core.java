@@ -319,6 +319,8 @@ public final class Core {
       store.close();
       if (wasRemoved()) {
         folder.noteRemoval();
+      } else if (status().isSecondCluster()) {
+        folder.noteSecondCluster(status().explainFailure());
       } else {
         folder.acceptReceived(store.appliedIndex());
       }

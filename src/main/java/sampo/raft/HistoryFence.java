@@ -81,7 +81,7 @@ public final class HistoryFence {
   /// @param read the entries whose data are at hand, in the order of the log
   /// @param term the member's term; 0 if it was lost
   public void recover(RaftLog log, List<Entry> read, long commitIndex, long term) {
-    var marks = own.marks();
+    var marks = own.marks().all().isEmpty() ? ofBootstrap(read) : own.marks();
     TermMark stored = marks.newest();
     long known = Math.max(log.base().index(), stored == null ? 0 : stored.index());
     int position = 0;
@@ -103,6 +103,18 @@ public final class HistoryFence {
     var committed = new EntryId(index, log.termAt(index));
     boolean knowsTerm = term > 0 && term >= committed.term();
     own = new LogSummary(committed, knowsTerm ? term : LogSummary.UNKNOWN_TERM, 0, marks);
+  }
+
+  /// The mark of the first term, which a compacted log has until the members change. Its entry is
+  /// the first one, or follows the entry of term 0 that stands for a backup.
+  private static TermMarks ofBootstrap(List<Entry> read) {
+    return read.stream()
+        .limit(1)
+        .filter(first -> first.index() <= 2 && first.kind() == Entry.Kind.MEMBERSHIP)
+        .filter(Membership::isFirst)
+        .map(first -> TermMarks.NONE.after(first, 0))
+        .findAny()
+        .orElse(TermMarks.NONE);
   }
 
   /// Notes entries that have replaced the log from their first index on.

@@ -221,7 +221,7 @@ public record Lineage(
     if (bytes.isEmpty()) {
       return NONE;
     }
-    CodedInputStream in = bytes.newCodedInput();
+    CodedInputStream in = bytes.substring(0, TermMarks.startIn(bytes)).newCodedInput();
     long[] head = read(in, 6);
     var origins = new ArrayList<Origin>();
     var epochs = new ArrayList<Epoch>();

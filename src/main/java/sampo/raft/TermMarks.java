@@ -88,15 +88,21 @@ public record TermMarks(List<TermMark> all) {
   ///
   /// @throws IOException if they are malformed
   public static TermMarks atEndOf(ByteString row) throws IOException {
+    int start = startIn(row);
+    return start == row.size() ? NONE : read(row.substring(start).newCodedInput(), MAX_MARKS);
+  }
+
+  /// The position of the marks in a row; its size if it has none.
+  static int startIn(ByteString row) throws IOException {
     int end = row.size() - MAGIC.size() - Integer.BYTES;
     if (end < 0 || !row.endsWith(MAGIC)) {
-      return NONE;
+      return row.size();
     }
     int size = row.substring(end).newCodedInput().readFixed32();
     if (size < 0 || size > end) {
       throw new IOException("the marks of terms have a wrong size");
     }
-    return read(row.substring(end - size, end).newCodedInput(), MAX_MARKS);
+    return end - size;
   }
 
   void write(CodedOutputStream out) throws IOException {

@@ -91,7 +91,7 @@ final class HandshakeTest {
     await("its end").until(() -> wrong.end().isDone());
     assertThat(wrong.end().join())
         .isInstanceOf(Handshake.RefusedByPeers.class)
-        .hasMessageContaining("--initial-cluster-token");
+        .hasMessageContainingAll("--initial-cluster-token", "before a recovery");
   }
 
   /// The wrong setting may be that of the peer.

@@ -102,7 +102,9 @@ public record MemberActors(
         parts.peers(),
         parts.settings().memberId(),
         parts.state().members()::isRemoved,
-        parts.state().members()::areFirst,
+        () ->
+            parts.status().hasNoEntry()
+                || (parts.status().hasReplayed() && parts.state().members().areFirst()),
         Map.of(
             Guardian.RAFT_PATH, Raft.Rpc.class,
             Handshake.PATH, Handshake.Rpc.class,

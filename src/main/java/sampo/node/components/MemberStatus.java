@@ -9,6 +9,7 @@ import actors.RoleName;
 import actors.peers.Handshake;
 import actors.peers.PeerAddresses;
 import actors.peers.RemovedFromCluster;
+import actors.peers.SecondCluster;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -145,6 +146,16 @@ public final class MemberStatus implements RaftContext.Listener {
   /// The last entry of the log at the startup.
   public EntryId recoveredEnd() {
     return recoveredEnd;
+  }
+
+  /// Whether the store has applied all entries that the log had at the startup.
+  boolean hasReplayed() {
+    return status.role() != RoleName.RECOVERING && applied.getAsLong() >= recoveredEnd.index();
+  }
+
+  /// Whether the member has stopped because it has begun a [SecondCluster].
+  public boolean isSecondCluster() {
+    return hasFailed() && failure.join() instanceof SecondCluster;
   }
 
   /// Whether the member has stopped because peers reject it.

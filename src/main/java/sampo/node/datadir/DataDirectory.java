@@ -82,6 +82,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       prepare(folder, settings);
       lock = DirectoryLock.acquire(folder, "another member");
+      requireNoSecondCluster(folder);
       var claimed = new DataDirectory(folder, DirectoryOwner.find(folder, settings), lock, time);
       claimed.received.putInPlace();
       claimed.manifest = claimed.repair().run();
@@ -228,6 +229,29 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       LOGGER.warn("the removal could not be noted: {}", IoFailure.explain(folder, e));
     }
+  }
+
+  /// Notes that these data are of a second cluster beside that of the peers. A restart would
+  /// otherwise serve them until it hears a peer again.
+  public void noteSecondCluster(String reason) {
+    try {
+      CheckedText.replace(secondCluster(folder), reason + "\n");
+    } catch (IOException e) {
+      LOGGER.warn("the second cluster could not be noted: {}", IoFailure.explain(folder, e));
+    }
+  }
+
+  private static void requireNoSecondCluster(Path folder) throws IOException {
+    String reason = CheckedText.read(secondCluster(folder));
+    if (reason != null) {
+      throw new InvalidSettings(
+          "%s. To serve these data instead, stop the other members and delete %s"
+              .formatted(reason.strip(), secondCluster(folder)));
+    }
+  }
+
+  private static Path secondCluster(Path folder) {
+    return folder.resolve("second-cluster");
   }
 
   /// Releases the folder, after all files in it have been closed.

@@ -118,7 +118,11 @@ public final class InboundFilter extends Setup {
     if (message instanceof PeerMessage envelope) {
       Class<?> protocol = ofMembers.get(path);
       if (protocol != null && protocol.isInstance(envelope.body())) {
-        return isOfPeer(envelope) ? fenced(envelope) : refuse(envelope, sender);
+        if (isOfPeer(envelope)) {
+          return fenced(envelope);
+        }
+        refuse(envelope, sender);
+        return null;
       }
     } else if (isAllowed(path, named, message, sender)) {
       // Pekko itself responds to an Identify, with its id.
@@ -169,20 +173,22 @@ public final class InboundFilter extends Setup {
   }
 
   /// Refuses a message of a process that is no peer, and tells it so if it has asked.
-  ///
-  /// @return what the actor is told about it; null for nothing
-  private @Nullable Object refuse(PeerMessage message, @Nullable ActorRef sender) {
+  private void refuse(PeerMessage message, @Nullable ActorRef sender) {
     Reason reason = reason(message);
     refusals.stranger(message, cluster.clusterId(), sender);
     if (message.body() instanceof Handshake.Hello && sender != null) {
       sender.tell(
           new Handshake.Refusal(message.to(), cluster.clusterId(), reason), ActorRef.noSender());
-      if (reason == Reason.NO_MEMBER
-          && message.to().equals(self)
-          && hasFirstMembers.getAsBoolean()) {
-        return new Handshake.UnknownPeer(message.body().from());
-      }
     }
-    return null;
+    // The heartbeat of a running leader comes sooner than its greeting.
+    boolean isPeriodic =
+        message.body() instanceof Handshake.Hello
+            || (message.body() instanceof Raft.Heartbeat && message.claim() != null);
+    if (reason == Reason.NO_MEMBER
+        && message.to().equals(self)
+        && isPeriodic
+        && hasFirstMembers.getAsBoolean()) {
+      cluster.noteUnknownPeer(message.body().from());
+    }
   }
 }

@@ -1,0 +1,166 @@
+package actors;
+
+import static actors.Raft.ElectionTimer.ELECTION_TIMEOUT;
+import static actors.Raft.FollowerTimer.LEADER_SILENT;
+import static actors.Raft.LeaderTimer.HEARTBEAT_TICK;
+import static actors.Raft.LeaderTimer.QUORUM_TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import actors.FencedCluster.Disk;
+import actors.FencedCluster.Node;
+import com.google.common.collect.Lists;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import sampo.raft.HardState;
+
+/// Members 1 and 2 go on without what they have committed with member 3, which then returns.
+final class HistoriesTest {
+
+  enum Loss {
+    WIPED,
+    WIPED_AND_ELECTED_LATE,
+    ROLLED_BACK,
+    RESTORED_TWICE
+  }
+
+  enum Survivor {
+    PAUSED_LEADER,
+    RESTARTED,
+    COMPACTED,
+    WITHOUT_STORE
+  }
+
+  private FencedCluster cluster = new FencedCluster(RaftContext.Bootstrap.TRUSTING);
+
+  private Node bootstrap(Disk disk) {
+    Stream.of(1, 2, 3).forEach(id -> cluster.start(id, disk));
+    cluster.elect(3).put(3);
+    return cluster.node(3);
+  }
+
+  private void elect(long leader, int times, int puts) {
+    for (int i = 0; i < times; i++) {
+      cluster.elect(leader).put(puts);
+    }
+  }
+
+  static Stream<Arguments> splits() {
+    return Lists.<Object>cartesianProduct(
+            List.of(Loss.values()),
+            List.of(Survivor.values()),
+            List.of(0, 1, 5),
+            List.of(1, 6),
+            List.of(3, 8))
+        .stream()
+        .map(values -> Arguments.of(values.toArray()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("splits")
+  void neitherSideTakesAnythingOfTheOther(
+      Loss loss, Survivor kind, int oldTerms, int newTerms, int puts) {
+    bootstrap(loss == Loss.RESTORED_TWICE ? Disk.RESTORED : Disk.EMPTY);
+    Disk again =
+        switch (loss) {
+          case WIPED -> Disk.EMPTY;
+          case WIPED_AND_ELECTED_LATE -> new Disk(new HardState(20, null), List.of(), 0, 0);
+          case ROLLED_BACK -> cluster.node(1).disk();
+          case RESTORED_TWICE -> Disk.RESTORED;
+        };
+    elect(3, oldTerms, 3);
+    cluster.node(3).put(3);
+    Node old = cluster.disconnect(3);
+    cluster.start(1, again);
+    cluster.start(2, again);
+    elect(1, newTerms, puts);
+
+    assertStaysApart(
+        switch (kind) {
+          case PAUSED_LEADER -> cluster.connect(old);
+          case RESTARTED -> cluster.start(3, old.disk());
+          case COMPACTED -> cluster.start(3, old.disk().compacted());
+          case WITHOUT_STORE -> cluster.start(3, old.disk().withoutStore());
+        });
+  }
+
+  private void assertStaysApart(Node survivor) {
+    Node leader = cluster.node(1);
+    Disk before = survivor.disk();
+    Disk others = leader.disk();
+    for (int round = 0; round < 3; round++) {
+      leader.fire(HEARTBEAT_TICK, HEARTBEAT_TICK);
+      survivor.fire(HEARTBEAT_TICK, QUORUM_TIMEOUT, LEADER_SILENT, ELECTION_TIMEOUT);
+    }
+    assertThat(survivor.disk().log()).isEqualTo(before.log());
+    assertThat(survivor.disk().applied()).isEqualTo(before.applied());
+    assertThat(survivor.roles.snapshotsFetched()).isEmpty();
+    assertThat(survivor.roles.leader()).isNull();
+    assertThat(survivor.fence.divergedPeers()).contains(leader.id);
+    assertThat(leader.disk()).isEqualTo(others);
+    assertThat(leader.roles.role()).isEqualTo("leader");
+
+    cluster.disconnect(2);
+    leader.put(1);
+    assertThat(leader.roles.commitIndex()).isEqualTo(others.applied());
+  }
+
+  private Node wipeQuorum() {
+    bootstrap(Disk.EMPTY);
+    Node old = cluster.disconnect(3);
+    cluster.start(1, Disk.EMPTY);
+    cluster.start(2, Disk.EMPTY);
+    elect(1, 1, 8);
+    return old;
+  }
+
+  @Test
+  void aSurvivorThatNeedsASnapshotTakesNoneOfAnotherHistory() {
+    assertStaysApart(cluster.start(3, wipeQuorum().disk().compacted().withoutStore()));
+  }
+
+  @Test
+  void anEmptiedSurvivorIsAdmitted() {
+    cluster.connect(wipeQuorum()).fire(HEARTBEAT_TICK);
+    Node leader = cluster.node(1);
+    assertThat(leader.fence.divergedPeers()).containsExactly(TestMember.C);
+
+    Node emptied = cluster.start(3, Disk.EMPTY);
+    leader.put(3);
+
+    assertThat(leader.fence.divergedPeers()).isEmpty();
+    assertThat(emptied.disk().log()).isEqualTo(leader.disk().log());
+  }
+
+  @Test
+  void anUncommittedTailIsNoOtherHistory() {
+    bootstrap(Disk.EMPTY);
+    var cutOff = List.of(cluster.disconnect(1), cluster.disconnect(2));
+    cluster.node(3).put(5);
+    Node old = cluster.disconnect(3);
+    cutOff.forEach(cluster::connect);
+    elect(1, 5, 2);
+
+    Node back = cluster.start(3, old.disk().withoutStore());
+    cluster.node(1).put(3);
+
+    assertThat(back.disk().log()).isEqualTo(cluster.node(1).disk().log());
+  }
+
+  /// No store knows any member, and the leader is lost too.
+  @Test
+  void aMemberThatHasAcknowledgedEntriesIsNotNew() {
+    cluster = new FencedCluster(new RaftContext.Bootstrap(true, true, false, false, _ -> false));
+    bootstrap(Disk.EMPTY);
+    cluster.disconnect(3);
+
+    Node lost = cluster.start(1, Disk.EMPTY);
+    cluster.settle();
+    lost.fire(Raft.BootstrapTimer.ANSWER_TIMEOUT);
+
+    assertThat(lost.roles.status().role()).isEqualTo(RoleName.BOOTSTRAPPING);
+  }
+}

@@ -1,0 +1,91 @@
+package sampo.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The fence with what old and upgraded stores know. `actors.HistoriesTest` has it with the roles.
+final class HistoryFenceTest {
+
+  private static final MemberId PEER = new MemberId(2);
+
+  /// The marks of terms with ten entries each.
+  private static TermMarks marks(int first, int last, long id) {
+    var marks = TermMarks.NONE;
+    for (long term = first; term <= last; term++) {
+      marks = marks.plus(new TermMark(term * 10 - 9, term, term - 1, id));
+    }
+    return marks;
+  }
+
+  private static HistoryFence at(long term, TermMarks marks, Lineage lineage) {
+    return new HistoryFence(7, true, new EntryId(term * 10, term), marks, () -> lineage);
+  }
+
+  private static HistoryFence knowing(int first, int last, long id) {
+    return at(last, marks(first, last, id), Lineage.NONE);
+  }
+
+  private static HistoryFence unmarked(long timeline, long bornMillis, Lineage.Origin... origins) {
+    return at(1, TermMarks.NONE, new Lineage(timeline, bornMillis, List.of(origins), List.of(), 2));
+  }
+
+  private static boolean agree(HistoryFence one, HistoryFence other) {
+    return one.admits(PEER, other.claimFor(PEER)) && other.admits(PEER, one.claimFor(PEER));
+  }
+
+  @Test
+  void missingMarksAreNoContradiction() {
+    var old = knowing(1, 2100, 5);
+    assertThat(agree(old, knowing(1, 3, 5))).isTrue();
+    assertThat(agree(old, knowing(2000, 2050, 5))).isTrue();
+    assertThat(agree(old, at(2200, marks(1, 3, 5), Lineage.NONE))).isTrue();
+    assertThat(agree(old, knowing(1, 3, 6))).isFalse();
+  }
+
+  @Test
+  void timelinesCountOnlyIfBothWereSeenToBeginFromTheSameOrigin() {
+    assertThat(agree(unmarked(3, 100), unmarked(5, 200))).isFalse();
+    assertThat(agree(unmarked(3, 100), unmarked(5, 0))).isTrue();
+    assertThat(agree(unmarked(3, 100), unmarked(5, 200, new Lineage.Origin(0, 3, 3, 9)))).isTrue();
+  }
+
+  @Test
+  void aStoppedPeerIsForgottenAndAnOlderReleaseIsAdmitted() {
+    var fence = knowing(1, 1, 5);
+    assertThat(agree(fence, knowing(1, 1, 6))).isFalse();
+    for (int second = 0; second <= 10; second++) {
+      assertThat(fence.divergedPeers()).containsExactly(PEER);
+      fence.age();
+    }
+    assertThat(fence.divergedPeers()).isEmpty();
+    assertThat(fence.admits(PEER, null)).isTrue();
+  }
+
+  @Test
+  void anEmptyMemberFollowsOneLeaderOfATerm() {
+    var empty = at(0, TermMarks.NONE, Lineage.NONE);
+    assertThat(empty.mayFollow(knowing(1, 1, 5).claimFor(PEER))).isTrue();
+    assertThat(empty.mayFollow(knowing(1, 1, 6).claimFor(PEER))).isFalse();
+  }
+
+  @Test
+  void aClaimIsSmallAndSurvivesItsEncoding() {
+    var claim = knowing(1, 100, -5).claimFor(PEER);
+    var buffer = ByteBuffer.allocate(80);
+    claim.write(buffer);
+    assertThat(HistoryClaim.read(buffer.flip())).isEqualTo(claim);
+    assertThat(HistoryClaim.read(buffer.slice(0, 20))).isNull();
+  }
+
+  @Test
+  void marksShareARowWithTheLineage() throws IOException {
+    var row = marks(1, 2, 5).appendTo(Lineage.NONE.toBytes());
+    assertThat(TermMarks.atEndOf(row)).isEqualTo(marks(1, 2, 5));
+    assertThat(Lineage.of(row)).isEqualTo(Lineage.NONE);
+    assertThat(TermMarks.atEndOf(Lineage.NONE.toBytes())).isEqualTo(TermMarks.NONE);
+  }
+}
