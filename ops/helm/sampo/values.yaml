@@ -264,6 +264,9 @@ recovery:
   # of a timeline, in quotes. A release with another name or namespace needs the timeline to take over the backups.
   restoreTo: ""
   timeline: ""
+  # The current time, each time that you set these two or startFromSnapshot. They then count until the next recovery, even
+  # if their state was restored before.
+  declaredAt: ""
   # After the loss of most volumes: a pod with data and the id of its cluster, such as sampo-2@cdf818194e3a8c32.
   # Append :ignore-silent if pods that do not respond are gone for good, and :accept-loss to give up newer writes that
   # only other pods or the backups have.

@@ -97,6 +97,9 @@ may be missing. */}}
 {{- with (.Values.recovery).timeline }}
 - {name: ETCD_INITIAL_SNAPSHOT_TIMELINE, value: {{ quote . }}}
 {{- end }}
+{{- with (.Values.recovery).declaredAt }}
+- {name: ETCD_INITIAL_SNAPSHOT_DECLARED_AT, value: {{ quote . }}}
+{{- end }}
 {{- with (.Values.recovery).continueFrom }}
 - {name: ETCD_CONTINUE_FROM, value: {{ quote . }}}
 {{- end }}

@@ -49,6 +49,8 @@ func TestValuesBecomeTheVariablesOfTheMembers(t *testing.T) {
 			"ETCD_CONTINUE_FROM": "my-sampo-2@ab", "SAMPO_RESET_ROOT_PASSWORD": "true"},
 		"recovery: {continueFrom: 'my-sampo-2@ab:ignore-silent:accept-loss'}": {
 			"ETCD_CONTINUE_FROM": "my-sampo-2@ab:ignore-silent:accept-loss"},
+		"recovery: {declaredAt: '2030-01-01T14:01:00+01:00'}": {
+			"ETCD_INITIAL_SNAPSHOT_DECLARED_AT": "2030-01-01T14:01:00+01:00"},
 		`extraEnvVars: [{name: LEVEL, value: warn}, {name: ETCD_LOG_LEVEL, value: $(LEVEL)},
   {name: ETCD_LISTEN_METRICS_URLS, value: "$(ETCD_LISTEN_METRICS_URLS),http://:1"},
   {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]`: {

@@ -81,7 +81,8 @@ func TestDisasters(t *testing.T) {
 		awaitArchive(r, bucket)
 		r.kubectl("delete", "secret", "sampo")
 		r.password = ""
-		r.helm("upgrade", "recovery.restoreTo="+wanted.UTC().Format(time.RFC3339), "recovery.resetRootPassword=true")
+		r.helm("upgrade", "recovery.restoreTo="+wanted.UTC().Format(time.RFC3339), "recovery.resetRootPassword=true",
+			"recovery.declaredAt="+time.Now().Format(time.RFC3339))
 		lose(r, 0, 1, 2)
 	})
 }

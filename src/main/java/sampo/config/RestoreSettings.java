@@ -10,8 +10,21 @@ import java.time.format.DateTimeParseException;
 /// @param to a time with its offset, or a revision (`--initial-snapshot-to`)
 /// @param timeline the hexadecimal id of a timeline (`--initial-snapshot-timeline`)
 /// @param identity the file with the private keys of age (`--initial-snapshot-identity`)
+/// @param declaredAt a time with its offset; earlier restores do not use the declaration up
+///   (`--initial-snapshot-declared-at`)
 public record RestoreSettings(
-    boolean automatic, String snapshot, String to, String timeline, String identity) {
+    boolean automatic,
+    String snapshot,
+    String to,
+    String timeline,
+    String identity,
+    String declaredAt) {
+
+  /// Settings whose declaration is used up by a restore of its state at any time.
+  public RestoreSettings(
+      boolean automatic, String snapshot, String to, String timeline, String identity) {
+    this(automatic, snapshot, to, timeline, identity, "");
+  }
 
   /// The values are checked at each startup, so that a mistake shows before the disaster.
   ///
@@ -32,6 +45,11 @@ public record RestoreSettings(
       throw new InvalidSettings(
           "--initial-snapshot-timeline is an id that \"sampo snapshot status\" prints, not \"%s\""
               .formatted(timeline));
+    }
+    if (!declaredAt.isEmpty() && !isTime(declaredAt)) {
+      throw new InvalidSettings(
+          "--initial-snapshot-declared-at is a time such as 2030-01-01T14:01:00Z, not \"%s\""
+              .formatted(declaredAt));
     }
     if (identity.contains("AGE-SECRET-KEY-")) {
       throw new InvalidSettings(

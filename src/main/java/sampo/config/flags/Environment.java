@@ -39,6 +39,7 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
           "initial-snapshot",
           "initial-snapshot-to",
           "initial-snapshot-timeline",
+          "initial-snapshot-declared-at",
           "initial-snapshot-identity");
 
   @Override

@@ -40,6 +40,14 @@ final class RecoveryFlags {
   private String timeline = "";
 
   @Option(
+      names = "--initial-snapshot-declared-at",
+      paramLabel = "TIME",
+      description =
+          "Restore the declared state even if it was restored before, unless the cluster has been"
+              + " recovered since this time (RFC 3339).")
+  private String declaredAt = "";
+
+  @Option(
       names = "--initial-snapshot-identity",
       paramLabel = "FILE",
       description = "Private keys of age for --initial-snapshot and --auto-restore.")
@@ -57,7 +65,8 @@ final class RecoveryFlags {
 
   /// @throws InvalidSettings if a value is wrong, or has no effect
   RestoreSettings restore() {
-    return new RestoreSettings(automatic, snapshot, to.strip(), timeline.strip(), identity);
+    return new RestoreSettings(
+        automatic, snapshot, to.strip(), timeline.strip(), identity, declaredAt.strip());
   }
 
   /// @throws InvalidSettings if the value is wrong

@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +39,10 @@ import sampo.storage.IoFailure;
 /// 2. A lineage in the location names the *seed*, the value of `--initial-snapshot`, as an origin.
 ///    A file of etcd has no identity, but a history that begins with it begins at its revision.
 /// 3. No history there has a beginning that is unknown, and may have been the seed.
+///
+/// With `--initial-snapshot-declared-at`, only a later note or a later recovery counts. Each
+/// member's location shows a recovery, but only the note is independent of the clocks of other
+/// members.
 final class Declaration {
 
   private static final String NOTES = "restores/";
@@ -95,8 +101,11 @@ final class Declaration {
   }
 
   /// The id survives a copy of the files, and the time the deletion of that cluster's backups.
-  private boolean isNoted(Destination destination) throws IOException {
+  private boolean isNoted(Destination destination, Instant since) throws IOException {
     for (Destination.Entry note : destination.list(notePrefix())) {
+      if (note.modified().isBefore(since)) {
+        continue;
+      }
       for (Owner owner : Archive.owners(destination)) {
         if (note.name().equals(noteName(owner.clusterId()))
             || destination.list(owner.backups()).stream()
@@ -110,7 +119,15 @@ final class Declaration {
 
   Use use(Destination destination, List<Timelines.Entry> all, Encryption keys, Path scratch)
       throws IOException {
-    if (declared.isDeclared() && isNoted(destination)) {
+    if (declared.isDeclared() && !declared.declaredAt().isEmpty()) {
+      Instant since = OffsetDateTime.parse(declared.declaredAt()).toInstant();
+      boolean isRecovered =
+          all.stream()
+              .filter(Declaration::mayBeRestored)
+              .anyMatch(each -> Instant.ofEpochMilli(each.lineage().bornMillis()).isAfter(since));
+      return isRecovered || isNoted(destination, since) ? new Noted() : new Unused();
+    }
+    if (declared.isDeclared() && isNoted(destination, Instant.MIN)) {
       return new Noted();
     }
     var restored = all.stream().filter(Declaration::mayBeRestored).toList();

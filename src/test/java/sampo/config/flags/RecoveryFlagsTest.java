@@ -30,6 +30,7 @@ final class RecoveryFlagsTest {
     "--initial-snapshot-to=5, need --initial-snapshot or --auto-restore",
     "--initial-snapshot=b --initial-snapshot-to=10m, the same at every startup",
     "--initial-snapshot=b --initial-snapshot-to=14:01, the same at every startup",
+    "--initial-snapshot=b --initial-snapshot-declared-at=now, a time such as",
     "--initial-snapshot=b --initial-snapshot-timeline=newest, snapshot status",
     "--initial-snapshot=b --initial-snapshot-identity=AGE-SECRET-KEY-1, not the key",
     "--auto-restore --backup-dir=b --initial-cluster-state=auto, not in an application",
