@@ -161,12 +161,13 @@ groups:
           description: "A restore from the archive of member {{ $labels.instance }} would lose {{ $value | humanizeDuration }}. Its log has the reason."
       - alert: SampoBackupNotRestorable
         expr: >-
-          sampo_backup_restorable{job=~".*(etcd|sampo).*"} == 0
+          (sampo_backup_restorable{job=~".*(etcd|sampo).*"} == 0
+          or sampo_backup_auto_restore_ready{job=~".*(etcd|sampo).*"} == 0)
           and on (namespace, job, instance) etcd_server_has_leader == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          description: "The files of member {{ $labels.instance }} have a gap or no backup, and no new backup was saved. Its log has the reason."
+          description: "The files of member {{ $labels.instance }} have a gap or no backup, or its automatic restore would fail. sampo doctor has the reason."
       - alert: SampoBackupDeletionFails
         expr: sampo_backup_deletion_failing{job=~".*(etcd|sampo).*"} > 0
         for: 15m

@@ -118,7 +118,8 @@ final class UndoCommandTest extends UndoScenarios {
       await().until(() -> c.run("get any --at 1" + from).exit() == 0);
       String undo = "undo r/ --yes --to " + time;
       for (String line : List.of(undo, undo + from)) {
-        assertThat(c.run(line).err()).contains("is older than what", id, from + " --cluster-id");
+        assertThat(c.run(line).err())
+            .contains("is older than what", from + " --cluster-id " + id + " --timeline ");
       }
       assertThat(c.ok(undo + from + " --cluster-id " + id)).contains("Restored 1,");
     }

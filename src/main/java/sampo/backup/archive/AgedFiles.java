@@ -39,16 +39,25 @@ final class AgedFiles {
     var marks = members.stream().flatMap(each -> each.forkMarks().stream()).toList();
     Predicate<Stamped> isKnown =
         file -> file.index() <= known.getOrDefault(file.stamp().epoch(), -1L);
+    Predicate<Stamped> isMarked = file -> marks.stream().anyMatch(mark -> mark.covers(file));
     Predicate<Stamped> isAged =
         file ->
             timelines.contains(file.stamp().timeline())
-                && isBefore(file, lineage.epochs().getFirst())
-                && marks.stream().noneMatch(mark -> mark.covers(file));
-    List<Stamped> presumed = withPredecessors(files, isKnown.or(isAged));
+                && isBefore(file, lineage.epochs().getFirst());
+    List<Stamped> linked = withPredecessors(files, isKnown);
+    List<Stamped> presumed = withPredecessors(files, isKnown.or(isAged.and(isMarked.negate())));
+    // A fork can have gone on since it was marked.
+    boolean leadsToFork =
+        presumed.stream().filter(isMarked).count() > linked.stream().filter(isMarked).count();
+    return withEpochsOf(
+        leadsToFork || !areOfOneLog(presumed) ? linked : presumed, lineage, known.keySet());
+  }
+
+  private static Lineage withEpochsOf(List<Stamped> files, Lineage lineage, Set<Long> known) {
     var epochs = new LinkedHashMap<Long, Epoch>();
-    for (Stamped file : areOfOneLog(presumed) ? presumed : withPredecessors(files, isKnown)) {
+    for (Stamped file : files) {
       long id = file.stamp().epoch();
-      if (!known.containsKey(id)) {
+      if (!known.contains(id)) {
         epochs.merge(
             id,
             new Epoch(id, 0, file.index(), file.revision(), file.millis()),

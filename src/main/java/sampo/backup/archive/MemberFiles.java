@@ -305,8 +305,33 @@ public final class MemberFiles {
 
   /// The name of a label in the destination.
   public String path(Label label) {
-    var file = listing.get(label.name());
-    return file == null ? owner.directory() + label.name() : file.name();
+    return path(label.name());
+  }
+
+  String path(String name) {
+    var file = listing.get(name);
+    return file == null ? owner.directory() + name : file.name();
+  }
+
+  /// The names of the labels of a backup, and of its [SavedBackup#LAST] file.
+  List<String> namesBeside(SavedBackup backup) {
+    String time = SavedBackup.TIME.format(backup.at());
+    String last = backup.name() + SavedBackup.LAST;
+    return listing.keySet().stream()
+        .filter(
+            name -> name.equals(last) || (name.startsWith(time) && Label.parse(name).isPresent()))
+        .toList();
+  }
+
+  /// These files and others of the same listing.
+  MemberFiles plus(MemberFiles more) {
+    return new MemberFiles(
+        owner,
+        isPartial,
+        listing,
+        Stream.concat(backups.stream(), more.backups.stream()).toList(),
+        Stream.concat(labels.stream(), more.labels.stream()).toList(),
+        Stream.concat(segments.stream(), more.segments.stream()).toList());
   }
 
   /// Whether the listing has a backup of that time, whoever has saved it.

@@ -60,7 +60,9 @@ public final class Retention {
     own.labels().forEach(label -> indexOf.put(label.hash(), label.position().index()));
     own.segments().forEach(segment -> indexOf.put(segment.hash(), segment.to().index()));
     long last = -1;
-    for (var foreign : all.without(own).stamped()) {
+    // The label of a failed backup can be of an epoch that nothing else names any more.
+    MemberFiles listed = lineage.hasDroppedEpochs() ? all.saved() : all;
+    for (var foreign : listed.without(own).stamped()) {
       int epoch = lineage.indexOf(foreign.stamp().epoch());
       last = Math.max(last, epoch < 0 ? -1 : lineage.epochs().get(epoch).lastIndex());
       last = Math.max(last, indexOf.getOrDefault(foreign.stamp().previous(), -1L));

@@ -2,6 +2,7 @@ package sampo.backup.archive;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -60,7 +61,10 @@ record TimelineFiles(
   }
 
   TimelineFiles plus(MemberFiles more) {
-    var all = Stream.concat(members.stream(), Stream.of(more)).toList();
+    var byOwner = new LinkedHashMap<Owner, MemberFiles>();
+    members.forEach(each -> byOwner.put(each.owner(), each));
+    byOwner.merge(more.owner(), more, MemberFiles::plus);
+    var all = List.copyOf(byOwner.values());
     return new TimelineFiles(clusterId, lineages, beginning, all);
   }
 

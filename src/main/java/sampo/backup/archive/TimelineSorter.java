@@ -68,7 +68,9 @@ final class TimelineSorter {
       boolean areUnread = !tip().failure.isEmpty() && !other.failure.isEmpty();
       return tip().clusterId == other.clusterId
           && (has(other.file.stamp(), other.file.index())
-              || (areUnread && tip().lineage.timeline() == other.lineage.timeline()));
+              || (areUnread
+                  && tips.stream()
+                      .anyMatch(each -> each.lineage.timeline() == other.lineage.timeline())));
     }
   }
 

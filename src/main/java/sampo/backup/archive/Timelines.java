@@ -74,15 +74,39 @@ public final class Timelines {
   /// @throws UncertainTimelineException if several timelines are left
   /// @throws sampo.backup.history.HistoryException if the newest changes are behind a gap
   public Point newest(Set<Long> declared, Path scratch) throws IOException {
-    var left =
-        timelines.stream()
-            .filter(old -> timelines.stream().noneMatch(next -> supersedes(next, old, declared)));
-    return new Archive(destination, scratch, left.toList(), List.of(), false).newest();
+    return new Archive(destination, scratch, current(timelines, declared), List.of(), false)
+        .newest();
+  }
+
+  static List<TimelineFiles> current(List<TimelineFiles> all, Set<Long> declared) {
+    return all.stream()
+        .filter(old -> all.stream().noneMatch(next -> supersedes(next, old, declared)))
+        .toList();
+  }
+
+  /// One for each timeline, in the order in which they have begun.
+  public List<TimelineRemoval> removals() {
+    return timelines.stream().map(each -> new TimelineRemoval(each, timelines)).toList();
+  }
+
+  /// The highest revision that the name of any file tells; 0 for none.
+  public static long highestRevision(Destination destination) throws IOException {
+    long highest = 0;
+    for (Owner owner : Archive.owners(destination)) {
+      var files = MemberFiles.listRecent(destination, owner, true, all -> all);
+      highest =
+          files.backups().stream().mapToLong(SavedBackup::revision).reduce(highest, Math::max);
+      highest =
+          files.segments().stream()
+              .mapToLong(each -> each.to().revision())
+              .reduce(highest, Math::max);
+    }
+    return highest;
   }
 
   /// Only a recovery leads to revisions that are so much higher. That shows in the location of each
   /// member, while only one has the note of a declaration.
-  private static boolean supersedes(TimelineFiles next, TimelineFiles old, Set<Long> declared) {
+  static boolean supersedes(TimelineFiles next, TimelineFiles old, Set<Long> declared) {
     if (next.equals(old) || next.backups().isEmpty()) {
       return false;
     }

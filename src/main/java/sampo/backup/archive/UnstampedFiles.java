@@ -89,16 +89,31 @@ public final class UnstampedFiles {
         backups::contains, _ -> false, segment -> histories.contains(segment.history()));
   }
 
-  /// Whether a line can be of the same log as the files of other members: none has its name, and
-  /// none is at a lower revision after the line was at a higher one, or the reverse.
+  /// Whether a line can be of the same log as the files of other members: none has its name, but
+  /// for a downgrade, and none is at a lower revision after the line was at a higher one, or the
+  /// reverse.
   static boolean fits(MemberFiles line, List<MemberFiles> others) {
     return others.stream()
         .allMatch(
             other ->
                 other.owner().clusterId() == line.owner().clusterId()
-                    && !other.owner().equals(line.owner())
+                    && (!other.owner().equals(line.owner())
+                        || followsDowngrade(line, other, others))
                     && !isBehind(facts(line), facts(other))
                     && !isBehind(facts(other), facts(line)));
+  }
+
+  /// Whether a line follows the stamped files of its member. If it has no revisions to compare,
+  /// another member must show that the timeline has gone on.
+  private static boolean followsDowngrade(
+      MemberFiles line, MemberFiles before, List<MemberFiles> all) {
+    long begin = line.backups().stream().mapToLong(SavedBackup::millis).min().orElse(0);
+    return before.backups().stream().allMatch(each -> each.stamp().exists())
+        && before.stamped().stream().allMatch(file -> file.millis() <= begin + SKEW_MILLIS)
+        && (!facts(line).isEmpty()
+            || all.stream()
+                .flatMap(each -> each.stamped().stream())
+                .anyMatch(file -> file.millis() > begin + SKEW_MILLIS));
   }
 
   private static List<Fact> facts(MemberFiles files) {

@@ -37,6 +37,11 @@ public final class AccessFailure extends IOException {
     return kind;
   }
 
+  /// The message of a failure with its cause before the name of the file, which can fill lines.
+  public static String causeFirst(String message) {
+    return message.replaceFirst("^(cannot [a-z ]+ s3://.*?): (.+)", "$2 ($1)");
+  }
+
   /// Whether a failure of any [Destination], or one of its causes, is about the access to a file,
   /// and not about its existence or its content.
   public static boolean isCauseOf(Throwable failure) {

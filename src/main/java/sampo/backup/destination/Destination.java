@@ -31,7 +31,8 @@ public interface Destination extends Closeable {
   /// bucket needs one request for 1,000 files, however many directories they are in.
   List<Entry> listAll(String prefix) throws IOException;
 
-  /// Those of [#listAll] whose names sort after a text. It ends early only with at least `enough`.
+  /// The files of [#listAll] whose names sort after a text. It ends early only with at least
+  /// `enough`.
   default List<Entry> listAfter(String prefix, String after, int enough) throws IOException {
     return listAll(prefix).stream().filter(file -> file.name().compareTo(after) > 0).toList();
   }

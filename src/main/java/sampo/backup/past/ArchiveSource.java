@@ -9,13 +9,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.archive.Archive;
 import sampo.backup.archive.Archiver;
+import sampo.backup.archive.Candidate;
+import sampo.backup.archive.NoBackupException;
 import sampo.backup.archive.Point;
+import sampo.backup.archive.Timelines;
 import sampo.backup.destination.AccessFailure;
 import sampo.backup.destination.Destination;
 import sampo.backup.file.BackupFile;
 import sampo.backup.history.HistoryException;
 import sampo.backup.history.Moment;
 import sampo.backup.history.Times;
+import sampo.raft.Lineage;
 
 /// The scheduled backups and the continuous archive in one location. Unless the user chooses
 /// foreign files, it reads only those that are the past of the store.
@@ -91,6 +95,50 @@ public final class ArchiveSource implements Source {
 
   @Override
   public State exact(Wanted wanted) throws IOException {
+    try {
+      return find(wanted);
+    } catch (HistoryException | NoBackupException lacking) {
+      boolean isFatal = lacking instanceof HistoryException other && !other.isTooOld();
+      Optional<Candidate> ancestor = isFatal || isForeign() ? Optional.empty() : ancestor(wanted);
+      if (ancestor.isEmpty()) {
+        throw lacking;
+      }
+      throw HistoryException.tooOld(
+          ("%s. That state is from before a recovery of this cluster: run the command with --from"
+               + " %s --cluster-id %016x --timeline %016x")
+              .formatted(
+                  lacking.getMessage(),
+                  location,
+                  ancestor.get().clusterId(),
+                  ancestor.get().timeline()));
+    }
+  }
+
+  /// The ancestor of the store's timeline that has written a state.
+  private Optional<Candidate> ancestor(Wanted wanted) throws IOException {
+    Lineage own = Lineage.of(store.lineage());
+    Optional<Instant> time = wanted.time(store.now());
+    if (own.origins().isEmpty()
+        || time.filter(at -> at.toEpochMilli() >= own.bornMillis()).isPresent()) {
+      return Optional.empty();
+    }
+    var all = Timelines.list(destination.get(), true).entries();
+    return (time.isPresent() ? own.origins() : own.origins().reversed())
+        .stream()
+            .flatMap(
+                origin ->
+                    all.stream()
+                        .map(Timelines.Entry::candidate)
+                        .filter(each -> each.timeline() == origin.timeline()))
+            .filter(
+                each ->
+                    time.isPresent()
+                        ? !each.from().isAfter(time.get())
+                        : each.revision() >= wanted.revision().orElse(Long.MAX_VALUE))
+            .findFirst();
+  }
+
+  private State find(Wanted wanted) throws IOException {
     long revision = wanted.revision().orElse(0);
     Archive archive = open(isForeign() || revision == 0 || store.has(revision) ? 0 : revision);
     try {

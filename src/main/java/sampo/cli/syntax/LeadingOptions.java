@@ -24,7 +24,7 @@ public final class LeadingOptions {
               .split(" "));
 
   /// The subcommands that etcdctl does not have, for the same reason.
-  private static final Set<String> OF_SAMPO = Set.of("replace");
+  private static final Set<String> OF_SAMPO = Set.of("timelines", "replace");
 
   private LeadingOptions() {}
 

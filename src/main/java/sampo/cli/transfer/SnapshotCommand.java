@@ -44,7 +44,8 @@ import sampo.raft.Recovered;
       SnapshotSave.class,
       SnapshotNow.class,
       SnapshotCommand.Status.class,
-      SnapshotCommand.Restore.class
+      SnapshotCommand.Restore.class,
+      SnapshotTimelines.class
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
@@ -267,6 +268,11 @@ public final class SnapshotCommand {
       } finally {
         progress.clear();
       }
+      report(restored, argument, into);
+      return 0;
+    }
+
+    private void report(Restored restored, BackupArgument argument, Path into) {
       restored.notes.forEach(spec.commandLine().getErr()::println);
       spec.commandLine().getOut().println("restored " + restored + " into " + into);
       if (bump > 0) {
@@ -277,7 +283,8 @@ public final class SnapshotCommand {
                     + " --bump-revision=0 keeps the history readable%n",
                 restored.revision + bump);
       }
-      return 0;
+      RevisionWarning.of(argument, restored.revision, bump)
+          .ifPresent(spec.commandLine().getErr()::println);
     }
 
     private Restored fromFile(

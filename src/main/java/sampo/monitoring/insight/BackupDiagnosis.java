@@ -6,13 +6,18 @@ import static sampo.monitoring.insight.Finding.Severity.warning;
 
 import java.time.Duration;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The rules by which a member finds out what is wrong with its backups. They read the metrics that
 /// the alerts read, so that both agree.
 ///
 /// @param metric returns the value of a metric, and -1 if the member does not have it
-record BackupDiagnosis(Diagnosis found, ToLongFunction<String> metric) {
+/// @param state has the causes; null for a member without a `--backup-dir`
+record BackupDiagnosis(
+    Diagnosis found, ToLongFunction<String> metric, @Nullable BackupState state) {
 
   private static final Duration ARCHIVE_LAG = Duration.ofSeconds(30);
 
@@ -26,6 +31,77 @@ record BackupDiagnosis(Diagnosis found, ToLongFunction<String> metric) {
     location();
     schedule();
     archive();
+    if (state != null) {
+      autoRestore(state);
+    }
+  }
+
+  /// The findings of `doctor --production`, for which unknown is not healthy.
+  void production() {
+    if (state == null) {
+      return;
+    }
+    if (!state.failure().isEmpty() || state.problem() != BackupState.Problem.NONE) {
+      found.add(
+          "backup-unverified",
+          warning,
+          cause(BackupState::failure)
+              + "It has not shown that its --backup-dir gets and restores its newest state.",
+          SAVE);
+    } else if (state.autoRestore() == BackupState.AutoRestore.UNKNOWN) {
+      found.add(
+          "backup-unverified",
+          warning,
+          "It has not yet checked whether --auto-restore would work. Ask again in a minute.",
+          "");
+    }
+    if (state.onDataDisk()) {
+      found.add(
+          "backups-on-data-disk",
+          info,
+          "Its --backup-dir is on the disk of its data, and is lost with them. Use another disk, or"
+              + " s3://BUCKET/PREFIX.",
+          "");
+    }
+  }
+
+  /// A failure as the first sentence of a finding; empty for none. Only the role root may see
+  /// locations.
+  private String cause(Function<BackupState, String> failure) {
+    if (state == null || failure.apply(state).isEmpty()) {
+      return "";
+    }
+    String file = "(?:" + Pattern.quote(state.destination()) + "|s3://)(?:\\S*[^\\s:,.)])?";
+    return "Cause: " + failure.apply(state).replaceAll(file, "BACKUP-DIR") + ". ";
+  }
+
+  private void autoRestore(BackupState backups) {
+    switch (backups.autoRestore()) {
+      case OFF, UNKNOWN, READY -> {}
+      case FAILS ->
+          found.add(
+              "auto-restore",
+              warning,
+              cause(BackupState::restoreFailure)
+                  + "After a loss of all data, --auto-restore would not bring this cluster back.",
+              "sampo snapshot timelines BACKUP-DIR");
+      case NEEDS_KEY ->
+          found.add(
+              "auto-restore-key",
+              info,
+              "After a loss of all data, --auto-restore waits for the private key of"
+                  + " --initial-snapshot-identity, which this member does not have. Verify the key"
+                  + " where it is kept.",
+              STATUS + " --identity KEY-FILE");
+      case DECLARED ->
+          found.add(
+              "auto-restore-declared",
+              info,
+              "Its --backup-dir does not show that the state of its --initial-snapshot flags was"
+                  + " restored, so a loss of all data may bring that state back, and not the"
+                  + " newest. Remove these flags unless that is meant.",
+              "");
+    }
   }
 
   private long value(String name) {
@@ -62,7 +138,8 @@ record BackupDiagnosis(Diagnosis found, ToLongFunction<String> metric) {
       found.add(
           "backup-deletion",
           warning,
-          "It cannot delete obsolete backups, so its --backup-dir grows. The log says why. Allow"
+          cause(BackupState::deletionFailure)
+              + "It cannot delete obsolete backups, so its --backup-dir grows. Allow"
               + " the deletion, or set --backup-delete=false if the bucket expires them.",
           "");
     }
@@ -75,16 +152,18 @@ record BackupDiagnosis(Diagnosis found, ToLongFunction<String> metric) {
       found.add(
           "old-backup",
           warning,
-          "The last good backup is %s old, and there should be one every %s. The log says why."
-              .formatted(Diagnosis.text(age), Diagnosis.text(interval)),
+          cause(BackupState::failure)
+              + "The last good backup is %s old, and there should be one every %s."
+                  .formatted(Diagnosis.text(age), Diagnosis.text(interval)),
           SAVE);
     } else if (value("sampo_backup_restorable") == 0
         && value("sampo_archive_gap_open") <= 0
-        && time("sampo_backup_restorable_age_seconds").compareTo(FIRST_BACKUP) > 0) {
+        && (time("sampo_backup_restorable_age_seconds").compareTo(FIRST_BACKUP) > 0
+            || !cause(BackupState::failure).isEmpty())) {
       found.add(
           "backup-missing",
           warning,
-          "Its --backup-dir has no backup that can be restored. The log says why.",
+          cause(BackupState::failure) + "Its --backup-dir has no backup that can be restored.",
           SAVE);
     }
   }
@@ -95,15 +174,17 @@ record BackupDiagnosis(Diagnosis found, ToLongFunction<String> metric) {
       found.add(
           "archive-gap",
           warning,
-          "The archive has a gap, and nothing after it can be restored until a backup is saved. The"
-              + " log says if that fails.",
+          cause(BackupState::failure)
+              + "The archive has a gap, and nothing after it can be restored until a backup is"
+              + " saved.",
           STATUS);
     } else if (lag.compareTo(ARCHIVE_LAG) > 0) {
       found.add(
           "archive-lag",
           warning,
-          "The archive lacks the last %s: its --backup-dir is slow or fails. The log says why."
-              .formatted(Diagnosis.text(lag)),
+          cause(BackupState::failure)
+              + "The archive lacks the last %s: its --backup-dir is slow or fails."
+                  .formatted(Diagnosis.text(lag)),
           "");
     } else if (value("sampo_archive_gaps") > 0) {
       found.add(

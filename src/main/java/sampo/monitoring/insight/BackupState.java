@@ -1,5 +1,7 @@
 package sampo.monitoring.insight;
 
+import java.util.List;
+
 /// The report `backups` of a member that has a `--backup-dir`. Times are in milliseconds since
 /// 1970, and 0 if unknown.
 ///
@@ -14,6 +16,8 @@ package sampo.monitoring.insight;
 /// @param deletionFailure why expired files stay; empty if the last deletions succeeded
 /// @param strandedKeys the keys there of a cluster with this id, in whose place this one was
 ///   founded empty; 0 if there is none, or this one has as many
+/// @param restoreFailure why an automatic restore would not bring this cluster back; else empty
+/// @param onDataDisk whether the location is on the file system of the data directory
 public record BackupState(
     String destination,
     long backupMillis,
@@ -29,7 +33,31 @@ public record BackupState(
     Problem problem,
     boolean secondWriter,
     String deletionFailure,
-    long strandedKeys) {
+    long strandedKeys,
+    AutoRestore autoRestore,
+    String restoreFailure,
+    boolean onDataDisk) {
+
+  /// The findings that only `doctor --production` reports.
+  public List<Finding> inProduction(String member) {
+    var found = new Diagnosis(member);
+    new BackupDiagnosis(found, _ -> -1, this).production();
+    return found.findings();
+  }
+
+  /// The result of `--auto-restore` if all data were lost now.
+  public enum AutoRestore {
+    OFF,
+    /// The member has no backup yet, or has not finished the check.
+    UNKNOWN,
+    /// It chooses this cluster's newest state, and can read its backup.
+    READY,
+    /// It waits for the private key, which is kept elsewhere. All else was checked.
+    NEEDS_KEY,
+    /// It restores the state of the `--initial-snapshot` flags.
+    DECLARED,
+    FAILS
+  }
 
   /// Why the location does not restore what the member has written there. A new backup ends each.
   public enum Problem {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 import sampo.raft.impairment.Impairment;
 
 /// The rules by which a member finds out what is wrong with it. Each method judges one thing, and
@@ -422,8 +423,9 @@ public final class Diagnosis {
   }
 
   /// @param metric returns the value of a metric, and -1 if the member does not have it
-  public void backups(ToLongFunction<String> metric) {
-    new BackupDiagnosis(this, metric).check();
+  /// @param state null for a member without a `--backup-dir`
+  public void backups(ToLongFunction<String> metric, @Nullable BackupState state) {
+    new BackupDiagnosis(this, metric, state).check();
   }
 
   /// A duration in the largest unit of which it has at least two.

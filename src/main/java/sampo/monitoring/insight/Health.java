@@ -67,6 +67,7 @@ public record Health(
   /// @param peerTls whether a process needs a secret or a certificate to connect to its peer port
   /// @param secrets the fingerprints of its peer secrets, first the presented one
   /// @param failedHandshakes the ids of the members that run, but to which TLS rejects connections
+  /// @param findings those that only `doctor --production` reports; null up to Sampo 0.4.0
   public record Setup(
       boolean authentication,
       boolean clientTls,
@@ -74,5 +75,20 @@ public record Health(
       boolean compaction,
       boolean backups,
       List<String> secrets,
-      List<String> failedHandshakes) {}
+      List<String> failedHandshakes,
+      @Nullable List<Finding> findings) {
+
+    /// Without findings.
+    public Setup(
+        boolean authentication,
+        boolean clientTls,
+        boolean peerTls,
+        boolean compaction,
+        boolean backups,
+        List<String> secrets,
+        List<String> failedHandshakes) {
+      this(
+          authentication, clientTls, peerTls, compaction, backups, secrets, failedHandshakes, null);
+    }
+  }
 }

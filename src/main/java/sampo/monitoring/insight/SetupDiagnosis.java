@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import sampo.monitoring.insight.Health.Setup;
@@ -100,6 +101,7 @@ final class SetupDiagnosis {
                   + " Helm chart: backups.url.",
               "sampo snapshot save backup.db"));
     }
+    setups.values().stream().map(Setup::findings).filter(Objects::nonNull).forEach(found::addAll);
     found.addAll(unknown());
     return found;
   }

@@ -1,6 +1,7 @@
 package sampo.node.observe;
 
 import actors.RaftStatus;
+import com.google.gson.Gson;
 import com.google.protobuf.ByteString;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import sampo.config.SampoVersion;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.memory.HeapNeed;
+import sampo.monitoring.insight.BackupState;
 import sampo.monitoring.insight.Delays;
 import sampo.monitoring.insight.Diagnosis;
 import sampo.monitoring.insight.Health;
@@ -153,7 +155,14 @@ final class HealthChecks {
             .filter(id -> parts.certificates().hasFailedHandshake(new MemberId(id)))
             .filter(id -> !parts.leaderHistory().isConnected(new MemberId(id)))
             .map(HealthChecks::hex)
-            .toList());
+            .toList(),
+        backups().map(state -> state.inProduction(settings.name())).orElse(List.of()));
+  }
+
+  /// The report of the member's backups; empty without a `--backup-dir`.
+  private Optional<BackupState> backups() {
+    String report = parts.instruments().reports().json("backups").toStringUtf8();
+    return Optional.ofNullable(new Gson().fromJson(report, BackupState.class));
   }
 
   private static boolean isLocal(HttpUrl url) {
@@ -231,7 +240,7 @@ final class HealthChecks {
     found.audit(parts.insight().audit().lost());
     var metrics = parts.instruments().registry();
     found.rejectedEntries((long) metrics.value("sampo_refused_entries").orElse(0));
-    found.backups(name -> (long) metrics.value(name).orElse(-1));
+    found.backups(name -> (long) metrics.value(name).orElse(-1), backups().orElse(null));
     return found;
   }
 

@@ -61,6 +61,7 @@ final class BackupDirectory {
   private final Set<Instant> examined = new HashSet<>();
 
   private boolean isPrepared;
+  private volatile boolean isOnDataDisk;
 
   /// @param dataDir the directory of the member's data
   /// @param reserve the bytes that must stay free if the data are on the same disk
@@ -90,10 +91,20 @@ final class BackupDirectory {
 
   /// Only retention needs the segments from before the last backup.
   MemberFiles list(Lineage lineage) throws IOException {
-    boolean withHidden = settings.folder() != null;
+    Path folder = settings.folder();
+    boolean withHidden = folder != null;
+    isOnDataDisk =
+        folder != null
+            && Files.isDirectory(folder)
+            && Files.getFileStore(folder).equals(Files.getFileStore(dataDir));
     return settings.keep().deletes()
         ? MemberFiles.list(destination, owner, withHidden)
         : MemberFiles.listRecent(destination, owner, withHidden, all -> all.in(lineage));
+  }
+
+  /// As of the last listing, so that a report never waits for the disk.
+  boolean isOnDataDisk() {
+    return isOnDataDisk;
   }
 
   /// The number of backups that were saved or have failed.

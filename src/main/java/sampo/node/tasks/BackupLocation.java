@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.archive.Candidate;
 import sampo.backup.archive.Timelines;
+import sampo.backup.destination.AccessFailure;
 import sampo.backup.destination.Destination;
 import sampo.backup.destination.Encryption;
 import sampo.backup.file.BackupFile;
@@ -37,7 +38,13 @@ public final class BackupLocation {
   private static final int FIRST_TIMEOUT_DIVISOR = 5;
 
   /// @param failure why no state can be restored; null if one can, or there is no backup
-  record Reading(Backups backups, Declaration.Use use, @Nullable Exception failure) {}
+  record Reading(Backups backups, Declaration.Use use, @Nullable Exception failure) {
+
+    /// Whether the choice was made and its file was fetched, but no key decrypts it.
+    boolean lacksKey() {
+      return failure instanceof AccessFailure access && access.kind() == AccessFailure.Kind.NO_KEY;
+    }
+  }
 
   private final Settings settings;
   private final RestoreSettings declared;
@@ -58,6 +65,14 @@ public final class BackupLocation {
   /// it.
   public String identity() {
     return Files.exists(Path.of(declared.identity())) ? declared.identity() : "";
+  }
+
+  boolean isKeyElsewhere() {
+    return backups.encryption().encrypts() && identity().isEmpty();
+  }
+
+  boolean isDeclared() {
+    return declared.isDeclared();
   }
 
   /// A sentence to append to a failure, if the file of [#identity] is missing.
@@ -146,10 +161,10 @@ public final class BackupLocation {
   private void requireKnown(Declaration.Use use) throws IOException {
     if (use instanceof Declaration.Unknown(String cause)) {
       throw new IOException(
-          ("the backups in %s may descend from --initial-snapshot=%s, and be newer (%s). For their"
+          ("the backups in %s may descend from --initial-snapshot, and be newer (%s). For their"
                   + " newest state, remove that flag (Helm: startFromSnapshot). To begin with the"
                   + " snapshot, and without their writes, give another --backup-dir")
-              .formatted(backups.location(), declared.snapshot(), cause));
+              .formatted(backups.location(), cause));
     }
   }
 

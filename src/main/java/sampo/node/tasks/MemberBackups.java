@@ -17,6 +17,7 @@ import sampo.api.dashboard.Reports;
 import sampo.backup.archive.Archiver;
 import sampo.backup.archive.Merger;
 import sampo.backup.archive.Owner;
+import sampo.backup.destination.AccessFailure;
 import sampo.backup.destination.Destination;
 import sampo.backup.history.wire.SaveBackupResponse;
 import sampo.config.BackupSettings;
@@ -25,6 +26,7 @@ import sampo.etcd.etcdserverpb.AlarmMember;
 import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.monitoring.insight.BackupState;
+import sampo.monitoring.insight.BackupState.AutoRestore;
 import sampo.node.components.MemberComponents;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.service.request.MemberContext;
@@ -56,6 +58,8 @@ public final class MemberBackups implements AutoCloseable {
   private final Worker mergeThread;
   private final Worker healthThread;
   private final Worker recordThread;
+  private final Worker restoreThread;
+  private final @Nullable RestoreCheck restore;
 
   private MemberBackups(
       MemberComponents parts, MemberRecorder.Cluster cluster, ScheduledBackups.Member member) {
@@ -84,6 +88,12 @@ public final class MemberBackups implements AutoCloseable {
     this.health = new BackupHealth(settings, directory, member.store(), archiver, time);
     this.backups = new ScheduledBackups(settings, directory, member, health, time);
     this.recorder = new MemberRecorder(settings, destination, cluster, time);
+    this.restore =
+        parts.settings().service().membership().restore().automatic()
+            ? new RestoreCheck(
+                new BackupLocation(parts.settings(), time), cluster.id(), member.store(), time)
+            : null;
+    this.restoreThread = Worker.start("restore-check", time);
     this.recordThread = Worker.start("member-record", time);
     this.backupThread = Worker.start("scheduled-backups", time);
     this.archiveThread = Worker.start("archive", time);
@@ -132,6 +142,18 @@ public final class MemberBackups implements AutoCloseable {
         .with("backups", Reports.Readers.ROOT, () -> new Gson().toJsonTree(state()));
     backups.register(metrics);
     health.register(metrics);
+    if (restore != null) {
+      metrics.gauge(
+          "sampo_backup_auto_restore_ready",
+          "1 while a check shows that --auto-restore would bring this cluster back.",
+          () ->
+              Set.of(AutoRestore.UNKNOWN, AutoRestore.FAILS).contains(restoreResult().state())
+                  ? 0
+                  : 1);
+      var _ =
+          restoreThread.every(
+              "the check of the restore", TICK, () -> restore.tick(backups.lastMillis()));
+    }
     var _ =
         healthThread.every("the check of the backups", Duration.ZERO, ARCHIVE_TICK, health::tick);
     var _ = backupThread.every("a scheduled backup", TICK, () -> backups.tick(recorder::update));
@@ -171,7 +193,18 @@ public final class MemberBackups implements AutoCloseable {
     return backups.requests().ask(ticket);
   }
 
+  /// Without its record, the cluster's backups can count as those of another installation.
+  private RestoreCheck.Result restoreResult() {
+    return restore == null
+        ? new RestoreCheck.Result(AutoRestore.OFF, "")
+        : recorder
+            .failure()
+            .map(cause -> new RestoreCheck.Result(AutoRestore.FAILS, directory.reason(cause)))
+            .orElse(restore.result());
+  }
+
   public BackupState state() {
+    var restorable = restoreResult();
     var failures =
         Stream.of(
             archive == null ? "" : archive.failure(),
@@ -188,17 +221,25 @@ public final class MemberBackups implements AutoCloseable {
         archive == null ? 0 : health.restorableRevision(),
         health.result().oldestMillis(),
         health.hasOpenGap(),
-        failures.filter(failure -> !failure.isEmpty()).findFirst().orElse(""),
+        failures
+            .filter(failure -> !failure.isEmpty())
+            .findFirst()
+            .map(AccessFailure::causeFirst)
+            .orElse(""),
         health.restorableMillis(),
         health.result().problem(),
         health.hasSecondWriter(),
-        health.cleanup().failure(),
-        health.strandedKeys());
+        AccessFailure.causeFirst(health.cleanup().failure()),
+        health.strandedKeys(),
+        restorable.state(),
+        AccessFailure.causeFirst(restorable.failure()),
+        directory.isOnDataDisk());
   }
 
   /// Stops, after a last segment.
   @Override
   public void close() {
+    restoreThread.close();
     recordThread.close();
     backupThread.close();
     healthThread.close();

@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,6 +121,20 @@ public final class MemberRecords {
   /// The highest revision that was reached or reserved; 0 for none.
   public long highestRevision() {
     return highest(_ -> true);
+  }
+
+  /// Whether two clusters have had the same token, and a member at the same address.
+  public boolean areOneInstallation(long clusterId, long otherId) {
+    return all()
+        .filter(one -> one.clusterId() == clusterId)
+        .anyMatch(
+            one ->
+                all()
+                    .anyMatch(
+                        other ->
+                            other.clusterId() == otherId
+                                && other.token() == one.token()
+                                && !Collections.disjoint(one.addresses(), other.addresses())));
   }
 
   /// The tokens with which the members of a cluster have run.

@@ -45,6 +45,9 @@ interface DestinationContract {
     assertThat(destination().listAll("su"))
         .map(Destination.Entry::name)
         .containsExactly("sub/b-3", "sub/deeper/b-4");
+    assertThat(destination().listAfter("sub/", "sub/c", 9))
+        .map(Destination.Entry::name)
+        .containsExactly("sub/deeper/b-4");
     assertThat(destination().listAll("b")).isEqualTo(destination().list("b"));
     assertThat(content(destination(), "a ü+%")).isEqualTo(bytes(3));
   }

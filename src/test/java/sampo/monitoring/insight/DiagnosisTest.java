@@ -48,7 +48,7 @@ final class DiagnosisTest {
     found.files(100, 65_536);
     found.certificate("client", Duration.ofDays(200));
     found.watcher("", 3);
-    found.backups(_ -> -1);
+    found.backups(_ -> -1, null);
     backups(
         Map.of("sampo_backup_age_seconds", 7L * 3600, "sampo_backup_interval_seconds", 6L * 3600));
     backups(Map.of("sampo_backup_restorable", 0L, "sampo_backup_restorable_age_seconds", 60L));
@@ -57,7 +57,7 @@ final class DiagnosisTest {
   }
 
   private void backups(Map<String, Long> metrics) {
-    found.backups(name -> metrics.getOrDefault(name, -1L));
+    found.backups(name -> metrics.getOrDefault(name, -1L), null);
   }
 
   @Test

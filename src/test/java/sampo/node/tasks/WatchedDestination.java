@@ -18,6 +18,7 @@ final class WatchedDestination implements Destination {
   private static final int FILES_PER_LISTING = 1000;
 
   Destination real;
+  long listed;
   boolean isDown;
   boolean rejectsDeletions;
 
@@ -55,7 +56,13 @@ final class WatchedDestination implements Destination {
 
   @Override
   public List<Entry> listAll(String prefix) throws IOException {
-    List<Entry> files = request().listAll(prefix);
+    return listAfter(prefix, "", Integer.MAX_VALUE);
+  }
+
+  @Override
+  public List<Entry> listAfter(String prefix, String after, int enough) throws IOException {
+    List<Entry> files = request().listAfter(prefix, after, enough).stream().limit(enough).toList();
+    listed += files.size();
     for (int page = 1; page * FILES_PER_LISTING < files.size(); page++) {
       var _ = request();
     }

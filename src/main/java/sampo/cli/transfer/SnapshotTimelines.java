@@ -1,0 +1,128 @@
+package sampo.cli.transfer;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import sampo.backup.archive.TimelineRemoval;
+import sampo.backup.archive.Timelines;
+import sampo.backup.destination.Destination;
+import sampo.cli.connect.BackupSource;
+import sampo.node.tasks.MemberRecords;
+import sampo.util.time.Time;
+
+/// `sampo snapshot timelines`.
+@Command(
+    name = "timelines",
+    description = {
+      "Lists the timelines in a --backup-dir, or removes an old one.",
+      "It never removes the newest state, the highest revision, a timeline that may still run, or a"
+          + " file that another timeline needs."
+    },
+    exitCodeOnInvalidInput = 128,
+    mixinStandardHelpOptions = true)
+final class SnapshotTimelines implements Callable<Integer> {
+
+  @Parameters(paramLabel = "LOCATION", description = "A directory, or s3://BUCKET/PREFIX.")
+  private String location = "";
+
+  @Mixin private BackupSource source = new BackupSource();
+
+  @Option(
+      names = "--remove",
+      paramLabel = "ID",
+      description = "Preview the removal of this timeline.")
+  private @Nullable String remove;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Delete its files.")
+  private boolean yes;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() throws IOException {
+    if (remove == null ? yes : !remove.matches("\\p{XDigit}{1,16}")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--remove needs the hexadecimal id of a timeline; the command lists them without --remove"
+              + " and --yes");
+    }
+    try (var destination = source.open(location)) {
+      var records = MemberRecords.list(destination);
+      List<TimelineRemoval> all = Timelines.list(destination, false).removals();
+      if (all.isEmpty()) {
+        throw new IOException(location + " has no scheduled backups: give a member's --backup-dir");
+      }
+      if (remove == null) {
+        all.forEach(
+            each ->
+                print(
+                    each,
+                    obstacle(each, records)
+                        .map(why -> "stays, because " + why)
+                        .orElse("can be removed")));
+      } else {
+        remove(Long.parseUnsignedLong(remove, 16), all, destination, records);
+      }
+    } catch (FileSystemException failed) {
+      throw SnapshotCommand.explained(failed);
+    }
+    return 0;
+  }
+
+  private static Optional<String> obstacle(TimelineRemoval timeline, MemberRecords records) {
+    return timeline.obstacle(records::areOneInstallation, Time.SYSTEM.instant());
+  }
+
+  private void print(TimelineRemoval timeline, String result) {
+    var sizes = timeline.files().values().stream().mapToLong(Long::longValue).summaryStatistics();
+    spec.commandLine()
+        .getOut()
+        .printf(
+            "%s%n  %d files of its own, %s: %s%n",
+            timeline.candidate(),
+            sizes.getCount(),
+            SnapshotStatus.readable(sizes.getSum()),
+            result);
+  }
+
+  private void remove(
+      long id, List<TimelineRemoval> all, Destination destination, MemberRecords records)
+      throws IOException {
+    TimelineRemoval timeline =
+        all.stream()
+            .filter(each -> each.candidate().timeline() == id)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "%s has no timeline %016x: omit --remove for a list"
+                            .formatted(location, id)));
+    Optional<String> obstacle = obstacle(timeline, records);
+    if (obstacle.isPresent()) {
+      throw new IOException("timeline %016x stays, because %s".formatted(id, obstacle.get()));
+    }
+    if (!yes) {
+      print(
+          timeline,
+          "nothing was deleted. With --yes they are, and its states can no longer be restored or"
+              + " undone");
+      return;
+    }
+    for (String file : timeline.files().keySet()) {
+      destination.delete(file);
+    }
+    print(timeline, "removed");
+  }
+}
