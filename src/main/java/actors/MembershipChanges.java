@@ -102,8 +102,9 @@ final class MembershipChanges {
     }
   }
 
-  private static ByteString encode(Proposal proposal, MemberChange.Builder change) {
-    return proposal.toBuilder().setMemberChange(change).build().toByteString();
+  /// With the time, because the change may be the first proposal of a timeline.
+private ByteString encode(Proposal proposal, MemberChange.Builder change) {
+    return state.stamp(proposal.toBuilder().setMemberChange(change).build().toByteString());
   }
 
   private static Proposal parse(ByteString proposal) {

@@ -70,7 +70,7 @@ export function Figures({ members, histories, session: { monitor, root } }) {
   return dl({ class: "figures" },
     monitor && rate(histories),
     monitor && figure("Keys", count(counts.data?.keys), []),
-    figure("Revision", count(store?.revision), []),
+    figure("Revision", count(store?.revision), [], (store?.revision ?? 0) >= 1e9 ? "digits" : ""),
     figure("Data", size(store?.bytesInUse), [store ? `of a quota of ${size(store.quota)}` : ""]),
     root && backup(backups.data),
     root && restorable(backups.data));

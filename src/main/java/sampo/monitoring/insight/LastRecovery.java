@@ -10,7 +10,7 @@ import sampo.raft.Recovered;
 
 /// The restore or continuation with which a cluster began, as its operators see it.
 ///
-/// @param millis when the recovered cluster elected its first leader, since 1970; 0 if unknown
+/// @param millis when the recovered cluster appended its first proposal, since 1970; 0 if unknown
 public record LastRecovery(Recovered recovered, long millis) {
 
   /// Empty for a cluster that was founded. Of a recovery by Sampo 0.4 only the origin is known,

@@ -24,7 +24,7 @@ record Splits(List<Health> members, List<Contact> contacts) {
       "Each side may have writes that the other lacks, so delete nothing. Stop the clients, save a"
           + " backup of each side, and choose the one that goes on. Then stop the members of the"
           + " other side, move their data directories aside, and start them with"
-          + " --initial-cluster-state=auto.";
+          + " --initial-cluster-state=auto: see \"There are two histories\" in disasters.md.";
 
   private static final String SAVE = "sampo snapshot save --allow-stale --endpoints=ENDPOINT FILE";
 

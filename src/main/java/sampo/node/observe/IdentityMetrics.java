@@ -12,7 +12,7 @@ record IdentityMetrics(MemberComponents parts) {
 
   DataIdentity identity() {
     var store = parts.state().store();
-    var diverged = List.<String>of();
+    var diverged = parts.status().divergedPeers().stream().map(id -> Long.toHexString(id.value())).toList();
     return DataIdentity.of(store.lineage(), store.view().revision(), diverged);
   }
 

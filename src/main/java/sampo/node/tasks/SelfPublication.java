@@ -1,5 +1,7 @@
 package sampo.node.tasks;
 
+import java.util.function.Supplier;
+import sampo.raft.Lineage;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -24,16 +26,17 @@ public final class SelfPublication {
 
   private final PublishMember self;
   private final MemberTable members;
-  private final RaftRequests requests;
+  private final Supplier<Lineage> lineage;
+private final RaftRequests requests;
   private final LongSupplier nanoTime;
   private boolean waiting;
   private boolean refused;
   private long refusedAt;
 
   public SelfPublication(
-      Settings settings, MemberTable members, RaftRequests requests, LongSupplier nanoTime) {
+      Settings settings, MemberTable members, Supplier<Lineage> lineage, RaftRequests requests, LongSupplier nanoTime) {
     this.self = of(settings);
-    this.members = members;
+    this.members = members;this.lineage = lineage;
     this.requests = requests;
     this.nanoTime = nanoTime;
   }
@@ -54,7 +57,7 @@ public final class SelfPublication {
   /// Proposes the entry if it is missing. Must be called a few times a second.
   public synchronized void tick() {
     if (waiting
-        || isComplete()
+        || (isComplete() && !awaitsTimeline())
         || (refused && nanoTime.getAsLong() - refusedAt < PAUSE.toNanos())) {
       return;
     }
@@ -63,6 +66,12 @@ public final class SelfPublication {
         requests
             .propose(Proposal.newBuilder().setPublishMember(self), Function.identity())
             .whenComplete((_, failure) -> answered(failure));
+  }
+
+  /// A cluster that has continued gets its timeline, and the time of that, from its first proposal.
+  private boolean awaitsTimeline() {
+    Lineage own = lineage.get();
+    return own.timeline() == 0 && !own.origins().isEmpty();
   }
 
   private synchronized void answered(@Nullable Throwable failure) {
