@@ -103,7 +103,7 @@ final class MembershipChanges {
   }
 
   /// With the time, because the change may be the first proposal of a timeline.
-private ByteString encode(Proposal proposal, MemberChange.Builder change) {
+  private ByteString encode(Proposal proposal, MemberChange.Builder change) {
     return state.stamp(proposal.toBuilder().setMemberChange(change).build().toByteString());
   }
 

@@ -395,12 +395,20 @@ final class DiagnosisMatrix {
   private void checkRulesForRareStates() {
     await("the dashboard", () -> rules.expectDashboard(scrape(Situation.FIRST_START)));
     Map.of(
-            "sampo_refused_entries_total", "SampoEntryRejected",
-            "sampo_client_memory_bytes", "SampoClientMemoryLow",
-            "etcd_server_proposals_committed_total", "SampoMemberBehind",
-            "sampo_backup_deletion_failing", "SampoBackupDeletionFails",
-            "sampo_backup_second_writer", "SampoSecondBackupWriter",
-            "sampo_backup_stranded_keys", "SampoClusterEmptied")
+            "sampo_refused_entries_total",
+            "SampoEntryRejected",
+            "sampo_client_memory_bytes",
+            "SampoClientMemoryLow",
+            "etcd_server_proposals_committed_total",
+            "SampoMemberBehind",
+            "sampo_backup_deletion_failing",
+            "SampoBackupDeletionFails",
+            "sampo_diverged_peers",
+            "SampoClusterSplit",
+            "sampo_backup_second_writer",
+            "SampoSecondBackupWriter",
+            "sampo_backup_stranded_keys",
+            "SampoClusterEmptied")
         .forEach((metric, alert) -> await(alert, () -> expectWith(metric, 1e10, alert)));
     await("a gap", () -> expectWith("sampo_backup_restorable", 0, "SampoBackupNotRestorable"));
   }

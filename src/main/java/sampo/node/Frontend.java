@@ -164,7 +164,11 @@ public final class Frontend {
     var parts = core.parts();
     var publication =
         new SelfPublication(
-            parts.settings(), parts.state().members(), parts.state().store()::lineage, requests, parts.time()::nanoTime);
+            parts.settings(),
+            parts.state().members(),
+            parts.state().store()::lineage,
+            requests,
+            parts.time()::nanoTime);
     var table = parts.state().members();
     var self = new MemberId(member.memberId());
     BooleanSupplier isServing =

@@ -121,8 +121,10 @@ record BackupDiagnosis(
           String.format(
               Locale.ROOT,
               "The cluster has started empty, but its --backup-dir has the backups of an earlier"
-                  + " one with %,d keys. If its data were lost, stop the clients, move the new data directories aside, and start all members with --initial-cluster-state=auto --auto-restore: see \"All data are lost\" in"
-                  + " disasters.md. If it is meant to be new, give it another --backup-dir.",
+                  + " one with %,d keys. If its data were lost, stop the clients, move the new data"
+                  + " directories aside, and start all members with --initial-cluster-state=auto"
+                  + " --auto-restore: see \"All data are lost\" in disasters.md. If it is meant to"
+                  + " be new, give it another --backup-dir.",
               stranded),
           STATUS);
     }

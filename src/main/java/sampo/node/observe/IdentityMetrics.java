@@ -1,6 +1,5 @@
 package sampo.node.observe;
 
-import java.util.List;
 import java.util.function.ToDoubleFunction;
 import sampo.monitoring.insight.DataIdentity;
 import sampo.monitoring.insight.LastRecovery;
@@ -12,7 +11,8 @@ record IdentityMetrics(MemberComponents parts) {
 
   DataIdentity identity() {
     var store = parts.state().store();
-    var diverged = parts.status().divergedPeers().stream().map(id -> Long.toHexString(id.value())).toList();
+    var diverged =
+        parts.status().divergedPeers().stream().map(id -> Long.toHexString(id.value())).toList();
     return DataIdentity.of(store.lineage(), store.view().revision(), diverged);
   }
 

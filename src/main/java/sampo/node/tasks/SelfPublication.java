@@ -1,15 +1,15 @@
 package sampo.node.tasks;
 
-import java.util.function.Supplier;
-import sampo.raft.Lineage;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.HttpUrl;
 import sampo.config.Settings;
+import sampo.raft.Lineage;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.raft.proposal.wire.PublishMember;
 import sampo.service.request.RaftRequests;
@@ -27,16 +27,21 @@ public final class SelfPublication {
   private final PublishMember self;
   private final MemberTable members;
   private final Supplier<Lineage> lineage;
-private final RaftRequests requests;
+  private final RaftRequests requests;
   private final LongSupplier nanoTime;
   private boolean waiting;
   private boolean refused;
   private long refusedAt;
 
   public SelfPublication(
-      Settings settings, MemberTable members, Supplier<Lineage> lineage, RaftRequests requests, LongSupplier nanoTime) {
+      Settings settings,
+      MemberTable members,
+      Supplier<Lineage> lineage,
+      RaftRequests requests,
+      LongSupplier nanoTime) {
     this.self = of(settings);
-    this.members = members;this.lineage = lineage;
+    this.members = members;
+    this.lineage = lineage;
     this.requests = requests;
     this.nanoTime = nanoTime;
   }
