@@ -194,7 +194,15 @@ public final class Core {
     if (!status().awaitRecovery(RECOVERY_MILLIS) || status().hasFailed()) {
       throw new InvalidSettings(status().explainFailure());
     }
-    folder.confirm();
+    // New numbers would make the lost store foreign, and nothing else has its data.
+    if (!lacksSnapshot() || !isOnlyVoter()) {
+      folder.confirm();
+    }
+  }
+
+  private boolean isOnlyVoter() {
+    var now = status().status();
+    return now.voters().equals(List.of(now.self()));
   }
 
   /// Notes in the data directory that the member has found a leader with its peer URL.
@@ -212,11 +220,14 @@ public final class Core {
   ///
   /// @throws InvalidSettings if there is no other member, or this one fails before
   public void awaitSnapshot() throws InterruptedException {
-    if (status().status().voters().equals(List.of(parts.settings().memberId()))) {
+    if (isOnlyVoter()) {
       throw new InvalidSettings(
           "the store is lost, the log no longer has its first entries, and there is no other member"
               + " to take the store from: restore a snapshot into another --data-dir with sampo"
-              + " snapshot restore");
+              + " snapshot restore. That loses the writes since the snapshot: if the store was only"
+              + " moved or is not mounted, put it back in the place of "
+              + parts.config().storeDir()
+              + " instead");
     }
     try {
       folder.received().arrived().get();

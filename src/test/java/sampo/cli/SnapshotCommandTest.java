@@ -137,6 +137,19 @@ final class SnapshotCommandTest {
     assertThat(again.err()).contains("holds a member already");
   }
 
+  @Test
+  void aCopiedDatabaseOfEtcdIsAcceptedWithAWarning() throws IOException {
+    var etcd = Samples.etcd("3.4.db", folder);
+    assertThat(run("snapshot", "status", etcd.toString()).err()).isEmpty();
+    byte[] bytes = Files.readAllBytes(etcd);
+    Files.write(etcd, Arrays.copyOf(bytes, bytes.length - 32));
+    String into = "--data-dir=" + folder.resolve("copied");
+    var restored = run("snapshot", "restore", etcd.toString(), "--skip-hash-check", into);
+    assertThat(restored.exit()).isZero();
+    assertThat(restored.err()).contains("warning: ", "may lack the last writes");
+    assertThat(run("snapshot", "status", etcd.toString()).err()).contains("may lack");
+  }
+
   /// The commands take the files of etcd too, and a damaged one leaves no folder behind.
   @Test
   void aFileOfEtcdIsRestoredOrLeavesNothing() throws IOException {

@@ -93,6 +93,10 @@ final class ForcedClusterTest {
     Files.move(store(), directory.resolve("aside"));
     assertThatThrownBy(() -> put(settings(FORCE))).hasMessageContaining("has lost its store");
     assertThat(clusterId()).isEqualTo(cluster);
+    assertThatThrownBy(() -> put(settings())).hasMessageContaining("put it back");
+    Files.move(store(), directory.resolve("empty"));
+    Files.move(directory.resolve("aside"), store());
+    assertThat(put(settings())).isEqualTo(1001);
   }
 
   @Test

@@ -155,6 +155,16 @@ public abstract sealed class BackupFile implements Closeable permits EtcdFile, R
     return new Origin(0, Set.of(), Lineage.NONE);
   }
 
+  /// Whether it is the database of an etcd member, and not a saved backup.
+  public boolean isDatabase() throws IOException {
+    return false;
+  }
+
+  /// The index of the last entry that etcd has applied to it; 0 if it names none.
+  public long consistentIndex() throws IOException {
+    return 0;
+  }
+
   /// The SHA-256 of the backup, which identifies it.
   public abstract byte[] digest() throws IOException;
 

@@ -55,6 +55,7 @@ record Bucket(String name, String table) {
   static final byte[] CONF_STATE = ascii("confState");
   static final byte[] FINISHED_COMPACTION = ascii("finishedCompactRev");
   static final byte[] SCHEDULED_COMPACTION = ascii("scheduledCompactRev");
+  static final byte[] CONSISTENT_INDEX = ascii("consistent_index");
   static final byte[] STORAGE_VERSION = ascii("storageVersion");
 
   private static final int REVISION_BYTES = 17;

@@ -132,6 +132,21 @@ final class EtcdFile extends BackupFile {
     }
   }
 
+  @Override
+  public boolean isDatabase() throws IOException {
+    return !hasDigest(file.size());
+  }
+
+  @Override
+  public long consistentIndex() throws IOException {
+    for (var row = bolt.rows(Bucket.META.name()); row.next(); ) {
+      if (Arrays.equals(row.key(), Bucket.CONSISTENT_INDEX) && row.value().length == Long.BYTES) {
+        return ByteBuffer.wrap(row.value()).getLong();
+      }
+    }
+    return 0;
+  }
+
   // -- the digest
 
   /// etcd's tools tell in the same way whether a file has a digest.

@@ -30,6 +30,7 @@ import sampo.cli.connect.BackupSource;
 import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
 import sampo.config.Urls;
+import sampo.node.datadir.EtcdWalCheck;
 import sampo.node.datadir.PrivateFiles;
 import sampo.node.datadir.RestoredDirectory;
 import sampo.node.datadir.RestoredMembers;
@@ -113,6 +114,8 @@ public final class SnapshotCommand {
         }
         try (var backup = argument.open(Digest.CHECKED, BackupFile.temporaryDirectory())) {
           var status = new SnapshotStatus(backup.verify().status());
+          EtcdWalCheck.of(backup, file)
+              .ifPresent(found -> spec.commandLine().getErr().println(found.line()));
           spec.commandLine().getOut().println(status.in(format));
         }
       } catch (FileSystemException e) {
@@ -300,12 +303,10 @@ public final class SnapshotCommand {
         directory.describe(
             description(content.revision(), argument.namedTime().orElse(Instant.EPOCH)));
         directory.fill(backup, content, backup.digest(), bump, members);
+        var notes = new ArrayList<>(List.of(argument.describeTime()));
+        EtcdWalCheck.of(backup, file).ifPresent(found -> notes.add(found.line()));
         return new Restored(
-            content.revision(),
-            content.compactRevision(),
-            content.rows(),
-            content.bytes(),
-            List.of(argument.describeTime()));
+            content.revision(), content.compactRevision(), content.rows(), content.bytes(), notes);
       }
     }
 

@@ -105,7 +105,7 @@ record DirectoryManifest(
   }
 
   static boolean holdsNoData(Path entry) {
-    return NO_DATA.contains(entry.getFileName().toString());
+    return NO_DATA.contains(entry.getFileName().toString()) || EtcdDirectory.isEmptyPart(entry);
   }
 
   /// @throws InvalidSettings if a directory without a manifest has data

@@ -37,6 +37,7 @@ import sampo.config.flags.Flags;
 final class EtcdDirectory {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+  private static final List<String> PARTS = List.of("snap", "wal");
 
   private final Path folder;
   private final Path unfinished;
@@ -52,18 +53,74 @@ final class EtcdDirectory {
   /// @throws InvalidSettings if an etcd has run with it, if its restore has not finished, or if the
   ///   flags describe none of its members
   void takeOver(Settings settings) throws IOException {
-    if (Files.exists(folder.resolve("wal")) || Files.exists(folder.resolve("snap"))) {
+    if (!etcdParts().isEmpty()) {
+      requireNoOwnData();
       var _ = members(folder, settings);
       Files.move(folder, unfinished);
     }
     if (Files.exists(unfinished)) {
-      if (!Files.exists(folder)) {
+      if (ownParts().isEmpty()) {
+        deleteUnused();
         restore(settings);
       }
       Path kept = folder.resolveSibling("member.etcd");
-      new StampedDirectory(kept).delete();
-      Files.move(unfinished, kept);
+      var _ = new StampedDirectory(unfinished).setAside(kept);
       LOGGER.info("the files of etcd are in {} now, and can be deleted", kept);
+    }
+  }
+
+  /// Whether files of etcd are there, also those of an interrupted conversion.
+  boolean hasData() {
+    return !etcdParts().isEmpty() || Files.exists(unfinished);
+  }
+
+  /// Whether an entry of `member` is a directory of etcd without files, as scripts and mounts
+  /// create them. An unreadable one may have files.
+  static boolean isEmptyPart(Path entry) {
+    if (!PARTS.contains(entry.getFileName().toString())) {
+      return false;
+    }
+    try (Stream<Path> files = Files.list(entry)) {
+      return files.allMatch(file -> file.endsWith("lost+found"));
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  private List<Path> etcdParts() {
+    return PARTS.stream()
+        .map(folder::resolve)
+        .filter(part -> Files.exists(part) && !isEmptyPart(part))
+        .toList();
+  }
+
+  private List<Path> ownParts() {
+    return Stream.of(DataDirectory.journal(folder), DataDirectory.store(folder))
+        .filter(Files::exists)
+        .toList();
+  }
+
+  /// etcd ignores the files of Sampo and begins empty, so each may have writes that the other
+  /// lacks.
+  private void requireNoOwnData() {
+    if (!ownParts().isEmpty()) {
+      throw new InvalidSettings(
+          ("%s has Sampo's data in %s, and beside them files of etcd, which does not read Sampo's."
+                  + " To continue with Sampo's data, move %s to another place, and keep them: only"
+                  + " they have what clients wrote to that etcd")
+              .formatted(folder, names(ownParts()), names(etcdParts())));
+    }
+  }
+
+  private static String names(List<Path> parts) {
+    return String.join(" and ", parts.stream().map(Path::toString).toList());
+  }
+
+  /// Deletes a `member` without data, which a script has created since the interrupted conversion.
+  private void deleteUnused() throws IOException {
+    if (Files.exists(folder)) {
+      DirectoryManifest.requireUnused(folder);
+      new StampedDirectory(folder).delete();
     }
   }
 
@@ -84,8 +141,12 @@ final class EtcdDirectory {
   }
 
   private String conversion() {
-    return "give another --data-dir, and make it with \"%s\""
-        .formatted("sampo snapshot restore --skip-hash-check " + folder.resolve("snap/db"));
+    var found = EtcdWalCheck.ofMember(folder);
+    String command = "sampo snapshot restore --skip-hash-check " + folder.resolve("snap/db");
+    return found.isComplete()
+        ? "give another --data-dir, and make it with \"%s\". %s".formatted(command, found.text())
+        : "give another --data-dir, and keep this one. %s. \"%s\" restores only what that file has"
+            .formatted(found.text(), command);
   }
 
   /// Whether etcdutl has written its Raft snapshot, which it does after the log.

@@ -36,6 +36,9 @@ public final class IdleDirectory {
   /// Whether a member has run here, or a restore has. Files that are not understood count as data:
   /// [DataDirectory#claim] converts or explains them.
   public boolean hasData() throws IOException {
+    if (new EtcdDirectory(member).hasData()) {
+      return true;
+    }
     var manifest = manifest();
     if (manifest != null) {
       return (manifest.log() | manifest.store() | manifest.origin()) != 0 || manifest.isRemoved();

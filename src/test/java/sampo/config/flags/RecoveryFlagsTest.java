@@ -19,6 +19,15 @@ import sampo.config.Settings;
 /// A mistake in the flags for a disaster shows at the next startup, and not in the disaster.
 final class RecoveryFlagsTest {
 
+  @Test
+  void aBumpAmountWithoutTheForceIsNoted(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("m.yml"), "force-new-cluster-bump-amount: 5000000000");
+    var settings = Flags.parse("--config-file=" + file);
+    assertThat(settings.service().membership().bumpAmount()).isEqualTo(5_000_000_000L);
+    assertThat(settings.notes()).singleElement().asString().contains("has no effect");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "--auto-restore --initial-cluster-state=auto, needs --backup-dir",
@@ -27,6 +36,7 @@ final class RecoveryFlagsTest {
     "--continue-from=m, hexadecimal id",
     "--continue-from=m@0, hexadecimal id",
     "--continue-from=m@1 --force-new-cluster, not both",
+    "--force-new-cluster-bump-amount=-1, must not be negative",
     "--initial-snapshot-to=5, need --initial-snapshot or --auto-restore",
     "--initial-snapshot=b --initial-snapshot-to=10m, the same at every startup",
     "--initial-snapshot=b --initial-snapshot-to=14:01, the same at every startup",

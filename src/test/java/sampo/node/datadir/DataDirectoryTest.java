@@ -211,7 +211,7 @@ class DataDirectoryTest {
 
   @Test
   void theFolderOfAnEtcdMemberIsRefusedAndUntouched() throws IOException {
-    Files.createDirectories(member("snap"));
+    Files.createFile(Files.createDirectories(member("snap")).resolve("db"));
     Files.createDirectories(member("wal"));
     assertRefused().hasMessageContainingAll("etcd member", "another --data-dir");
     assertThat(member()).isDirectoryNotContaining(path -> path.endsWith("lock"));

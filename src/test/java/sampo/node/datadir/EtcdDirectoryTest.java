@@ -19,6 +19,7 @@ import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.flags.Flags;
 import sampo.fixture.ManualTime;
+import sampo.node.startup.Disk;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
 import sampo.storage.NativeLevelDb;
@@ -100,6 +101,39 @@ final class EtcdDirectoryTest {
     long cluster = claim("c", CLUSTER);
     hasTheData("c");
     Files.move(folder.resolve("c/member.etcd"), unfinished);
+    assertThat(claim("c", CLUSTER)).isEqualTo(cluster);
+    hasTheData("c");
+  }
+
+  @Test
+  void anInterruptedConversionIsDataBesideAnEmptyDirectory() throws IOException {
+    Files.move(folder.resolve("c/member"), folder.resolve("c/member.taking-over"));
+    Files.createDirectories(folder.resolve("c/member/wal"));
+    Files.createDirectories(folder.resolve("c/member.etcd/older"));
+    assertThat(new IdleDirectory(folder.resolve("c")).hasData()).isTrue();
+    claim("c", CLUSTER);
+    hasTheData("c");
+    assertThat(folder.resolve("c/member.etcd.1/older")).exists();
+  }
+
+  @Test
+  void emptyDirectoriesOfEtcdAreNoData() throws IOException {
+    Files.delete(wal("c"));
+    Files.delete(folder.resolve("c/member/snap/db"));
+    Files.createDirectory(folder.resolve("c/member/wal/lost+found"));
+    assertThat(new IdleDirectory(folder.resolve("c")).read()).isEqualTo(Disk.Vacant.EMPTY);
+    assertThat(claim("c", CLUSTER)).isNotZero();
+  }
+
+  @Test
+  void ownDataAreNeverTakenForThoseOfEtcd() throws IOException {
+    long cluster = claim("c", CLUSTER);
+    restore("c");
+    assertThatThrownBy(() -> claim("c", CLUSTER))
+        .hasMessageContainingAll("Sampo's data", "member/store", "member/snap and ", "member/wal")
+        .hasMessageNotContaining("restore");
+    Files.delete(wal("c"));
+    Files.delete(folder.resolve("c/member/snap/db"));
     assertThat(claim("c", CLUSTER)).isEqualTo(cluster);
     hasTheData("c");
   }
