@@ -3,6 +3,7 @@ package sampo.state.mvcc;
 import java.io.IOException;
 import java.io.InputStream;
 import sampo.storage.Backend;
+import sampo.storage.Crc32cDigest;
 
 /// A backup ([BackupFormat]) that another member of the same cluster sends, because its log no
 /// longer has the entries that this member needs.

@@ -14,6 +14,7 @@ import sampo.state.mvcc.index.IndexEdit;
 import sampo.state.mvcc.read.RowPins;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
+import sampo.storage.Crc32cDigest;
 
 /// The key-value store: etcd's key space with all its revisions since the last compaction.
 ///

@@ -1,15 +1,15 @@
-package sampo.state.mvcc;
+package sampo.storage;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.zip.CRC32C;
 
 /// The CRC32C as a [MessageDigest] of four bytes.
-final class Crc32cDigest extends MessageDigest {
+public final class Crc32cDigest extends MessageDigest {
 
   private final CRC32C crc = new CRC32C();
 
-  Crc32cDigest() {
+  public Crc32cDigest() {
     super("CRC32C");
   }
 
