@@ -98,7 +98,7 @@ final class LocalMachine implements Machine {
       boolean isRestored = end.index() > 0 && end.term() == 0;
       return new Disk.Inspected(
           end.index() == 0 ? null : state,
-          (hasLog || isRestored) && !core.lacksSnapshot(),
+          (hasLog || isRestored) && !core.lacksSnapshot() && core.status().status().isMember(),
           members);
     } finally {
       core.close(TERMINATION);

@@ -105,12 +105,7 @@ final class PeerSurvey implements AutoCloseable {
       system = start(own);
     }
     var responses = askAll(system, addresses);
-    boolean stays =
-        responses.values().stream()
-            .anyMatch(
-                each ->
-                    each instanceof Standing.Serving
-                        || (atPeerPort && each instanceof Standing.Waiting));
+    boolean stays = responses.values().stream().anyMatch(each -> each.keepsAskerAt(atPeerPort));
     roundsInVain = stays ? 0 : roundsInVain + 1;
     return responses;
   }

@@ -253,6 +253,15 @@ final class Advice {
                 having.stream().map(Advice::describe).toList()));
   }
 
+  static Wait survivorUnknown(StartupFlags flags, String name) {
+    return waits(
+        Cause.SURVIVOR,
+        List.of(flags.address()),
+        ("waits until %s has continued alone, but knows no other member. Add that one to"
+                + " --initial-cluster, or name this one in --continue-from")
+            .formatted(name));
+  }
+
   static Wait mayBeQuorum(List<String> silent, Survivor order) {
     return waits(
         Cause.SILENT,

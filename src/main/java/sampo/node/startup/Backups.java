@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -65,12 +66,23 @@ public record Backups(
         .max(Comparator.comparingLong(DataState::toMillis));
   }
 
-  /// The highest revision that any cluster is known to have used or reserved.
-  long highestRevision() {
+  /// The highest revision that any cluster is known to have used or reserved. Of another
+  /// installation only the records count: its growing backups would end each claim.
+  long highestRevision(StartupFlags flags) {
     return LongStream.concat(
-            timelines.stream().mapToLong(DataState::revision),
+            timelines.stream()
+                .filter(each -> !isForeign(each, flags))
+                .mapToLong(DataState::revision),
             records.stream().mapToLong(MemberRecord::revision))
         .reduce(0, Math::max);
+  }
+
+  private boolean isForeign(DataState timeline, StartupFlags flags) {
+    var own = records.stream().filter(each -> each.belongsTo(flags)).toList();
+    Predicate<MemberRecord> describes = each -> each.clusterId() == timeline.clusterId();
+    return !own.isEmpty()
+        && own.stream().noneMatch(describes)
+        && records.stream().anyMatch(describes);
   }
 
   boolean mayExist() {

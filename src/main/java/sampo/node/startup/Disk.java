@@ -26,7 +26,7 @@ public sealed interface Disk {
   /// A directory of the cluster that `--continue-from` names, after its log and store were read.
   ///
   /// @param state the end of its log, or else of its store; null if it has neither
-  /// @param isComplete whether it has both, so that the member can lead
+  /// @param isComplete whether it has both, and its log names it, so that the member can lead
   /// @param members the addresses of the members in its log
   record Inspected(@Nullable DataState state, boolean isComplete, Set<String> members)
       implements Disk {}

@@ -1,6 +1,7 @@
 package sampo.node.startup;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -15,17 +16,61 @@ import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
 
 /// All that a member knows when it decides how to start.
-///
-/// @param replicas the addresses of all pods of its StatefulSet; empty outside of one
-/// @param responses those of one round of questions, by address
-/// @param isSilenceLong whether all were asked so often that a running member would have responded
-public record Evidence(
-    StartupFlags flags,
-    Set<String> replicas,
-    Disk disk,
-    Backups backups,
-    Map<String, Standing> responses,
-    boolean isSilenceLong) {
+public final class Evidence {
+
+  private final StartupFlags flags;
+  private final Set<String> replicas;
+  private final Disk disk;
+  private final Backups backups;
+  private final Map<String, Standing> responses;
+  private final boolean isSilenceLong;
+
+  /// Nearly every rule needs them.
+  private final Set<String> members;
+
+  /// @param replicas the addresses of all pods of its StatefulSet; empty outside of one
+  /// @param responses those of one round of questions, by address
+  /// @param isSilenceLong whether all were asked so often that a running member would have
+  ///   responded
+  public Evidence(
+      StartupFlags flags,
+      Set<String> replicas,
+      Disk disk,
+      Backups backups,
+      Map<String, Standing> responses,
+      boolean isSilenceLong) {
+    this.flags = flags;
+    this.replicas = replicas;
+    this.disk = disk;
+    this.backups = backups;
+    this.responses = responses;
+    this.isSilenceLong = isSilenceLong;
+    this.members = Collections.unmodifiableSet(findMembers());
+  }
+
+  public StartupFlags flags() {
+    return flags;
+  }
+
+  public Set<String> replicas() {
+    return replicas;
+  }
+
+  public Disk disk() {
+    return disk;
+  }
+
+  public Backups backups() {
+    return backups;
+  }
+
+  public Map<String, Standing> responses() {
+    return responses;
+  }
+
+  public boolean isSilenceLong() {
+    return isSilenceLong;
+  }
 
   /// The addresses of the members in the flags and the data of this one.
   Set<String> named() {
@@ -48,6 +93,10 @@ public record Evidence(
   /// The members of this installation: those that this one or any of them names, and those of the
   /// newest record in any of their locations.
   Set<String> members() {
+    return members;
+  }
+
+  private Set<String> findMembers() {
     var members = named();
     var recorded = new ArrayList<>(backups.records());
     var heard = new HashSet<String>();
@@ -84,8 +133,9 @@ public record Evidence(
 
   private Optional<MemberRecord> newestOwn(Stream<MemberRecord> records) {
     return records
+        .sorted(Comparator.comparingLong(MemberRecord::millis).reversed())
         .filter(each -> each.belongsTo(flags))
-        .max(Comparator.comparingLong(MemberRecord::millis));
+        .findFirst();
   }
 
   /// The newest record of this installation in the location of any member.
@@ -107,7 +157,7 @@ public record Evidence(
 
   /// All other processes that may have data.
   Set<String> toAsk() {
-    var all = members();
+    var all = new TreeSet<>(members);
     all.addAll(strangers());
     all.remove(flags.address());
     return all;
@@ -143,6 +193,16 @@ public record Evidence(
         .toList();
   }
 
+  /// A survivor moves its data aside before it puts newer backups in their place. After a crash in
+  /// between, it must go on with that restore, and not begin an empty cluster.
+  boolean restoresNewest() {
+    Survivor survivor = flags.survivor();
+    return flags.restore().automatic()
+        || (survivor != null
+            && disk == Disk.Vacant.EMPTY
+            && backups.endOf(0).filter(end -> end.clusterId() == survivor.clusterId()).isPresent());
+  }
+
   StartupReport.Powers powers() {
     var restore = flags.restore();
     boolean isInitial = flags.state() == ClusterState.AUTO || flags.state() == ClusterState.NEW;
@@ -150,7 +210,7 @@ public record Evidence(
         flags.canRestore()
             && flags.state().joinsByItself()
             && (disk == Disk.Vacant.EMPTY || disk instanceof Disk.Inspected);
-    boolean restores = helps && (restore.automatic() || (restore.isOn() && isInitial));
+    boolean restores = helps && (restoresNewest() || (restore.isOn() && isInitial));
     return new StartupReport.Powers(
         isInitial && (disk == Disk.Vacant.EMPTY || disk == Disk.Vacant.REJECTED),
         restores,

@@ -122,7 +122,7 @@ final class RecoveryRules {
             .mapToLong(
                 each ->
                     Math.max(
-                        each.backups().highestRevision(),
+                        each.backups().highestRevision(flags),
                         each.data().map(DataState::revision).orElse(0L)))
             .reduce(0, Math::max);
   }
@@ -156,7 +156,10 @@ final class RecoveryRules {
     String name = survivors.iterator().next().name();
     var named = directories(true).filter(each -> each.holder.name().equals(name)).findFirst();
     if (survivors.size() > 1 || named.isEmpty()) {
-      return Advice.noSurvivor(survivors, directories(true).toList());
+      // A process that asks nobody does not respond either.
+      return evidence.toAsk().isEmpty()
+          ? Advice.survivorUnknown(flags, name)
+          : Advice.noSurvivor(survivors, directories(true).toList());
     }
     Survivor order = Objects.requireNonNull(named.get().holder.givesWay()).survivor();
     if (!evidence.silent().isEmpty() && !(order.ignoresSilent() && evidence.isSilenceLong())) {
@@ -207,7 +210,9 @@ final class RecoveryRules {
                             each.state.clusterId() != chosen.clusterId()
                                 && each.state.conflictsWith(chosen)))
             .findFirst()
-            .or(() -> archive.filter(each -> !each.holder.powers().helps()));
+            .or(
+                () ->
+                    archive.filter(each -> !each.holder.powers().helps() || mayBeFork(each, log)));
     if (lost.isPresent()) {
       return Advice.wouldLose(lost.get(), named.state, order);
     }
@@ -215,6 +220,15 @@ final class RecoveryRules {
         ? doneBy(
             archive.get().holder, restoreOf(chosen, Advice.acceptLoss(chosen, named.state, order)))
         : doneBy(log.holder, new Decision.Continue(firstRevision()));
+  }
+
+  /// Whether backups that are ahead of a log may lack some of its writes, because older copies of
+  /// disks have gone on at some time.
+  private static boolean mayBeFork(Holding archive, Holding log) {
+    DataState end = archive.state;
+    return (end.term() != 0 && end.term() < log.state.term())
+        || end.revision() < log.state.revision()
+        || archive.holder.backups().timelines().stream().filter(end::sharesHistory).count() > 1;
   }
 
   // -- --auto-restore and --initial-snapshot
@@ -324,7 +338,7 @@ final class RecoveryRules {
     }
     Holding best = Collections.max(ends, newest(each -> each.powers().restores()));
     Backups backups = best.holder.backups();
-    if (!best.holder.powers().restores() || (isThis(best.holder) && !flags.restore().automatic())) {
+    if (!best.holder.powers().restores() || (isThis(best.holder) && !evidence.restoresNewest())) {
       return Advice.newerElsewhere(best);
     }
     if (!backups.problem().isEmpty()) {

@@ -59,8 +59,8 @@ public sealed interface Standing {
     }
 
     Set<String> addresses() {
-      return membership().peerUrls().values().stream()
-          .flatMap(urls -> HttpUrl.addresses(urls).stream().limit(1))
+      return list.getMembersList().stream()
+          .flatMap(each -> HttpUrl.addresses(each.getPeerURLsList()).stream().limit(1))
           .collect(Collectors.toSet());
     }
 
@@ -101,6 +101,16 @@ public sealed interface Standing {
             case RESTORES, GIVES_WAY -> "this member waits for the others";
           });
     }
+  }
+
+  /// Whether a process that has got this response goes on asking from its port. Others reach it
+  /// only at its peer port, and each process that joins a bootstrap must hear all others.
+  default boolean keepsAskerAt(boolean isPeerPort) {
+    return switch (this) {
+      case Silent _ -> false;
+      case Waiting _ -> isPeerPort;
+      case Serving member -> isPeerPort || !member.isBlank();
+    };
   }
 
   /// @param response null if none has arrived

@@ -40,6 +40,10 @@ public final class Startup {
   private Decision.@Nullable Exclusive claimed;
   private @Nullable Staged staged;
   private Decision.@Nullable Wait failure;
+
+  /// Whether all members have been waiting at some time.
+  private boolean wasClusterLost;
+
   private int backoff = 1;
   private int roundsLeft = 1;
   private volatile Standing.Waiting standing;
@@ -86,6 +90,9 @@ public final class Startup {
     }
     Decision.Step step = decide();
     standing = evidence().standing(claimed != null);
+    wasClusterLost |=
+        step instanceof Decision.Wait
+            && round.values().stream().allMatch(Standing.Waiting.class::isInstance);
     return step;
   }
 
@@ -108,7 +115,10 @@ public final class Startup {
         yield meanwhile;
       }
       case Decision.Exclusive exclusive -> failure == null ? attempt(exclusive) : failure;
-      case Decision.Join join -> vacate(join.identity(), join);
+      case Decision.Join join -> {
+        noteDeclared(join.identity().clusterId());
+        yield vacate(join.identity(), join);
+      }
       case Decision.Bootstrap bootstrap -> vacate(bootstrap.identity(), bootstrap);
       case Decision.Step other -> other;
     };
@@ -127,6 +137,21 @@ public final class Startup {
       return decision instanceof Decision.Exclusive || decision instanceof Decision.Bootstrap
           ? Advice.noReplicas(String.valueOf(failed.getMessage()))
           : decision;
+    }
+  }
+
+  /// The member that has restored a declared state notes that in its own location. If only that one
+  /// had the note and were lost, the declaration would replace the newer backups of the others.
+  private void noteDeclared(long clusterId) {
+    if (wasClusterLost
+        && flags.restore().isDeclared()
+        && !backups.isBucket()
+        && !backups.isDeclarationUsed()) {
+      try {
+        machine.reserve(new Machine.NewCluster(clusterId, 0), evidence().members(), true);
+      } catch (Machine.Unavailable _) {
+        // The backups of the member fail too, and report it.
+      }
     }
   }
 

@@ -213,6 +213,42 @@ final class StartupRulesTest {
     waits("d", Cause.OTHER_INSTALLATION, "c:1");
   }
 
+  private static Backups with(Backups own, DataState timeline, MemberRecord... records) {
+    return new Backups(
+        own.status(),
+        own.location(),
+        false,
+        "",
+        List.of(own.timelines().getFirst(), timeline),
+        own.newest(),
+        Stream.concat(own.records().stream(), Stream.of(records)).toList(),
+        Set.of(),
+        false);
+  }
+
+  @Test
+  void backupsThatMayHaveForkedFromTheLogDoNotReplaceIt() {
+    empty("ab", with(backups(4), new DataState(7, 11, 9, 2, 8, 8, 100, 150)));
+    start("c", log(5), Backups.NONE, CONTINUE);
+    waits("a", Cause.LOSS, ":accept-loss");
+  }
+
+  @Test
+  void aSurvivorThatHasCrashedAfterItMovedItsDataAsideGoesOnWithTheRestore() {
+    empty("ab", backups(5));
+    empty("c", backups(5), CONTINUE);
+    waits("a", Cause.OTHERS, "until c has begun");
+    restores("c", BUMP + 5);
+  }
+
+  @Test
+  void theGrowingBackupsOfAnotherInstallationDoNotChangeADecision() {
+    var record = new MemberRecord(8, MemberRecord.hash("u"), Set.of("x:1"), 20, 100);
+    var growing = new DataState(8, 11, 11, 2, 50, 50, 100, 300);
+    empty("abc", with(backups(5), growing, record), AUTO_RESTORE, "--initial-snapshot-timeline=9");
+    restores("a", BUMP + 20);
+  }
+
   @Test
   void aSeedThatAnyMemberKnowsAsUsedDoesNotReturn() {
     empty("ab", backups(5), AUTO_RESTORE, "--initial-snapshot=seed.db");
