@@ -5,6 +5,13 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
 
+  <!-- The members of simulation.Life would log each of their thousands of disasters. -->
+  <turboFilter class="ch.qos.logback.classic.turbo.MDCFilter">
+    <MDCKey>quiet</MDCKey>
+    <Value>true</Value>
+    <OnMatch>DENY</OnMatch>
+  </turboFilter>
+
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>

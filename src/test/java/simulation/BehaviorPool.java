@@ -4,6 +4,7 @@ import actors.Applier;
 import actors.Journal;
 import actors.Lessor;
 import actors.Raft;
+import actors.peers.Handshake;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,13 @@ public final class BehaviorPool {
       PooledBehavior<Lessor.Message> lessor) {}
 
   private final Map<MemberId, MemberBehaviors> behaviors = new HashMap<>();
+
+  private final Map<MemberId, PooledBehavior<Handshake.Message>> handshakes = new HashMap<>();
+
+  PooledBehavior<Handshake.Message> handshakeOf(MemberId member) {
+    return handshakes.computeIfAbsent(
+        member, _ -> new PooledBehavior<>(new Handshake.UnknownPeer(member)));
+  }
 
   public MemberBehaviors of(MemberId member) {
     return behaviors.computeIfAbsent(

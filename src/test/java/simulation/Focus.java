@@ -57,11 +57,17 @@ enum Focus {
     Simulation simulation(BehaviorPool behaviors, Climate climate, long seed, boolean messages) {
       return new MembershipSimulation(behaviors, climate, seed, messages);
     }
+  },
+  /// Startups, losses and recoveries, beside one client that writes.
+  LIVES {
+    @Override
+    Run simulation(BehaviorPool behaviors, Climate climate, long seed, boolean messages) {
+      return new Life(behaviors, climate, seed, messages);
+    }
   };
 
-  /// Creates a run, to be started with [Simulation#run].
+  /// Creates a run, to be started with [Run#run].
   ///
   /// @param messages whether the trace shows every message
-  abstract Simulation simulation(
-      BehaviorPool behaviors, Climate climate, long seed, boolean messages);
+  abstract Run simulation(BehaviorPool behaviors, Climate climate, long seed, boolean messages);
 }

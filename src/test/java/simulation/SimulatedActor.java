@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.Effect;
+import org.apache.pekko.actor.testkit.typed.Effect$TimerScheduled$FixedDelayModeWithInitialDelay;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -125,6 +126,9 @@ public final class SimulatedActor<M> {
     var once = effect.mode().equals(ONCE);
     var timer = new Timer(effect.key(), once ? 0 : delay);
     timers.put(timer.key(), timer);
+    if (effect.mode() instanceof Effect$TimerScheduled$FixedDelayModeWithInitialDelay mode) {
+      delay = mode.initialDelay().toNanos();
+    }
     fireAfter(delay, timer, (M) effect.msg());
   }
 

@@ -15,7 +15,7 @@ import sampo.tools.verify.Verdict;
 /// 1. [Nemesis] injects faults while clients send requests. [checkers.Checker]s observe every step.
 /// 2. All faults end. The cluster must serve every client and converge.
 /// 3. The responses are checked; in this class, the history of keys for linearizability.
-class Simulation {
+class Simulation implements Run {
 
   private static final long MAX_CHECK_STEPS = 2_000_000;
 
@@ -45,7 +45,8 @@ class Simulation {
     this.election = weather.settings().electionTimeout().toNanos();
   }
 
-  final Report run() {
+  @Override
+  public final Report run() {
     try {
       trace.note(0, weather.toString());
       runWithFaults();

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
@@ -151,7 +152,7 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   }
 
   private final Context member;
-  private final RemotePeers<Rpc> remote;
+  private final Peers<Rpc> remote;
 
   /// The peers that refuse this member, each with the intervals since its refusal was logged.
   private final Map<MemberId, Integer> refusing = new HashMap<>();
@@ -159,19 +160,30 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   /// The intervals for which some peer has had another history.
   private long divergedIntervals;
 
-  private Handshake(ActorContext<Message> context, Context member) {
+  private Handshake(ActorContext<Message> context, Context member, Peers<Rpc> remote) {
     super(context);
     this.member = member;
     var self = context.getSelf();
     member.addresses().onUnknownPeer(from -> self.tell(new UnknownPeer(from)));
-    this.remote = RemotePeers.of(context.getSystem(), member.addresses(), PATH);
+    this.remote = remote;
   }
 
   public static Behavior<Message> create(Context member) {
+    return create(
+        member,
+        context -> {
+          var remote = RemotePeers.<Rpc>of(context.getSystem(), member.addresses(), PATH);
+          return (to, message) -> remote.tell(to, message, context.getSelf());
+        });
+  }
+
+  /// @param peers connects the actor to its peers, whose refusals it must receive
+  public static Behavior<Message> create(
+      Context member, Function<ActorContext<Message>, Peers<Rpc>> peers) {
     return Behaviors.withTimers(
         timers -> {
           timers.startTimerWithFixedDelay(Timer.TICK, Duration.ZERO, INTERVAL);
-          return Behaviors.setup(context -> new Handshake(context, member));
+          return Behaviors.setup(context -> new Handshake(context, member, peers.apply(context)));
         });
   }
 
@@ -202,7 +214,7 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
     member.addresses().forgetRemoved();
     warnOfDivergence();
     var hello = new Hello(member.self(), member.addresses().members());
-    member.peers().forEach(peer -> remote.tell(peer, hello, getContext().getSelf()));
+    member.peers().forEach(peer -> remote.tell(peer, hello));
   }
 
   private void warnOfDivergence() {

@@ -1,9 +1,9 @@
 package actors.peers;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -166,7 +166,7 @@ public final class PeerAddresses {
 
   /// The members beside this one.
   public Set<MemberId> othersThan(MemberId self) {
-    var others = new HashSet<>(members.keySet());
+    var others = new TreeSet<>(members.keySet());
     others.remove(self);
     return others;
   }

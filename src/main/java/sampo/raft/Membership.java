@@ -3,11 +3,13 @@ package sampo.raft;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import sampo.raft.proposal.wire.ClusterMember;
 import sampo.raft.proposal.wire.MemberChange;
@@ -41,7 +43,7 @@ public record Membership(
   public Membership {
     voters = voters.stream().sorted().distinct().toList();
     learners = learners.stream().sorted().distinct().toList();
-    joining = Set.copyOf(joining);
+    joining = Collections.unmodifiableSet(new TreeSet<>(joining));
     peerUrls = Map.copyOf(peerUrls);
     if (voters.isEmpty()) {
       throw new IllegalArgumentException("a cluster needs a voter");

@@ -1,0 +1,139 @@
+package simulation;
+
+import checkers.Violation;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
+
+/// The life of a cluster under one seed: its bootstrap, and some episodes. In each episode,
+///
+/// 1. up to three [LifeEvent]s happen, each before the cluster has recovered from the last one;
+/// 2. pauses and partitions end, and [LifeOperator] follows the advice until all members serve.
+///
+/// A client writes all the time, and [LifeChecker] observes every write and every decision.
+final class Life implements Run {
+
+  static final long SECOND = 1_000_000_000;
+
+  /// The key of the MDC with which `logback-test.xml` drops the log of this thread.
+  private static final String QUIET = "quiet";
+
+  final EventQueue queue = new EventQueue();
+  final Tally tally = new Tally();
+  final BehaviorPool behaviors;
+  final RandomGenerator random;
+  private final Climate climate;
+  private final long seed;
+  private final boolean messages;
+  private final Trace trace = new Trace(false);
+  private @Nullable Violation violation;
+  private long numbers;
+
+  Life(BehaviorPool behaviors, Climate climate, long seed, boolean messages) {
+    this.behaviors = behaviors;
+    this.climate = climate;
+    this.seed = seed;
+    this.messages = messages;
+    this.random = Chance.of(seed).faults();
+  }
+
+  @Override
+  public Report run() {
+    try (var _ = MDC.putCloseable(QUIET, "true")) {
+      live();
+      return report(null, null);
+    } catch (Violation found) {
+      return report(found.getMessage(), found.checker());
+    } catch (RuntimeException broken) {
+      return report(
+          broken + " at " + Stream.of(broken.getStackTrace()).limit(5).toList(), "Assertions");
+    }
+  }
+
+  private void live() {
+    var cluster = Installation.first(this);
+    var events = new LifeEvents(cluster);
+    var operator = new LifeOperator(cluster);
+    events.bootstrap();
+    operator.settle();
+    for (int episodes = random.nextInt(2, 5); episodes > 0; episodes--) {
+      for (int left = pick(List.of(1, 1, 2, 3)); left > 0; left--) {
+        events.run(pick(List.of(LifeEvent.values())));
+        runFor(random.nextLong(4 * SECOND));
+      }
+      operator.settle();
+    }
+  }
+
+  private Report report(@Nullable String text, @Nullable String checker) {
+    return new Report(
+        Focus.LIVES,
+        climate,
+        seed,
+        text,
+        checker,
+        tally,
+        queue.now(),
+        () -> trace + "\n" + (text == null ? "" : text + "\n"));
+  }
+
+  void runFor(long nanos) {
+    queue.runUntil(queue.now() + nanos);
+    if (violation != null) {
+      throw violation;
+    }
+  }
+
+  /// @return whether the condition has become true in time
+  boolean await(int seconds, BooleanSupplier condition) {
+    for (int step = 0; step < 5 * seconds && !condition.getAsBoolean(); step++) {
+      runFor(SECOND / 5);
+    }
+    return condition.getAsBoolean();
+  }
+
+  /// Ends the run soon. An exception could be caught by the shipped code.
+  void fail(String rule, String what) {
+    if (violation == null) {
+      violation = new Violation(rule, what);
+      note(violation.getMessage());
+    }
+  }
+
+  void note(String what) {
+    trace.note(queue.now(), what);
+  }
+
+  /// Notes a line that only `--trace` shows.
+  void detail(Supplier<String> what) {
+    if (messages) {
+      note("    " + what.get());
+    }
+  }
+
+  void count(Object subject, String what) {
+    tally.add(what);
+    note(subject + ": " + what);
+  }
+
+  /// The wall clock of all machines.
+  long millis() {
+    return 1_000_000 + queue.now() / 1_000_000;
+  }
+
+  long nextNumber() {
+    return ++numbers;
+  }
+
+  boolean oneIn(int times) {
+    return random.nextInt(times) == 0;
+  }
+
+  <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}

@@ -1,0 +1,108 @@
+package simulation;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The bugs in startups and recoveries.
+final class LifeMutations {
+
+  private static final String STARTUP = "sampo.node.startup.";
+  private static final String RULES = STARTUP + "StartupRules";
+  private static final String RECOVERY = STARTUP + "RecoveryRules";
+  private static final String EVIDENCE = STARTUP + "Evidence";
+
+  private LifeMutations() {}
+
+  static List<Mutation> all() {
+    return Stream.of(ofSecondClusters(), ofLostWrites(), ofRevisionsAndWaits())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static Mutation of(String fault, String type, String text, String replacement) {
+    var edit = new Mutation.Edit(type, text, replacement);
+    return new Mutation("lives: " + fault, Focus.LIVES, Climate.MIXED, List.of(edit));
+  }
+
+  private static List<Mutation> ofSecondClusters() {
+    return List.of(
+        of(
+            "members of different histories exchange entries",
+            "sampo.raft.HistoryFence",
+            "= contradicts(claim);",
+            "= false;"),
+        of(
+            "the state existing bootstraps a cluster",
+            RULES,
+            "case EXISTING, AUTO, JOINING ->",
+            "case EXISTING -> bootstrap(Basis.ASSUMED); case AUTO, JOINING ->"),
+        of(
+            "the state new ignores the record of its cluster",
+            RULES,
+            "evidence.ownRecord().isPresent()",
+            "false"),
+        of(
+            "a silent member has no data",
+            EVIDENCE,
+            "recorded.contains(each) || isNamed(each)",
+            "false"),
+        of(
+            "the first member restores beside its grown cluster",
+            EVIDENCE,
+            "members.addAll(each.addresses())",
+            "{}"),
+        of(
+            "a survivor asks only the members of its flags",
+            EVIDENCE,
+            "data.members().stream().filter(this::canRun).forEach(named::add);",
+            ""),
+        of(
+            "a second installation restores the first one",
+            RECOVERY,
+            "unaskedWriters(best.state)",
+            "Set.of()"));
+  }
+
+  private static List<Mutation> ofLostWrites() {
+    return List.of(
+        of(
+            "a survivor ignores newer backups",
+            RECOVERY,
+            "archived.stream().filter(isAhead)",
+            "archived.stream().filter(_ -> false)"),
+        of(
+            "a survivor ignores a newer log",
+            RECOVERY,
+            ".filter(each -> each.state.sharesHistory(named.state))",
+            ".filter(named::equals)"),
+        of(
+            "the backups of the first member win over newer ones",
+            RECOVERY,
+            "newest(each -> each.powers().restores())",
+            "Comparator.comparing(Holding::holder, PREFERRED)"),
+        of(
+            "a seed wins over the backups that have followed it",
+            RECOVERY,
+            "each.backups().isDeclarationUsed()",
+            "false"));
+  }
+
+  private static List<Mutation> ofRevisionsAndWaits() {
+    return List.of(
+        of(
+            "a survivor uses revisions again",
+            "sampo.state.mvcc.RevisionBump",
+            "Math.max(head.revision(), firstRevision)",
+            "head.revision()"),
+        of(
+            "a second restore uses the revisions of the first",
+            STARTUP + "Backups",
+            "MemberRecord::revision",
+            "_ -> 0"),
+        of(
+            "members that join a bootstrap do not hear each other",
+            STARTUP + "Standing",
+            "isPeerPort || !member.isBlank()",
+            "true"));
+  }
+}

@@ -1,0 +1,7 @@
+package simulation;
+
+/// One simulation under one seed.
+interface Run {
+
+  Report run();
+}
