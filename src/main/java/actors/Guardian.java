@@ -118,8 +118,7 @@ public final class Guardian {
                   RAFT);
           context.watch(raft);
           // On the thread of the sockets, its greetings wake no other one.
-          context.watch(
-              context.spawn(handshake(identity, guardianContext.stake()), Handshake.NAME, RAFT));
+          context.watch(context.spawn(handshake(identity, guardianContext), Handshake.NAME, RAFT));
           var joiner = ClusterJoiner.create(identity.addresses(), guardianContext.leader());
           context.spawn(
               Behaviors.supervise(joiner).onFailure(SupervisorStrategy.restart()),
@@ -147,9 +146,13 @@ public final class Guardian {
     return Behaviors.same();
   }
 
-  private static Behavior<Handshake.Message> handshake(
-      Identity identity, Supplier<Handshake.Stake> stake) {
-    return Handshake.create(new Handshake.Context(identity.self(), identity.addresses(), stake));
+  private static Behavior<Handshake.Message> handshake(Identity identity, Context member) {
+    return Handshake.create(
+        new Handshake.Context(
+            identity.self(),
+            identity.addresses(),
+            member.stake(),
+            () -> member.leader().get() != null));
   }
 
   private static Behavior<Raft.Message> raft(Identity identity, Context guardianContext) {

@@ -296,6 +296,11 @@ final class LifeChecker {
     }
   }
 
+  /// Data were moved aside for those of another member, which may be lost now.
+  void lostDisk() {
+    aside.clear();
+  }
+
   void rolledBack(LifeDirectory directory) {
     olderCopies.put(directory, newest);
   }

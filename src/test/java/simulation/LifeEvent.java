@@ -6,6 +6,8 @@ enum LifeEvent {
   GROW,
   /// A member is removed, and mostly another machine joins.
   REPLACE,
+  /// The leader is cut off while it removes a member.
+  REMOVE_IN_PARTITION,
   RENAME,
   /// Some members restart with another state, with an earlier `--initial-cluster`, or with none.
   CHANGE_FLAGS,

@@ -56,6 +56,7 @@ final class LifeEvents {
     switch (event) {
       case GROW -> grow();
       case REPLACE -> replace();
+      case REMOVE_IN_PARTITION -> cluster.leader().ifPresent(this::removeInPartition);
       case RENAME -> rename(any());
       case CHANGE_FLAGS -> some().forEach(this::changeFlags);
       case CRASH -> some().forEach(this::restartLater);
@@ -161,6 +162,12 @@ final class LifeEvents {
         }
       }
     }
+  }
+
+  private void removeInPartition(LifeMember leader) {
+    cluster.cutOff.addAll(cluster.those(each -> each.member == leader));
+    var _ = leader.remove(life.pick(leader.directory.members.members()));
+    life.runFor(6 * Life.SECOND);
   }
 
   private void rename(LifeHost host) {

@@ -213,6 +213,7 @@ final class LifeHost {
     life.note(this + " loses its data");
     stop();
     directory = null;
+    cluster.checker.lostDisk();
   }
 
   /// Loses the machine with all its disks.

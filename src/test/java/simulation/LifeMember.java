@@ -1,7 +1,5 @@
 package simulation;
 
-import actors.peers.SecondCluster;
-import sampo.cli.output.Answer;
 import actors.Applier;
 import actors.ElectionCause;
 import actors.Journal;
@@ -18,6 +16,7 @@ import actors.peers.Handshake;
 import actors.peers.PeerAddresses;
 import actors.peers.PeerMessage;
 import actors.peers.RemovedFromCluster;
+import actors.peers.SecondCluster;
 import checkers.Violation;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
@@ -257,7 +256,10 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
         new JournalStore.Applied(last, store.isAsInstalled(), table.membership()), raft::deliver);
     if (ownQueue == null) {
       handshake.start(
-          _ -> Handshake.create(new Handshake.Context(id, peers, this::stake), _ -> this::send));
+          _ ->
+              Handshake.create(
+                  new Handshake.Context(id, peers, this::stake, () -> status.leader() != null),
+                  _ -> this::send));
       afterOwnTime(Life.SECOND / 4, this::tick);
     }
   }
@@ -470,7 +472,10 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
     if (admitted instanceof Raft.Message rpc) {
       raft.deliver(rpc);
     } else if (admitted instanceof Handshake.Message greeting) {
-      handshake.deliver(greeting); } else { handshake.collect(); }
+      handshake.deliver(greeting);
+    } else {
+      handshake.collect();
+    }
   }
 
   private void reply(LifeMember to, Runnable arrival) {

@@ -103,6 +103,11 @@ final class LifeMutations {
             "members that join a bootstrap do not hear each other",
             STARTUP + "Standing",
             "isPeerPort || !member.isBlank()",
+            "true"),
+        of(
+            "a member forgets a peer whose removal is not committed",
+            "actors.peers.Handshake",
+            "member.hasLeader().getAsBoolean()",
             "true"));
   }
 }

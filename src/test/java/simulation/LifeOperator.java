@@ -194,7 +194,7 @@ final class LifeOperator {
     return cluster.those(each -> each.member == null);
   }
 
-  /// Restarts the members whose flags or directories a change concerns.
+  /// Restarts the members that run, or whose flags or directories have changed.
   ///
   /// @return whether there are any
   private static boolean change(List<LifeHost> hosts, Consumer<LifeHost> change) {
@@ -202,7 +202,7 @@ final class LifeOperator {
     for (LifeHost host : hosts) {
       var before = List.of(host.flags(), host.disk(), host.isGone);
       change.accept(host);
-      if (!before.equals(List.of(host.flags(), host.disk(), host.isGone))) {
+      if (host.member != null || !before.equals(List.of(host.flags(), host.disk(), host.isGone))) {
         host.restart();
         hasChanged = true;
       }
@@ -240,7 +240,7 @@ final class LifeOperator {
 
   private boolean replaceOrGiveUp(LifeHost host, List<LifeHost> gone) {
     if (gone.isEmpty()) {
-      return false;
+      return cluster.leader().isPresent() && change(List.of(host), LifeOperator::nameAll);
     }
     if (life.oneIn(2)) {
       change(gone, each -> each.isGone = false);

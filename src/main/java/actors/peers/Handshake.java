@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
@@ -144,7 +145,8 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
   }
 
   /// The member that introduces itself.
-  public record Context(MemberId self, PeerAddresses addresses, Supplier<Stake> stake) {
+  public record Context(
+      MemberId self, PeerAddresses addresses, Supplier<Stake> stake, BooleanSupplier hasLeader) {
 
     Set<MemberId> peers() {
       return addresses.othersThan(self);
@@ -211,7 +213,10 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
 
   private void greet() {
     refusing.replaceAll((_, intervals) -> intervals + 1);
-    member.addresses().forgetRemoved();
+    // Without a leader the removal may be uncommitted, and the removed member be the next leader.
+    if (member.hasLeader().getAsBoolean()) {
+      member.addresses().forgetRemoved();
+    }
     warnOfDivergence();
     var hello = new Hello(member.self(), member.addresses().members());
     member.peers().forEach(peer -> remote.tell(peer, hello));

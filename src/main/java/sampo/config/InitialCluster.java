@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -118,8 +119,13 @@ public record InitialCluster(
   }
 
   private long computedClusterId() {
+    return clusterIdOf(namesById().keySet(), origin);
+  }
+
+  /// The id of a cluster that begins with these members, in the order of their ids.
+  public static long clusterIdOf(Collection<MemberId> members, long origin) {
     ByteBuffer ids = ByteBuffer.allocate((members.size() + (origin == 0 ? 0 : 1)) * Long.BYTES);
-    namesById().keySet().forEach(id -> ids.putLong(id.value()));
+    members.forEach(id -> ids.putLong(id.value()));
     if (origin != 0) {
       ids.putLong(origin);
     }

@@ -114,7 +114,8 @@ final class BulkConnectionTest {
             context -> {
               context.spawn(Behaviors.receiveMessage(this::receive), Guardian.RAFT_NAME);
               var member =
-                  new Handshake.Context(id, systems.cluster(), () -> Handshake.Stake.MEMBER);
+                  new Handshake.Context(
+                      id, systems.cluster(), () -> Handshake.Stake.MEMBER, () -> true);
               context.spawn(Handshake.create(member), Handshake.NAME);
               return Behaviors.empty();
             });

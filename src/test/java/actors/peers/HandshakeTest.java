@@ -42,7 +42,10 @@ final class HandshakeTest {
       var end = new CompletableFuture<Throwable>();
       var member =
           new Handshake.Context(
-              new MemberId(id), systems.cluster(), () -> Handshake.Stake.of(false, isNew));
+              new MemberId(id),
+              systems.cluster(),
+              () -> Handshake.Stake.of(false, isNew),
+              () -> true);
       return new Node(systems.start(id, guardian(member, end)), end);
     }
 

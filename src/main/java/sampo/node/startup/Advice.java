@@ -108,7 +108,8 @@ final class Advice {
       return waits(
           Cause.SILENT,
           silent,
-          "%s. %s do not respond".formatted(notAdded(evidence).reason(), silent));
+          "%s. %s do not respond: start them, or name a running member in --initial-cluster"
+              .formatted(notAdded(evidence).reason(), silent));
     }
     String gone = "remove them from --initial-cluster";
     if (!silent.stream().allMatch(evidence::isNamed) || evidence.ownRecord().isPresent()) {
@@ -171,8 +172,8 @@ final class Advice {
                   + " --initial-cluster-state=auto")
               .formatted(running.keySet()));
     }
-    if (evidence.disk() instanceof Disk.Inspected
-        && evidence.flags().survivor() instanceof Survivor order) {
+    Survivor order = evidence.flags().survivor();
+    if (evidence.disk() instanceof Disk.Inspected && order != null) {
       return waits(
           Cause.SURVIVOR,
           running.keySet(),

@@ -179,16 +179,19 @@ final class RecoveryRules {
 
   /// The named member says which history goes on. The most up-to-date log of it has all entries
   /// that were committed in any of the others (paper §5.4.1).
+  private Holding newestLog(Holding named) {
+    return directories(true)
+        .filter(each -> each.state.sharesHistory(named.state))
+        .max(
+            Comparator.comparingLong((Holding each) -> each.state.term())
+                .thenComparingLong(each -> each.state.index())
+                .thenComparing(named::equals)
+                .thenComparing(Holding::holder, PREFERRED))
+        .orElseThrow();
+  }
+
   private Decision continueFromNewest(Holding named, Survivor order) {
-    Holding log =
-        directories(true)
-            .filter(each -> each.state.sharesHistory(named.state))
-            .max(
-                Comparator.comparingLong((Holding each) -> each.state.term())
-                    .thenComparingLong(each -> each.state.index())
-                    .thenComparing(named::equals)
-                    .thenComparing(Holding::holder, PREFERRED))
-            .orElseThrow();
+    Holding log = newestLog(named);
     Predicate<Holding> isAhead =
         each -> each.state.sharesHistory(named.state) && each.state.isAheadOf(log.state);
     List<Holding> archived =

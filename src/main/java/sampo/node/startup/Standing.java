@@ -10,6 +10,7 @@ import sampo.api.ask.AskProtocol;
 import sampo.api.ask.AskProtocol.NotStarted;
 import sampo.api.ask.AskProtocol.NotStarted.Intent;
 import sampo.config.HttpUrl;
+import sampo.config.InitialCluster;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.raft.Membership;
@@ -45,11 +46,17 @@ public sealed interface Standing {
       return revision() == 0;
     }
 
-    /// Whether it has neither a term nor data: its cluster is being bootstrapped.
+    /// Whether it has neither a term nor data.
     boolean isBlank() {
       return list.getHeader().getRaftTerm() == 0
           && revision() <= 1
           && list.getMembersList().stream().allMatch(each -> each.getName().isEmpty());
+    }
+
+    /// A blank member whose cluster id is not that of its members has joined a grown or recovered
+    /// cluster. With it, others would elect a leader without data.
+    boolean isBootstrapping() {
+      return isBlank() && clusterId() == InitialCluster.clusterIdOf(membership().members(), 0);
     }
 
     Optional<Member> memberAt(String address) {

@@ -141,9 +141,10 @@ public final class StartupRules {
     if (evidence.backups().status() == Backups.Status.UNREAD) {
       return Decision.Read.BACKUPS;
     }
+    Survivor named = flags.survivor();
     if (evidence.disk() instanceof Disk.Inspected data
         && !data.isComplete()
-        && flags.survivor() instanceof Survivor named
+        && named != null
         && named.name().equals(flags.name())) {
       return Advice.survivorHasNoData(named);
     }
@@ -155,8 +156,8 @@ public final class StartupRules {
   }
 
   private Decision joinLed(Map<String, Serving> led) {
-    if (evidence.disk() instanceof Disk.Inspected(var state, _, _)
-        && flags.survivor() instanceof Survivor named) {
+    Survivor named = flags.survivor();
+    if (evidence.disk() instanceof Disk.Inspected(var state, _, _) && named != null) {
       if (led.values().stream().anyMatch(each -> each.clusterId() == named.clusterId())) {
         return new Decision.Resume();
       }
@@ -206,7 +207,7 @@ public final class StartupRules {
       if (!older.isEmpty()) {
         return join(older.values());
       }
-      if (running.values().stream().allMatch(each -> each.isBlank() && listsThis(each))) {
+      if (running.values().stream().allMatch(each -> each.isBootstrapping() && listsThis(each))) {
         return evidence.silent().isEmpty()
             ? join(running.values())
             : Advice.silent(evidence, evidence.silent());

@@ -250,6 +250,24 @@ final class StartupRulesTest {
   }
 
   @Test
+  void aMemberWithoutDataIsJoinedOnlyInABootstrap() {
+    empty("ab", Backups.NONE);
+    var flags = waiting.get("a:1").flags().cluster();
+    var list = MemberListResponse.newBuilder();
+    flags
+        .namesById()
+        .forEach(
+            (id, name) ->
+                list.addMembersBuilder().setID(id.value()).addPeerURLs("http://" + name + ":1"));
+    list.getHeaderBuilder().setRevision(1).setClusterId(flags.clusterId());
+    others.put("c:1", new Standing.Serving(list.build()));
+    assertThat(of("a")).isInstanceOf(Decision.Join.class);
+    list.getHeaderBuilder().setClusterId(7);
+    others.put("c:1", new Standing.Serving(list.build()));
+    waits("a", Cause.OTHER_CLUSTER, "without data");
+  }
+
+  @Test
   void aSeedThatAnyMemberKnowsAsUsedDoesNotReturn() {
     empty("ab", backups(5), AUTO_RESTORE, "--initial-snapshot=seed.db");
     empty("c", backups(5, "t", 5, true), AUTO_RESTORE, "--initial-snapshot=seed.db");
