@@ -33,6 +33,10 @@ async function rowOf({ id, name, report }) {
 export const age = (/** @type {number} */ millis) => `${duration((Date.now() - millis) / 1000)} ago`;
 const note = (/** @type {string} */ text) => span({ class: "note under" }, text);
 
+// The name of an archive's file takes several lines, and would hide the cause after it.
+const problem = (/** @type {string} */ text) =>
+  p({ class: "problem", title: text }, text.replace(/([^\s/]{16})[^\s/]{48,}(\.\w+)/g, "$1…$2"));
+
 export const isLate = (/** @type {State} */ state) => Date.now() - state.backupMillis > 2 * state.intervalMillis;
 
 /** @param {State} state */
@@ -70,7 +74,7 @@ export function Backups({ members }) {
         { name: "Last backup", of: (/** @type {Row} */ { state }) => state && lastBackup(state) },
         { name: "Archived until", of: (/** @type {Row} */ { state }) => state && archive(state) },
         { name: "Destination", wide: true, of: (/** @type {Row} */ { state, absent }) => state
-          ? [span({ class: "key" }, state.destination), state.failure && p({ class: "problem" }, state.failure)]
+          ? [span({ class: "key" }, state.destination), state.failure && problem(state.failure)]
           : span({ class: "note" }, absent) },
       ],
     }));

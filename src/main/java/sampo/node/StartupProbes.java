@@ -102,7 +102,9 @@ final class StartupProbes implements AutoCloseable {
   /// No login can be checked yet, and only root may see the backup location and its errors.
   private String withoutLocation(Decision.Wait wait) {
     if (wait.cause() == Decision.Cause.LOCATION) {
-      return "waits, and bootstraps no empty cluster: the backups of %s cannot be read, restored or written to. Check the location, the permissions for it, and --initial-snapshot-identity. Its log has the error"
+      return ("waits, and bootstraps no empty cluster: the backups of %s cannot be read, restored"
+              + " or written to. Check the location, the permissions for it, and"
+              + " --initial-snapshot-identity. Its log has the error")
           .formatted(wait.members());
     }
     return wait.reason().replaceAll("(?<=\\s)(s3:/)?/\\S*[^\\s.,:;]", "its backup location");
