@@ -45,7 +45,7 @@ abstract sealed class Role extends ExtensibleBehavior<Message>
   @Override
   public final Behavior<Message> receive(TypedActorContext<Message> context, Message message) {
     if (message instanceof Raft.Claimed claimed) {
-      return claimed.passes(state.fence()) ? receive(context, claimed.rpc()) : this;
+      return claimed.passes(state.fence()) ? onAdmitted(context, claimed) : this;
     }
     state.participants().note(message);
     if (message instanceof Raft.IsBootstrapped question) {
@@ -57,6 +57,18 @@ abstract sealed class Role extends ExtensibleBehavior<Message>
       state.publish(role.name(), role.leader());
     }
     return next;
+  }
+
+  /// A sender that has yet to compare the histories gets a response that confirms nothing, for the
+  /// claim that goes with it.
+  private Behavior<Message> onAdmitted(TypedActorContext<Message> context, Raft.Claimed claimed) {
+    Raft.Rpc rpc = claimed.rpc();
+    boolean replicates = rpc instanceof Raft.FromLeader || rpc instanceof Raft.ToLeader;
+    if (replicates && state.fence().isUndecided(claimed.claim())) {
+      state.tell(rpc.from(), new Raft.HeartbeatReply(state.self(), 0, 0));
+      return this;
+    }
+    return receive(context, rpc);
   }
 
   /// The actors of a member stop together.

@@ -162,10 +162,12 @@ final class FencedCluster {
     return connected.remove(new MemberId(id));
   }
 
-  /// Restarts the connected members, and lets one of them stand for election.
+  /// Ends the current leadership, and lets a member stand for election.
   Node elect(long id) {
-    List.copyOf(connected.values()).forEach(node -> start(node.id.value(), node.disk()));
     settle();
+    for (var node : connected.values()) {
+      node.fire(Raft.LeaderTimer.QUORUM_TIMEOUT, Raft.LeaderTimer.QUORUM_TIMEOUT, Raft.FollowerTimer.LEADER_SILENT);
+    }
     node(id).fire(Raft.ElectionTimer.ELECTION_TIMEOUT);
     return node(id);
   }

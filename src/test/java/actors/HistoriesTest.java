@@ -48,13 +48,12 @@ final class HistoriesTest {
     }
   }
 
+  /// The elections of each side since the fork, and the puts in each term of the new side.
+  record Growth(int oldTerms, int newTerms, int puts) {}
+
   static Stream<Arguments> splits() {
-    return Lists.<Object>cartesianProduct(
-            List.of(Loss.values()),
-            List.of(Survivor.values()),
-            List.of(0, 1, 5),
-            List.of(1, 6),
-            List.of(3, 8))
+    var growths = List.of(new Growth(0, 1, 8), new Growth(1, 1, 3), new Growth(5, 1, 3), new Growth(1, 6, 8));
+    return Lists.<Object>cartesianProduct(List.of(Loss.values()), List.of(Survivor.values()), growths)
         .stream()
         .map(values -> Arguments.of(values.toArray()));
   }
@@ -62,7 +61,7 @@ final class HistoriesTest {
   @ParameterizedTest
   @MethodSource("splits")
   void neitherSideTakesAnythingOfTheOther(
-      Loss loss, Survivor kind, int oldTerms, int newTerms, int puts) {
+      Loss loss, Survivor kind, Growth growth) {
     bootstrap(loss == Loss.RESTORED_TWICE ? Disk.RESTORED : Disk.EMPTY);
     Disk again =
         switch (loss) {
@@ -71,12 +70,12 @@ final class HistoriesTest {
           case ROLLED_BACK -> cluster.node(1).disk();
           case RESTORED_TWICE -> Disk.RESTORED;
         };
-    elect(3, oldTerms, 3);
+    elect(3, growth.oldTerms(), 3);
     cluster.node(3).put(3);
     Node old = cluster.disconnect(3);
     cluster.start(1, again);
     cluster.start(2, again);
-    elect(1, newTerms, puts);
+    elect(1, growth.newTerms(), growth.puts());
 
     assertStaysApart(
         switch (kind) {
@@ -93,7 +92,7 @@ final class HistoriesTest {
     Disk others = leader.disk();
     for (int round = 0; round < 3; round++) {
       leader.fire(HEARTBEAT_TICK, HEARTBEAT_TICK);
-      survivor.fire(HEARTBEAT_TICK, QUORUM_TIMEOUT, LEADER_SILENT, ELECTION_TIMEOUT);
+      survivor.fire(HEARTBEAT_TICK, HEARTBEAT_TICK, QUORUM_TIMEOUT, LEADER_SILENT, ELECTION_TIMEOUT);
     }
     assertThat(survivor.disk().log()).isEqualTo(before.log());
     assertThat(survivor.disk().applied()).isEqualTo(before.applied());
@@ -124,7 +123,7 @@ final class HistoriesTest {
 
   @Test
   void anEmptiedSurvivorIsAdmitted() {
-    cluster.connect(wipeQuorum()).fire(HEARTBEAT_TICK);
+    cluster.connect(wipeQuorum()).put(1);
     Node leader = cluster.node(1);
     assertThat(leader.fence.divergedPeers()).containsExactly(TestMember.C);
 

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// The statement about its history that a member sends with each message ([HistoryFence]).
 ///
 /// @param process a random number of the sender's process, not 0
-/// @param rejected the receiver's process, if the sender has found that it has another history;
-///   else 0
+/// @param compared the receiver's process whose claim the sender has compared last; 0 for none
+/// @param rejects whether the sender has found that this process has another history
 /// @param timeline the sender's [Lineage#timeline] if it has seen it begin; else 0
 /// @param ancestry a hash of the origins of that timeline
 public record HistoryClaim(
-    long process, long rejected, long timeline, long ancestry, LogSummary log) {
+    long process, long compared, boolean rejects, long timeline, long ancestry, LogSummary log) {
 
   /// Bounds the work for a message.
   private static final int MAX_MARKS = 16;
@@ -25,7 +25,8 @@ public record HistoryClaim(
     var out = CodedOutputStream.newInstance(buffer);
     try {
       out.writeFixed64NoTag(process);
-      out.writeUInt64NoTag(rejected);
+      out.writeFixed64NoTag(compared);
+out.writeBoolNoTag(rejects);
       out.writeFixed64NoTag(timeline);
       out.writeUInt64NoTag(ancestry);
       out.writeUInt64NoTag(log.committed().index());
@@ -43,9 +44,7 @@ public record HistoryClaim(
   public static @Nullable HistoryClaim read(ByteBuffer buffer) {
     var in = CodedInputStream.newInstance(buffer);
     try {
-      return new HistoryClaim(
-          in.readFixed64(),
-          in.readUInt64(),
+      return new HistoryClaim(in.readFixed64(), in.readFixed64(), in.readBool(),
           in.readFixed64(),
           in.readUInt64(),
           new LogSummary(

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// 3. Each message to a peer has a [HistoryClaim], with an excerpt of that summary.
 /// 4. The receiver drops a message whose claim contradicts its own summary, before the term rule.
 /// 5. Its own claims to that process say so, because only one of the two may be able to tell.
+/// 6. A member that is several terms behind follows a leader once that has compared its claim.
 ///
-/// Each message is judged alone, so nothing waits for a handshake, and a peer that was emptied is
+/// Each message is checked alone, so no election waits for a handshake, and a peer that was emptied is
 /// admitted at once. A message without a claim is from an older release, and is admitted.
 ///
 /// Only the Raft actor changes the summary. The other methods are thread-safe.
@@ -29,9 +30,13 @@ public final class HistoryFence {
 
   /// The last finding about a peer that sends claims.
   ///
-  /// @param rejected its process, if this member has found the contradiction; else 0
-  private record Finding(boolean isDiverged, long rejected, int age) {
-    static final Finding SAME = new Finding(false, 0, 0);
+  /// @param rejects whether this member has found the contradiction itself
+  private record Finding(long process, boolean isDiverged, boolean rejects, int age) {
+    static final Finding NONE = new Finding(0, false, false, 0);
+
+    Finding older() {
+      return age < MAX_AGE ? new Finding(process, isDiverged, rejects, age + 1) : NONE;
+    }
   }
 
   private final long process;
@@ -154,9 +159,10 @@ public final class HistoryFence {
     }
     var log = own;
     var data = lineage.get();
+    var found = findings.getOrDefault(to, Finding.NONE);
     return new HistoryClaim(
         process,
-        findings.getOrDefault(to, Finding.SAME).rejected(),
+        found.process(), found.rejects(),
         timelineOf(data),
         ancestryOf(data),
         log.with(log.marks().excerpt(log.committed().index())));
@@ -168,15 +174,25 @@ public final class HistoryFence {
       findings.remove(from);
       return true;
     }
-    boolean isContradicted = contradicts(claim);
-    if (isContradicted || claim.rejected() == process) {
-      findings.put(from, new Finding(true, isContradicted ? claim.process() : 0, 0));
-      return false;
+    boolean rejects = contradicts(claim);
+    boolean isDiverged = rejects || (claim.rejects() && claim.compared() == process);
+    var found = new Finding(claim.process(), isDiverged, rejects, 0);
+    if (!found.equals(findings.get(from))) {
+      findings.put(from, found);
     }
-    if (!Finding.SAME.equals(findings.get(from))) {
-      findings.put(from, Finding.SAME);
-    }
-    return true;
+    return !isDiverged;
+  }
+
+  /// Whether only the sender can compare the histories, and has not: this log ends before the terms
+  /// of the excerpt. A leader that was paused still counts on the log of an earlier process.
+  public boolean isUndecided(HistoryClaim claim) {
+    TermMark newest = own.marks().newest();
+    var theirs = claim.log().marks().all();
+    return claim.compared() != process
+        && newest != null
+        && newest.isUnique()
+        && theirs.size() > 2
+        && newest.term() < theirs.get(theirs.size() - 2).term();
   }
 
   /// Whether this member may follow a leader that it admits. A member that has only the entries
@@ -236,10 +252,6 @@ public final class HistoryFence {
 
   /// Forgets diverged peers that have stopped. To be called once a second.
   public void age() {
-    findings.replaceAll(
-        (_, last) ->
-            last.isDiverged() && last.age() < MAX_AGE
-                ? new Finding(true, last.rejected(), last.age() + 1)
-                : Finding.SAME);
+    findings.replaceAll((_, last) -> last.isDiverged() ? last.older() : last);
   }
 }

@@ -75,7 +75,7 @@ final class HistoryFenceTest {
   @Test
   void aClaimIsSmallAndSurvivesItsEncoding() {
     var claim = knowing(1, 100, -5).claimFor(PEER);
-    var buffer = ByteBuffer.allocate(80);
+    var buffer = ByteBuffer.allocate(90);
     claim.write(buffer);
     assertThat(HistoryClaim.read(buffer.flip())).isEqualTo(claim);
     assertThat(HistoryClaim.read(buffer.slice(0, 20))).isNull();
