@@ -166,7 +166,10 @@ final class FencedCluster {
   Node elect(long id) {
     settle();
     for (var node : connected.values()) {
-      node.fire(Raft.LeaderTimer.QUORUM_TIMEOUT, Raft.LeaderTimer.QUORUM_TIMEOUT, Raft.FollowerTimer.LEADER_SILENT);
+      node.fire(
+          Raft.LeaderTimer.QUORUM_TIMEOUT,
+          Raft.LeaderTimer.QUORUM_TIMEOUT,
+          Raft.FollowerTimer.LEADER_SILENT);
     }
     node(id).fire(Raft.ElectionTimer.ELECTION_TIMEOUT);
     return node(id);

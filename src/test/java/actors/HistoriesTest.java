@@ -52,16 +52,17 @@ final class HistoriesTest {
   record Growth(int oldTerms, int newTerms, int puts) {}
 
   static Stream<Arguments> splits() {
-    var growths = List.of(new Growth(0, 1, 8), new Growth(1, 1, 3), new Growth(5, 1, 3), new Growth(1, 6, 8));
-    return Lists.<Object>cartesianProduct(List.of(Loss.values()), List.of(Survivor.values()), growths)
+    var growths =
+        List.of(new Growth(0, 1, 8), new Growth(1, 1, 3), new Growth(5, 1, 3), new Growth(1, 6, 8));
+    return Lists.<Object>cartesianProduct(
+            List.of(Loss.values()), List.of(Survivor.values()), growths)
         .stream()
         .map(values -> Arguments.of(values.toArray()));
   }
 
   @ParameterizedTest
   @MethodSource("splits")
-  void neitherSideTakesAnythingOfTheOther(
-      Loss loss, Survivor kind, Growth growth) {
+  void neitherSideTakesAnythingOfTheOther(Loss loss, Survivor kind, Growth growth) {
     bootstrap(loss == Loss.RESTORED_TWICE ? Disk.RESTORED : Disk.EMPTY);
     Disk again =
         switch (loss) {
@@ -92,7 +93,8 @@ final class HistoriesTest {
     Disk others = leader.disk();
     for (int round = 0; round < 3; round++) {
       leader.fire(HEARTBEAT_TICK, HEARTBEAT_TICK);
-      survivor.fire(HEARTBEAT_TICK, HEARTBEAT_TICK, QUORUM_TIMEOUT, LEADER_SILENT, ELECTION_TIMEOUT);
+      survivor.fire(
+          HEARTBEAT_TICK, HEARTBEAT_TICK, QUORUM_TIMEOUT, LEADER_SILENT, ELECTION_TIMEOUT);
     }
     assertThat(survivor.disk().log()).isEqualTo(before.log());
     assertThat(survivor.disk().applied()).isEqualTo(before.applied());

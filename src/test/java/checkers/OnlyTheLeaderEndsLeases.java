@@ -1,6 +1,7 @@
 package checkers;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,11 +24,20 @@ public final class OnlyTheLeaderEndsLeases implements Checker {
   @Override
   public void applies(MemberId member, List<Entry> entries) {
     for (var entry : entries) {
-      if (isOfLeader(entry) && !terms.getOrDefault(entry.data(), Set.of()).contains(entry.term())) {
+      if (isOfLeader(entry)
+          && !terms.getOrDefault(asProposed(entry), Set.of()).contains(entry.term())) {
         throw violation(
-            entry.id() + " was proposed in terms " + terms.getOrDefault(entry.data(), Set.of()));
+            entry.id()
+                + " was proposed in terms "
+                + terms.getOrDefault(asProposed(entry), Set.of()));
       }
     }
+  }
+
+  /// The data without the tags that a leader adds.
+  private static ByteString asProposed(Entry entry) {
+    var none = UnknownFieldSet.getDefaultInstance();
+    return LeaseHistory.proposal(entry).toBuilder().setUnknownFields(none).build().toByteString();
   }
 
   private static boolean isOfLeader(Entry entry) {

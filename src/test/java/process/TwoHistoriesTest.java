@@ -19,7 +19,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Tag("process")
 final class TwoHistoriesTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections().separate();
+  @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections();
 
   private static boolean reportsDivergence(Member member) {
     return member.status().getErrorsList().toString().contains("another history");

@@ -26,7 +26,7 @@ public record HistoryClaim(
     try {
       out.writeFixed64NoTag(process);
       out.writeFixed64NoTag(compared);
-out.writeBoolNoTag(rejects);
+      out.writeBoolNoTag(rejects);
       out.writeFixed64NoTag(timeline);
       out.writeUInt64NoTag(ancestry);
       out.writeUInt64NoTag(log.committed().index());
@@ -44,7 +44,10 @@ out.writeBoolNoTag(rejects);
   public static @Nullable HistoryClaim read(ByteBuffer buffer) {
     var in = CodedInputStream.newInstance(buffer);
     try {
-      return new HistoryClaim(in.readFixed64(), in.readFixed64(), in.readBool(),
+      return new HistoryClaim(
+          in.readFixed64(),
+          in.readFixed64(),
+          in.readBool(),
           in.readFixed64(),
           in.readUInt64(),
           new LogSummary(

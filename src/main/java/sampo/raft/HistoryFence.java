@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// 5. Its own claims to that process say so, because only one of the two may be able to tell.
 /// 6. A member that is several terms behind follows a leader once that has compared its claim.
 ///
-/// Each message is checked alone, so no election waits for a handshake, and a peer that was emptied is
-/// admitted at once. A message without a claim is from an older release, and is admitted.
+/// Each message is checked alone, so no election waits, and a peer that was emptied is admitted at
+/// once. A message without a claim is from an older release, and is admitted.
 ///
 /// Only the Raft actor changes the summary. The other methods are thread-safe.
 public final class HistoryFence {
@@ -162,7 +162,8 @@ public final class HistoryFence {
     var found = findings.getOrDefault(to, Finding.NONE);
     return new HistoryClaim(
         process,
-        found.process(), found.rejects(),
+        found.process(),
+        found.rejects(),
         timelineOf(data),
         ancestryOf(data),
         log.with(log.marks().excerpt(log.committed().index())));

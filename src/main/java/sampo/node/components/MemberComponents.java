@@ -78,13 +78,8 @@ public record MemberComponents(
     var audit = open.add(audit(config));
     var moved = moved(settings, state);
     var peers = peers(settings, state, moved);
-    var status =
-        status(
-            config,
-            state,
-            peers,
-            onMembers.andThen(now -> peers.follow(moved.addresses(now))),
-            time);
+    var follow = onMembers.andThen(now -> peers.follow(moved.addresses(now)));
+    var status = status(config, state, peers, follow, time);
     count(status, instruments.registry());
     var timeout = config.limits().electionTimeout();
     var leaderHistory = new LeaderHistory(status::status, connections, timeout, time::nanoTime);
