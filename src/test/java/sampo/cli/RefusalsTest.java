@@ -144,7 +144,7 @@ final class RefusalsTest {
         flags("--initial-cluster-state=old", "new, existing or auto", "old"),
         flags("--election-timeout=100", "5 times", "--heartbeat-interval"),
         flags("--heartbeat-interval=soon", "--heartbeat-interval", "soon"),
-        flags("--name=", "--name"),
+        withoutData("--name=", "--name"),
         flags("--log-level=loud", "--log-level is debug, info", "loud"),
         flags("--auto-compaction-mode=never", "periodic or revision"),
         flags("--max-request-bytes=0", "--max-request-bytes must be from 1"),
