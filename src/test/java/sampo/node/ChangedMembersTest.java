@@ -6,7 +6,9 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,30 @@ final class ChangedMembersTest {
     putAndStop(2);
     Files.write(file, outdated);
     restart(2, missed.with(NO_INITIAL_FLAGS).with("--name=renamed"));
+  }
+
+  /// The update needs the member that it moves for its quorum.
+  @Test
+  void oneOfTwoMembersWithTlsMovesWithoutInitialFlags() throws Exception {
+    var urls = Stream.generate(() -> "https://127.0.0.1:" + Ports.free()).limit(3).toList();
+    var flags = new ArrayList<MemberFlags>();
+    for (int i = 0; i < 2; i++) {
+      flags.add(
+          MemberFlags.alone(cluster.directory, "m" + i)
+              .inCluster("m0=%s,m1=%s".formatted(urls.get(0), urls.get(1)))
+              .with("--peer-auto-tls", "--listen-peer-urls=" + urls.get(i)));
+      cluster.nodes.add(
+          Nodes.start(flags.get(i).with("--initial-advertise-peer-urls=" + urls.get(i))));
+    }
+    cluster.nodes.forEach(Nodes::awaitReady);
+    var first = cluster.nodes.getFirst().status();
+    int follower = first.self().equals(first.leader()) ? 1 : 0;
+    var update = List.of("member", "update", "m" + follower, urls.get(2));
+    var _ = Commands.output(flags.get(1 - follower).endpoint(), update);
+    restart(
+        follower,
+        flags.get(follower).with(NO_INITIAL_FLAGS).with("--listen-peer-urls=" + urls.get(2)));
+    putAndStop(follower);
   }
 
   private MemberFlags join(String name) throws InterruptedException {

@@ -87,7 +87,24 @@ final class Advice {
     return waits(
         asks ? Cause.OTHERS : Cause.NOT_ADDED,
         List.of(flags.address()),
-        text.formatted(evidence.toAsk(), flags.cluster().urls(flags.name())));
+        text.formatted(evidence.toAsk(), flags.cluster().urls(flags.name()))
+            + (asks ? "" : unstarted(evidence)));
+  }
+
+  /// Members know each other by the text of a host, so a name does not stand for its address.
+  private static String unstarted(Evidence evidence) {
+    var urls =
+        evidence.peers(Standing.Serving.class).values().stream()
+            .flatMap(peer -> peer.list().getMembersList().stream())
+            .filter(member -> member.getName().isEmpty())
+            .flatMap(member -> member.getPeerURLsList().stream())
+            .distinct()
+            .toList();
+    return urls.isEmpty()
+        ? ""
+        : (". Added and not started: %s. If that is this member, spell the URL the same way in its"
+                + " flags, or change it with \"sampo member update\"")
+            .formatted(urls);
   }
 
   static Wait noCluster(Evidence evidence) {

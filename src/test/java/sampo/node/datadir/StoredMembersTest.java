@@ -16,6 +16,7 @@ import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.Settings.ClusterState;
+import sampo.config.flags.Configuration;
 import sampo.config.flags.Flags;
 import sampo.fixture.ManualTime;
 import sampo.node.MemberStartup;
@@ -95,6 +96,20 @@ final class StoredMembersTest {
     run(BOTH, BOTH);
     Files.writeString(file("members"), "corrupt");
     assertThatThrownBy(() -> claim(wrong)).hasMessageContaining("has no member of this --name");
+  }
+
+  @Test
+  void aSurvivorNeedsNoInitialFlag() throws Exception {
+    run(BOTH, BOTH);
+    var flags =
+        Configuration.parse(
+            "--name=a",
+            "--data-dir=" + dataDir,
+            "--listen-peer-urls=" + URL,
+            "--continue-from=a@7");
+    Settings decided = MemberStartup.run(flags.settings());
+    assertThat(decided.initialAdvertisePeerUrls().getFirst()).hasToString(URL);
+    assertThat(decided.initialClusterState()).isEqualTo(ClusterState.JOINING);
   }
 
   @Test
