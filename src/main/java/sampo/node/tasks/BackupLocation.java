@@ -163,7 +163,8 @@ public final class BackupLocation {
       throw new IOException(
           ("the backups in %s may descend from --initial-snapshot, and be newer (%s). For their"
                   + " newest state, remove that flag (Helm: startFromSnapshot). To begin with the"
-                  + " snapshot, and without their writes, give another --backup-dir")
+                  + " snapshot, and lose their writes, give the current time as"
+                  + " --initial-snapshot-declared-at (Helm: recovery.declaredAt)")
               .formatted(backups.location(), cause));
     }
   }

@@ -124,7 +124,7 @@ final class Declaration {
       boolean isRecovered =
           all.stream()
               .filter(Declaration::mayBeRestored)
-              .anyMatch(each -> Instant.ofEpochMilli(each.lineage().bornMillis()).isAfter(since));
+              .anyMatch(each -> each.candidate().from().isAfter(since));
       return isRecovered || isNoted(destination, since) ? new Noted() : new Unused();
     }
     if (declared.isDeclared() && isNoted(destination, Instant.MIN)) {

@@ -197,6 +197,17 @@ final class BackupLocationTest {
   }
 
   @Test
+  void aLaterRecoveryUsesADeclarationUpAlsoWithoutTheKey() throws Exception {
+    Path seed = saved.save(saved.found(7));
+    var reader =
+        saved.reader("--initial-snapshot=" + seed, "--initial-snapshot-declared-at=" + saved.now);
+    assertThat(reader.read().isDeclarationUsed()).isFalse();
+    saved.restore(
+        8, seed, BUMP, "--backup-recipient=" + AgeKey.generate(folder.resolve("key")).recipient());
+    assertThat(reader.read().isDeclarationUsed()).isTrue();
+  }
+
+  @Test
   void aSeedThatMayBeTheOriginDoesNotWin() throws Exception {
     var earlier = new SharedLocation(folder.resolve("earlier"));
     Path seed = seed(earlier.found(5), 0);
