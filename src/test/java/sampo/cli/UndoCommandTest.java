@@ -103,8 +103,23 @@ final class UndoCommandTest extends UndoScenarios {
       assertThat(c.ok("undo r/ --yes --to " + time)).contains("the archive in", "Restored 1,");
       assertThat(c.ok("history r/ --since " + time).lines()).hasSize(3);
       assertRejected("undo r/ --to 1" + from, "another cluster");
+      restoredClusterNamesItsParent(c, time);
       successorNamesTheClusterThatHasTheTime(c, time);
       unreadableArchiveFailsTheHistory(c, time);
+    }
+  }
+
+  private static void restoredClusterNamesItsParent(UndoCluster old, Instant time)
+      throws Exception {
+    var backups = old.directory.resolve("backups");
+    String data = "--data-dir=" + old.directory.resolve("restored");
+    Commands.run("snapshot", "restore", backups.toString(), data);
+    try (var c = new UndoCluster(1, data, "--backup-dir=" + backups)) {
+      c.ok("del r/1");
+      String undo = "undo r/ --yes --to " + time;
+      String advice = c.run(undo).err();
+      String flags = advice.replaceAll("(?s).*run the command with(.* --timeline \\w+).*", "$1");
+      assertThat(c.ok(undo + flags)).contains("Restored 1,");
     }
   }
 
@@ -118,8 +133,7 @@ final class UndoCommandTest extends UndoScenarios {
       await().until(() -> c.run("get any --at 1" + from).exit() == 0);
       String undo = "undo r/ --yes --to " + time;
       for (String line : List.of(undo, undo + from)) {
-        assertThat(c.run(line).err())
-            .contains("is older than what", from + " --cluster-id " + id + " --timeline ");
+        assertThat(c.run(line).err()).contains("is older than what", id, from + " --cluster-id");
       }
       assertThat(c.ok(undo + from + " --cluster-id " + id)).contains("Restored 1,");
     }
