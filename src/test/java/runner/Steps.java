@@ -70,7 +70,7 @@ record Steps(Options options) {
               script("setup"),
               script("cluster"),
               script("etcd"),
-              script("disasters"),
+              script("disasters", options.isRelease() ? "--release" : "--all"),
               script("moving", hasGo() ? ETCD.path() : "etcd"));
       case SAMPLES -> List.of(script("samples", options.isRelease() ? "--release" : "--all"));
       case PACKAGES -> List.of(script("package"));
