@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /// The life of a cluster under one seed: its bootstrap, and some episodes. In each episode,
@@ -21,6 +22,11 @@ final class Life implements Run {
 
   /// The key of the MDC with which `logback-test.xml` drops the log of this thread.
   private static final String QUIET = "quiet";
+
+  static {
+    // The MDC has no effect while another thread initializes the logging.
+    var _ = LoggerFactory.getILoggerFactory();
+  }
 
   final EventQueue queue = new EventQueue();
   final Tally tally = new Tally();

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.config.RestoreSettings;
 import sampo.config.Settings.ClusterState;
+import sampo.config.Survivor;
 import sampo.node.startup.MemberRecord;
 import sampo.node.startup.StartupFlags;
 
@@ -39,6 +40,9 @@ final class LifeChecker {
     /// A leader is elected while a voter has an older copy of its disk and has not caught up, or a
     /// recovery is made from such a copy.
     OLDER_COPY,
+    /// Members that have given way to a survivor restart without that `--continue-from` before they
+    /// have joined it, and elect a leader.
+    FLAG_REMOVED,
     /// A declaration stays in the settings, and all locations with the note of its restore are
     /// lost.
     LOST_NOTE,
@@ -60,6 +64,7 @@ final class LifeChecker {
   private final Set<Excuse> excuses = EnumSet.noneOf(Excuse.class);
   private final Set<Excuse> used = EnumSet.noneOf(Excuse.class);
   private final Map<RestoreSettings, Integer> declaredIn = new HashMap<>();
+  private final Map<LifeDirectory, Survivor> givenWay = new HashMap<>();
   private final Set<LifeHost> toldNew = new HashSet<>();
   private final List<LifeWrite> aside = new ArrayList<>();
 
@@ -197,6 +202,14 @@ final class LifeChecker {
 
   void recovers(LifeHost host, StartupFlags flags, boolean isDeclared, long firstRevision) {
     countsBackups = true;
+    cluster
+        .those(
+            each ->
+                each != host
+                    && each.member == null
+                    && each.directory != null
+                    && each.survivor != null)
+        .forEach(each -> givenWay.put(each.directory, each.survivor));
     noteUnknown(host, flags);
     if (olderCopies.containsKey(host.directory)) {
       excuses.add(Excuse.OLDER_COPY);
@@ -233,7 +246,8 @@ final class LifeChecker {
     if (declaredIn.computeIfAbsent(declaration, _ -> episode) == episode) {
       return true;
     }
-    if (cluster.allLocations().noneMatch(each -> each.hasUsed(declaration))) {
+    if (cluster.those(each -> each.restore.equals(declaration)).stream()
+        .noneMatch(each -> each.location != null && each.location.hasUsed(declaration))) {
       excuses.add(Excuse.LOST_NOTE);
     }
     return false;
@@ -275,7 +289,11 @@ final class LifeChecker {
         .orElse(Set.of());
   }
 
-  void elected(LifeDirectory leader) {
+  void elected(LifeHost host) {
+    LifeDirectory leader = host.directory;
+    if (givenWay.containsKey(leader) && !givenWay.get(leader).equals(host.survivor)) {
+      excuses.add(Excuse.FLAG_REMOVED);
+    }
     olderCopies
         .entrySet()
         .removeIf(
@@ -335,7 +353,8 @@ final class LifeChecker {
 
   /// Ends an episode: all members serve one history.
   void settled() {
-    Stream.of(excuses, used, toldNew, aside, olderCopies.keySet()).forEach(Collection::clear);
+    Stream.of(excuses, used, toldNew, aside, olderCopies.keySet(), givenWay.keySet())
+        .forEach(Collection::clear);
     countsBackups = false;
     givenUp = 0;
     episode++;

@@ -200,10 +200,14 @@ final class LifeEvents {
     wipe(cluster.members());
   }
 
-  private void leaveStale(LifeHost survivor) {
-    life.count(survivor, "partitions");
-    cluster.cutOff.add(survivor);
+  private void leaveBehind(LifeHost host) {
+    life.count(host, "partitions");
+    cluster.cutOff.add(host);
     life.runFor(4 * Life.SECOND);
+  }
+
+  private void leaveStale(LifeHost survivor) {
+    leaveBehind(survivor);
     wipe(allBut(survivor));
   }
 
@@ -237,7 +241,11 @@ final class LifeEvents {
 
   private void continueFrom(LifeHost host) {
     if (host.directory != null) {
-      var order = new Survivor(host.name, host.directory.clusterId, life.oneIn(5), false);
+      int variant = life.random.nextInt(5);
+      var order = new Survivor(host.name, host.directory.clusterId, variant == 0, false);
+      if (variant == 1) {
+        leaveBehind(host);
+      }
       for (LifeHost each : life.oneIn(4) ? some() : cluster.members()) {
         each.state = ClusterState.AUTO;
         each.survivor = order;

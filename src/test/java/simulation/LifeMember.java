@@ -614,7 +614,7 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
   public void transition(MemberId member, RoleName role, long term, String what) {
     life.detail(() -> "%s %s@%d: %s".formatted(host, role, term, what));
     if (role == RoleName.LEADER) {
-      host.cluster.checker.elected(directory);
+      host.cluster.checker.elected(host);
     }
   }
 

@@ -114,12 +114,15 @@ final class LifeOperator {
     Collections.shuffle(hosts, life.random);
     for (LifeHost host : hosts) {
       var advice = host.advice;
-      if (advice != null && advice.cause() == lastCauses.get(host) && follow(host, advice)) {
+      if (advice != null
+          && (advice.cause() == lastCauses.get(host) || roundsSinceRemedy > ROUNDS_OF_BACKOFF)
+          && follow(host, advice)) {
         remedy(host, advice.cause().name());
         return;
       }
       if (host.failure != null
           && (cluster.leader().isPresent()
+              || roundsSinceRemedy > ROUNDS_OF_BACKOFF
               || host.directory == null
               || host.directory.isRemoved
               || host.directory.revision == 1)) {
