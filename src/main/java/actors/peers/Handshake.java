@@ -240,8 +240,8 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
             + " Save both sides with `sampo snapshot save --allow-stale`, and choose one. Stop"
             + " the members of the other side, move their data directories aside, and start"
             + " them with --initial-cluster-state=existing. If the chosen side is no quorum,"
-            + " start all members with --continue-from=NAME@%x, where NAME is a member of that"
-            + " side; see docs/guides/disasters.md")
+            + " start all members with the state auto and --continue-from=NAME@%x, where NAME is a"
+            + " member of that side; see docs/guides/disasters.md")
         .formatted(peers.stream().sorted().toList(), clusterId);
   }
 
