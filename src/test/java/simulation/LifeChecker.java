@@ -43,8 +43,7 @@ final class LifeChecker {
     /// Members that have given way to a survivor restart without that `--continue-from` before they
     /// have joined it, and elect a leader.
     FLAG_REMOVED,
-    /// A declaration stays in the settings, and all locations with the note of its restore are
-    /// lost.
+    /// A declaration stays in the settings of members, none of which has the note of its restore.
     LOST_NOTE,
     /// Another installation with the same addresses and token has used the location.
     TWIN,

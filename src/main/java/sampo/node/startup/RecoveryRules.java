@@ -227,11 +227,13 @@ final class RecoveryRules {
 
   /// Whether backups that are ahead of a log may lack some of its writes, because older copies of
   /// disks have gone on at some time.
-  private static boolean mayBeFork(Holding archive, Holding log) {
+  private boolean mayBeFork(Holding archive, Holding log) {
     DataState end = archive.state;
     return (end.term() != 0 && end.term() < log.state.term())
         || end.revision() < log.state.revision()
-        || archive.holder.backups().timelines().stream().filter(end::sharesHistory).count() > 1;
+        || reports.stream()
+            .map(each -> each.backups().timelines())
+            .anyMatch(all -> all.stream().filter(end::sharesHistory).count() > 1);
   }
 
   // -- --auto-restore and --initial-snapshot
