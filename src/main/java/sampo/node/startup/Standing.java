@@ -32,9 +32,14 @@ public sealed interface Standing {
       return list.getHeader().getClusterId();
     }
 
-    /// Always false for members of 0.1.0 and 0.2.0.
+    /// Whether it has a leader, and has applied its own publication. Before that, its list does not
+    /// tell which members have had data. Always false for members of 0.1.0 and 0.2.0.
     boolean hasLeader() {
-      return list.getHeader().getLeaderId() != 0;
+      return list.getHeader().getLeaderId() != 0
+          && list.getMembersList().stream()
+              .anyMatch(
+                  each ->
+                      each.getID() == list.getHeader().getMemberId() && !each.getName().isEmpty());
     }
 
     long revision() {

@@ -168,6 +168,16 @@ final class StartupRulesTest {
   }
 
   @Test
+  void nobodyJoinsThroughAMemberThatHasNotCaughtUp() {
+    empty("ab", Backups.NONE);
+    runs("c", 'b', 1);
+    var list = ((Standing.Serving) others.get("c:1")).list().toBuilder();
+    list.getMembersBuilderList().forEach(Member.Builder::clearName);
+    others.put("c:1", new Standing.Serving(list.build()));
+    waits("a", Cause.NO_LEADER, "c:1");
+  }
+
+  @Test
   void aMemberOfRelease020IsJoinedAlthoughItNamesNoLeader() {
     empty("a", Backups.NONE);
     runs("c", 0, 0);
