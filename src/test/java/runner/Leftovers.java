@@ -13,7 +13,8 @@ final class Leftovers {
 
   private Leftovers() {}
 
-  static List<String> find(Path target) throws IOException {
+  /// @param memory the directory in which tests keep files in memory
+  static List<String> find(Path target, Path memory) throws IOException {
     var found = new ArrayList<String>();
     for (var process : ProcessHandle.allProcesses().toList()) {
       String line = process.info().commandLine().orElse("");
@@ -24,7 +25,7 @@ final class Leftovers {
     }
     addFiles(found, target.resolve("process"), "*");
     addFiles(found, target, "cluster-*");
-    addFiles(found, Path.of("/dev/shm"), "sampo-test-*");
+    addFiles(found, memory, "sampo-test-*");
     return found;
   }
 

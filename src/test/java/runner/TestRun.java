@@ -22,15 +22,22 @@ final class TestRun {
   private final Options options;
   private final Function<Stage, List<Step>> steps;
   private final Path target;
+  private final Path memory;
   private final Path logs;
   private final PrintStream out;
   private final Summary summary = new Summary();
   private final Set<Stage> failed = ConcurrentHashMap.newKeySet();
 
-  TestRun(Options options, Function<Stage, List<Step>> steps, Path target, PrintStream out) {
+  TestRun(
+      Options options,
+      Function<Stage, List<Step>> steps,
+      Path target,
+      Path memory,
+      PrintStream out) {
     this.options = options;
     this.steps = steps;
     this.target = target;
+    this.memory = memory;
     this.logs = target.resolve("test-logs");
     this.out = out;
   }
@@ -53,7 +60,8 @@ final class TestRun {
     if (options.isBusy) {
       Children.start(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done"));
     }
-    var run = new TestRun(options, new Steps(options)::of, Steps.TARGET, System.out);
+    var run =
+        new TestRun(options, new Steps(options)::of, Steps.TARGET, Path.of("/dev/shm"), System.out);
     System.exit(run.passes() ? 0 : 1);
   }
 
@@ -75,7 +83,7 @@ final class TestRun {
       }
     }
     out.println("logs: " + logs);
-    var older = Leftovers.find(target);
+    var older = Leftovers.find(target, memory);
     for (int round = 1; round <= options.rounds; round++) {
       for (var phase : Stage.PHASES) {
         run(phase, round);
@@ -83,7 +91,7 @@ final class TestRun {
     }
     // A failed test keeps its files on purpose.
     var left =
-        Leftovers.find(target).stream()
+        Leftovers.find(target, memory).stream()
             .filter(found -> !summary.hasFailed() && !older.contains(found))
             .map(found -> new Result(Kind.FAILED, found, "tests have left it behind"))
             .toList();

@@ -36,7 +36,11 @@ final class TestRunTest {
   private boolean passes(String... arguments) throws Exception {
     var out = new PrintStream(output, true, UTF_8);
     return new TestRun(
-            new Options(arguments), stage -> steps.getOrDefault(stage, List.of()), target, out)
+            new Options(arguments),
+            stage -> steps.getOrDefault(stage, List.of()),
+            target,
+            target,
+            out)
         .passes();
   }
 

@@ -105,7 +105,7 @@ public final class ArchiveSource implements Source {
       }
       throw HistoryException.tooOld(
           ("%s. That state is from before a recovery of this cluster: run the command with --from"
-               + " %s --cluster-id %016x --timeline %016x")
+                  + " %s --cluster-id %016x --timeline %016x")
               .formatted(
                   lacking.getMessage(),
                   location,

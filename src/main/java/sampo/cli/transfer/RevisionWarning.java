@@ -22,8 +22,8 @@ final class RevisionWarning {
     }
     return Optional.of(
         ("warning: the backups know revisions up to %d, and this member starts at %d, so revisions"
-             + " and fencing tokens can occur twice. To rule that out, restore every member with"
-             + " --min-revision=%d")
+                + " and fencing tokens can occur twice. To rule that out, restore every member with"
+                + " --min-revision=%d")
             .formatted(highest, revision + bump, highest + Timelines.BUMP));
   }
 

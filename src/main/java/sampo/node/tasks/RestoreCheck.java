@@ -95,7 +95,7 @@ final class RestoreCheck {
       return new Result(
           AutoRestore.FAILS,
           ("timeline %016x of cluster %016x counts as the newest, and is not this cluster's. Give"
-               + " each installation a --backup-dir of its own")
+                  + " each installation a --backup-dir of its own")
               .formatted(chosen.timeline(), chosen.clusterId()));
     }
     if (location.isDeclared() && !found.isDeclarationUsed()) {
