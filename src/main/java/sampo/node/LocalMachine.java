@@ -124,7 +124,7 @@ final class LocalMachine implements Machine {
               + " newest state instead. restoring.md says how to repeat a declared restore");
     }
     LOGGER.info(
-        directory.hasData()
+        !restore.otherwise().isEmpty()
             ? "the backups are newer than the data of all members: restores {}"
             : "no member has data: restores {}",
         restore.location());

@@ -44,7 +44,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
     var command = parsed.commandSpec();
     Path file = flags.configFile();
     if (file != null) {
-      return ofFile(new ConfigFile(file, command), environment);
+      return ofFile(new ConfigFile(file, command), environment, parsed);
     }
     environment.requireNoConflict(parsed);
     List<String> notes = new ArrayList<>(UnsupportedFlags.notes(command));
@@ -62,7 +62,8 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
     return new Configuration(settings, values(command), notes);
   }
 
-  private static Configuration ofFile(ConfigFile file, Environment environment) {
+  private static Configuration ofFile(
+      ConfigFile file, Environment environment, ParseResult parsed) {
     var content = file.read();
     environment.overrides().forEach((flag, source) -> file.override(content, flag, source));
     if (content.sources().containsKey("config-file")) {
@@ -72,6 +73,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
       Configuration read = parse(content.arguments());
       List<String> notes = new ArrayList<>(content.notes());
       notes.addAll(read.notes);
+      notes.addAll(Environment.hiddenByFile(parsed));
       return new Configuration(read.settings, read.flags, notes);
     } catch (InvalidSettings wrong) {
       var explained = Source.explain(String.valueOf(wrong.getMessage()), content.sources()::get);

@@ -66,6 +66,20 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
     return overrides;
   }
 
+  /// A line for each flag of a recovery on a command line that has a configuration file.
+  static List<String> hiddenByFile(ParseResult parsed) {
+    return RECOVERY_FLAGS.stream()
+        .filter(flag -> parsed.hasMatchedOption("--" + flag))
+        .flatMap(
+            flag ->
+                ownVariable(flag)
+                    .map(
+                        name ->
+                            "--%s has no effect beside --config-file: set %s instead"
+                                .formatted(flag, name)))
+        .toList();
+  }
+
   private static Stream<String> ownVariable(String flag) {
     return RECOVERY_FLAGS.contains(flag)
         ? Stream.of(FlagNames.variable(flag).replace("ETCD_", "SAMPO_"))

@@ -267,7 +267,8 @@ final class Availability {
         " If too few can be started with their data, follow \"Most members are lost\" in"
             + " disasters.md, for the cluster %1$s. Restart those that have data with"
             + " --initial-cluster-state=auto --continue-from=%2$s@%1$s (Helm:"
-            + " recovery.continueFrom), and start the others empty with"
+            + " recovery.continueFrom; with a configuration file: SAMPO_INITIAL_CLUSTER_STATE and"
+            + " SAMPO_CONTINUE_FROM), and start the others empty with"
             + " --initial-cluster-state=auto.";
     return links.members().stream()
         .max(

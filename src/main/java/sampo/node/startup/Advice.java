@@ -25,6 +25,9 @@ final class Advice {
           + " and -identity (Helm: recovery.restoreTo, recovery.timeline and"
           + " recovery.identitySecret)";
 
+  /// Stands for a remedy that would split the cluster if a silent member is only starting.
+  private static final String MANUAL = "see \"Why a member waits\" in startup.md";
+
   private Advice() {}
 
   private static Wait waits(Cause cause, Collection<String> members, String reason) {
@@ -149,7 +152,7 @@ final class Advice {
         ("has no data, and bootstraps no cluster while %s may have one. They must"
                 + " run; if they are lost, start them without data. If they are gone for good,"
                 + " %s")
-            .formatted(silent, gone));
+            .formatted(silent, evidence.isSilenceLong() ? gone : MANUAL));
   }
 
   static Wait noReplicas(String failure) {
@@ -211,7 +214,8 @@ final class Advice {
         running.keySet(),
         ("has no data, and waits until %s have a leader. If most members have lost"
                 + " their data, restart those that have them with --initial-cluster-state=auto"
-                + " and --continue-from=%s@%x (Helm: recovery.continueFrom): see \"Most"
+                + " and --continue-from=%s@%x (Helm: recovery.continueFrom; with a configuration"
+                + " file: SAMPO_INITIAL_CLUSTER_STATE and SAMPO_CONTINUE_FROM): see \"Most"
                 + " members are lost\" in disasters.md")
             .formatted(running.keySet(), name, newest.getValue().clusterId()));
   }
@@ -280,13 +284,14 @@ final class Advice {
             .formatted(name));
   }
 
-  static Wait mayBeQuorum(List<String> silent, Survivor order) {
+  static Wait mayBeQuorum(Evidence evidence, Survivor order) {
+    List<String> silent = evidence.silent();
     return waits(
         Cause.SILENT,
         silent,
         untilGivenWay(silent, order)
-            + ". If they are gone for good, and cannot start again, append :ignore-silent to that"
-            + " value");
+            + ". If they are gone for good, and cannot start again, "
+            + (evidence.isSilenceLong() ? "append :ignore-silent to that value" : MANUAL));
   }
 
   private static String untilGivenWay(Collection<String> members, Survivor order) {
@@ -390,13 +395,12 @@ final class Advice {
             + ("the last files in %s are from %s, which have other addresses or another"
                     + " token than this cluster, and may still run. If they belong to this"
                     + " cluster, add them to --initial-cluster or to the replicas. If they are"
-                    + " gone, give --timeline %016x. If they are another cluster, give this one a"
-                    + " location of its own. %s")
+                    + " gone, give --initial-snapshot-timeline=%016x (Helm: recovery.timeline)."
+                    + " If they are another cluster, give this one a location of its own")
                 .formatted(
                     backups.location(),
                     writers,
-                    backups.endOf(0).map(DataState::timeline).orElse(0L),
-                    FLAGS));
+                    backups.endOf(0).map(DataState::timeline).orElse(0L)));
   }
 
   private static String describe(Holding holding) {

@@ -163,7 +163,7 @@ final class RecoveryRules {
     }
     Survivor order = Objects.requireNonNull(named.get().holder.givesWay()).survivor();
     if (!evidence.silent().isEmpty() && !(order.ignoresSilent() && evidence.isSilenceLong())) {
-      return Advice.mayBeQuorum(evidence.silent(), order);
+      return Advice.mayBeQuorum(evidence, order);
     }
     if (order.acceptsLoss()) {
       return doneBy(named.get().holder, new Decision.Continue(firstRevision()));

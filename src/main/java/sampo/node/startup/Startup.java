@@ -2,6 +2,7 @@ package sampo.node.startup;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -33,6 +34,11 @@ public final class Startup {
   private final StartupFlags flags;
   private final Machine machine;
   private final Map<String, Integer> timesAsked = new HashMap<>();
+
+  /// The processes that have waited with this one. If one falls silent, it may be starting the
+  /// cluster that it has recovered, so its silence never counts as long.
+  private final Set<String> fellows = new HashSet<>();
+
   private Set<String> replicas = Set.of();
   private Disk disk;
   private Backups backups = Backups.UNREAD;
@@ -69,7 +75,9 @@ public final class Startup {
   }
 
   private Evidence evidence() {
-    boolean isLong = timesAsked.values().stream().allMatch(times -> times >= LONG_SILENCE);
+    boolean isLong =
+        timesAsked.values().stream().allMatch(times -> times >= LONG_SILENCE)
+            && fellows.stream().noneMatch(each -> responses.get(each) instanceof Standing.Silent);
     return new Evidence(flags, replicas, disk, backups, responses, isLong);
   }
 
@@ -80,6 +88,11 @@ public final class Startup {
   ///   after the last step; empty for the first step
   public Decision.Step step(Map<String, Standing> round) throws IOException, InterruptedException {
     responses = Map.copyOf(round);
+    if (disk != Disk.Vacant.REJECTED) {
+      round.keySet().stream()
+          .filter(each -> round.get(each) instanceof Standing.Waiting)
+          .forEach(fellows::add);
+    }
     timesAsked.keySet().retainAll(round.keySet());
     round.keySet().forEach(address -> timesAsked.merge(address, 1, Integer::sum));
     if (--roundsLeft == 0 || claimed != null) {

@@ -20,6 +20,14 @@ import sampo.config.Settings;
 final class RecoveryFlagsTest {
 
   @Test
+  void aFlagThatAFileHidesNamesItsVariable(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("sampo.yml"), "name: m1");
+    assertThat(Configuration.parse("--config-file=" + file, "--continue-from=m1@7").notes())
+        .containsExactly(
+            "--continue-from has no effect beside --config-file: set SAMPO_CONTINUE_FROM instead");
+  }
+
+  @Test
   void aBumpAmountWithoutTheForceIsNoted(@TempDir Path directory) throws IOException {
     Path file =
         Files.writeString(directory.resolve("m.yml"), "force-new-cluster-bump-amount: 5000000000");
