@@ -17,6 +17,8 @@ enum LifeEvent {
   WIPE_ALL,
   /// All disks are lost, and again as soon as a write is acknowledged.
   WIPE_ALL_TWICE,
+  /// All disks are lost, and most members or all have the state `existing` and restore nothing.
+  WIPE_ALL_EXISTING,
   /// One member is cut off, and the others lose their disks after some more writes.
   LEAVE_STALE_SURVIVOR,
   /// Some machines are lost with their backup directories, and do not come back.

@@ -64,6 +64,7 @@ final class LifeEvents {
       case WIPE_MOST -> wipe(allBut(any()));
       case WIPE_ALL -> wipe(cluster.members());
       case WIPE_ALL_TWICE -> wipeTwice();
+      case WIPE_ALL_EXISTING -> wipeAsExisting();
       case LEAVE_STALE_SURVIVOR -> leaveStale(any());
       case DESTROY -> some().stream().skip(1).forEach(LifeHost::destroy);
       case ROLL_BACK -> rollBack(some());
@@ -197,6 +198,15 @@ final class LifeEvents {
     wipe(cluster.members());
     LifeWrite before = cluster.checker.newest();
     life.await(12, () -> cluster.checker.newest() != before);
+    wipe(cluster.members());
+  }
+
+  private void wipeAsExisting() {
+    for (LifeHost host : life.oneIn(2) ? cluster.members() : allBut(any())) {
+      host.state = ClusterState.EXISTING;
+      host.restore = Installation.NO_RESTORE;
+      host.survivor = null;
+    }
     wipe(cluster.members());
   }
 
