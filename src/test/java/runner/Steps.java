@@ -60,7 +60,7 @@ record Steps(Options options) {
       case NAMED -> List.of(junit(stage, 2, "any()|none()"));
       case TOOLS -> TOOLS.stream().map(Steps::buildTool).toList();
       case SLOW -> List.of(junit(stage, 2, "(slow|long)&!(seeds|process|torture)"));
-      case SEEDS -> List.of(junit(stage, 1, "seeds"));
+      case SEEDS -> List.of(junit(stage, 1, "seeds"), replay());
       case PROCESSES -> List.of(junit(stage, 2, "process&!(torture|lint)"));
       case TORTURE -> List.of(junit(stage, 2, "torture"));
       case AOT -> List.of(prepare("ops/dev/aot", "--quick"));
@@ -177,6 +177,11 @@ record Steps(Options options) {
   /// Two runs of Maven may download the same library. Without resumption they share no file.
   private static List<String> mavenWords(String arguments) {
     return split("mvn -B -ntp -Daether.connector.resumeDownloads=false " + arguments);
+  }
+
+  /// The command that each failure of the simulator advises.
+  private static Step replay() {
+    return new Command(Role.TEST, "ops/simulate", split("ops/simulate --seeds 1 --from 1"));
   }
 
   private static Step buildTool(Tool tool) {
