@@ -64,9 +64,10 @@ final class BucketDestination implements Destination {
     while (true) {
       var page = client.send("list", prefix, 0, s3 -> s3.listObjectsV2(request.build()));
       for (var object : page.contents()) {
-        // Some tools create an empty object for each directory.
-        if (!object.key().endsWith("/")) {
-          String name = object.key().substring(bucket.prefix().length());
+        String name = object.key().substring(bucket.prefix().length());
+        // Some tools create an empty object for each directory, and some stores, such as that of
+        // rclone, ignore a start-after that is no key.
+        if (!object.key().endsWith("/") && name.compareTo(after) > 0) {
           entries.add(new Entry(name, object.size(), object.lastModified()));
         }
       }
