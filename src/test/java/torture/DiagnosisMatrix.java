@@ -191,6 +191,7 @@ final class DiagnosisMatrix {
         DataFaults.delete(m3.flags().dataDir());
         m3.start();
       }
+      case DATA_AND_BACKUPS_LOST -> whileDown(() -> DataFaults.delete(backups(M3)));
       case CORRUPT_FILE_REPAIRED -> whileDown(() -> DataFaults.damage(m3.flags().dataDir(), 1));
       case BURST_MISSED_BY_ONE -> whileDown(this::burst);
       case UPGRADE_UNDER_WAY -> {

@@ -34,7 +34,8 @@ enum Situation {
       Fault.PowerCut.class),
   POD_PENDING(Run.CONTINUES, "member-down m3", "MemberMissing"),
   TWO_KILLED(Run.CONTINUES, "member-down m2, member-down m3", "MemberDown NoLeader"),
-  DATA_LOST(
+  DATA_LOST(Run.CONTINUES, "member-waits m3, member-down m2", "MemberDown NoLeader"),
+  DATA_AND_BACKUPS_LOST(
       Run.CONTINUES,
       "lost-data m3, member-down m2",
       "DataLost MemberDown NoLeader",
@@ -105,6 +106,6 @@ enum Situation {
 
   /// Whether `sampo doctor` points to the recovery that discards data.
   boolean hasLostQuorum() {
-    return this == TWO_KILLED || this == DATA_LOST;
+    return this == TWO_KILLED || this == DATA_LOST || this == DATA_AND_BACKUPS_LOST;
   }
 }
