@@ -53,7 +53,7 @@ final class LifeHost {
   /// The reason for which the last startup waits or has ended; null for none.
   Decision.@Nullable Wait advice;
 
-  /// The failure that has ended the last member; null for none.
+  /// The failure that has ended the last member; null for none, or if a member has served since.
   @Nullable RuntimeException failure;
 
   private long pausedUntil;

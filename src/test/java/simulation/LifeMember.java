@@ -401,6 +401,7 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
       throw new RemovedFromCluster(id);
     }
     if (isReady()) {
+      host.failure = null;
       if (flags.survivor() != null && flags.survivor().clusterId() == directory.clusterId) {
         directory.voided = flags.survivor().toString();
       }

@@ -209,15 +209,17 @@ final class Advice {
             .map(each -> each.getName())
             .filter(each -> !each.isEmpty())
             .orElse("NAME");
+    List<String> silent = evidence.silent();
+    String first = silent.isEmpty() ? "" : " First start %s, which may have data.".formatted(silent);
     return waits(
         Cause.NO_LEADER,
         running.keySet(),
-        ("has no data, and waits until %s have a leader. If most members have lost"
+        ("has no data, and waits until %s have a leader.%s If most members have lost"
                 + " their data, restart those that have them with --initial-cluster-state=auto"
                 + " and --continue-from=%s@%x (Helm: recovery.continueFrom; with a configuration"
                 + " file: SAMPO_INITIAL_CLUSTER_STATE and SAMPO_CONTINUE_FROM): see \"Most"
                 + " members are lost\" in disasters.md")
-            .formatted(running.keySet(), name, newest.getValue().clusterId()));
+            .formatted(running.keySet(), first, name, newest.getValue().clusterId()));
   }
 
   static Wait severalClusters(Map<String, Serving> running) {

@@ -226,11 +226,14 @@ final class RecoveryRules {
   }
 
   /// Whether backups that are ahead of a log may lack some of its writes, because older copies of
-  /// disks have gone on at some time.
+  /// disks have gone on at some time, or because the log fits two restores of one file.
   private boolean mayBeFork(Holding archive, Holding log) {
     DataState end = archive.state;
     return (end.term() != 0 && end.term() < log.state.term())
         || end.revision() < log.state.revision()
+        || reports.stream()
+            .flatMap(each -> each.backups().timelines().stream())
+            .anyMatch(other -> other.sharesHistory(log.state) && !other.sharesHistory(end))
         || reports.stream()
             .map(each -> each.backups().timelines())
             .anyMatch(all -> all.stream().filter(end::sharesHistory).count() > 1);

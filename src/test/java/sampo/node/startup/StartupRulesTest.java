@@ -168,6 +168,13 @@ final class StartupRulesTest {
   }
 
   @Test
+  void aStoppedMemberIsAdvisedBeforeARecovery() {
+    empty("a", Backups.NONE);
+    runs("c", 0, 5);
+    waits("a", Cause.NO_LEADER, "First start [b:1], which may have data. If most members");
+  }
+
+  @Test
   void nobodyJoinsThroughAMemberThatHasNotCaughtUp() {
     empty("ab", Backups.NONE);
     runs("c", 'b', 1);
@@ -240,6 +247,16 @@ final class StartupRulesTest {
   void backupsThatMayHaveForkedFromTheLogDoNotReplaceIt() {
     empty("ab", with(backups(4), new DataState(7, 11, 9, 2, 8, 8, 100, 150)));
     start("c", log(5), Backups.NONE, CONTINUE);
+    waits("a", Cause.LOSS, ":accept-loss");
+  }
+
+  /// Two restores of one file have one cluster id. The survivor has applied no entry since.
+  @Test
+  void aSurvivorThatFitsTwoTimelinesTakesNeither() {
+    empty("a", backups(8));
+    empty("b", with(backups(4), new DataState(7, 11, 11, 2, 6, 6, 300, 400)));
+    var restored = new DataState(7, 0, 0, 1, 2, 2, 0, 0);
+    start("c", new Disk.Inspected(restored, true, Set.of()), Backups.NONE, CONTINUE);
     waits("a", Cause.LOSS, ":accept-loss");
   }
 
