@@ -23,11 +23,18 @@ public final class RemotingLogFilter extends Slf4jLoggingFilter {
       List.of(
           "org.apache.pekko.remote.", "org.apache.pekko.io.", "org.apache.pekko.serialization.");
 
+  /// The peers of a process that waits to start still gossip to its port. These classes would
+  /// report that as a wrong configuration, because it has no Pekko cluster yet.
+  private static final List<String> MUTED_WHILE_WAITING =
+      List.of("org.apache.pekko.remote.artery.Deserializer", JoiningRefProvider.class.getName());
+
   private final Map<Class<?>, RateLimit> limits = new ConcurrentHashMap<>();
+  private final boolean isWaiting;
 
   /// Called by Pekko through reflection.
   public RemotingLogFilter(ActorSystem.Settings settings, EventStream eventStream) {
     super(settings, eventStream);
+    this.isWaiting = settings.ProviderClass().equals(JoiningRefProvider.class.getName());
   }
 
   @Override
@@ -51,6 +58,9 @@ public final class RemotingLogFilter extends Slf4jLoggingFilter {
   }
 
   private boolean allows(Class<?> logClass) {
+    if (isWaiting && MUTED_WHILE_WAITING.contains(logClass.getName())) {
+      return false;
+    }
     return LIMITED.stream().noneMatch(logClass.getName()::startsWith)
         || limits.computeIfAbsent(logClass, _ -> new RateLimit(System::nanoTime)).allows();
   }

@@ -3,7 +3,10 @@ package sampo.remoting.peerport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import java.util.Map;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.event.EventStream;
+import org.apache.pekko.event.Logging;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +40,24 @@ final class RemotingLogFilterTest {
     assertThat(filter.isWarningEnabled(logClass, "stranger")).isTrue();
     assertThat(filter.isWarningEnabled(logClass, "stranger")).isFalse();
     assertThat(filter.isErrorEnabled(logClass, "stranger", null)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "org.apache.pekko.remote.artery.Deserializer",
+        "sampo.remoting.peerport.JoiningRefProvider"
+      })
+  void aProcessThatWaitsDoesNotReportThatItIsNoMember(String name) throws ClassNotFoundException {
+    var config =
+        ConfigFactory.parseMap(Map.of("pekko.actor.provider", JoiningRefProvider.class.getName()))
+            .withFallback(ConfigFactory.load());
+    var settings = new ActorSystem.Settings(getClass().getClassLoader(), config, "waiting");
+    var events = new EventStream(null, false);
+    events.setLogLevel(Logging.InfoLevel());
+    var filter = new RemotingLogFilter(settings, events);
+    assertThat(filter.isErrorEnabled(Class.forName(name), "peer")).isFalse();
+    assertThat(filter.isWarningEnabled(ActorSystem.class, "peer")).isTrue();
   }
 
   @Test
