@@ -44,6 +44,10 @@ public final class ForcedCluster {
         LOGGER.warn("--force-new-cluster has no effect: {} has no data", settings.dataDir());
       } else {
         bumpBy(settings, settings.service().membership().bumpAmount(), directory);
+        LOGGER.warn(
+            "--force-new-cluster: this member gives all others up, and goes on alone as cluster {}."
+                + " Start it without this flag from now on, and add new members",
+            Long.toHexString(directory.clusterId()));
       }
       return settings.unforced();
     } catch (IOException unusable) {

@@ -161,14 +161,8 @@ record DirectoryOwner(
 
   /// A member that gives the others up belongs to a new cluster, so that none of them can return.
   private static long clusterId(Settings given, DirectoryManifest manifest) {
-    if (!given.service().membership().forceNewCluster()) {
-      return manifest.cluster();
-    }
-    long forced = DataDirectory.number(new SecureRandom());
-    LOGGER.warn(
-        "--force-new-cluster: this member gives all others up, and goes on alone as cluster {}."
-            + " Start it without this flag from now on, and add new members",
-        Long.toHexString(forced));
-    return forced;
+    return given.service().membership().forceNewCluster()
+        ? DataDirectory.number(new SecureRandom())
+        : manifest.cluster();
   }
 }
