@@ -1,5 +1,7 @@
 package sampo.config;
 
+import java.math.BigInteger;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// The member from which a cluster continues after it has lost its quorum for good
@@ -16,7 +18,12 @@ public record Survivor(String name, long clusterId, boolean acceptsLoss, boolean
 
   private static final Pattern FORM =
       Pattern.compile(
-          "(\\S+)@((?!0*$)\\p{XDigit}{1,16})((?:" + ACCEPT_LOSS + "|" + IGNORE_SILENT + "){0,4})");
+          "(\\S+)@(?:0x)?((?!0*(?::|$))\\p{XDigit}{1,16})((?:%s|%s){0,4})"
+              .formatted(ACCEPT_LOSS, IGNORE_SILENT),
+          Pattern.CASE_INSENSITIVE);
+
+  /// An id as `etcdctl -w json` prints it.
+  private static final Pattern DECIMAL = Pattern.compile("@(\\d{17,20})(?::|$)");
 
   public Survivor(String name, long clusterId) {
     this(name, clusterId, false, false);
@@ -31,14 +38,22 @@ public record Survivor(String name, long clusterId, boolean acceptsLoss, boolean
       throw new InvalidSettings(
           ("--continue-from is the name of a member and the hexadecimal id of its cluster, such as"
                   + " m1@cdf818194e3a8c32, not \"%s\". Only :accept-loss and :ignore-silent may"
-                  + " follow")
-              .formatted(text));
+                  + " follow%s")
+              .formatted(text, asHexadecimal(text)));
     }
+    String suffixes = parts.group(3).toLowerCase(Locale.ROOT);
     return new Survivor(
         parts.group(1),
         Long.parseUnsignedLong(parts.group(2), 16),
-        parts.group(3).contains(ACCEPT_LOSS),
-        parts.group(3).contains(IGNORE_SILENT));
+        suffixes.contains(ACCEPT_LOSS),
+        suffixes.contains(IGNORE_SILENT));
+  }
+
+  private static String asHexadecimal(String text) {
+    var decimal = DECIMAL.matcher(text);
+    return decimal.find()
+        ? ". If the id is decimal, it is " + new BigInteger(decimal.group(1)).toString(16)
+        : "";
   }
 
   @Override

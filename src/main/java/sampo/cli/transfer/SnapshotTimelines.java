@@ -2,6 +2,8 @@ package sampo.cli.transfer;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -52,12 +54,7 @@ final class SnapshotTimelines implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (remove == null ? yes : !remove.matches("\\p{XDigit}{1,16}")) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--remove needs the hexadecimal id of a timeline; the command lists them without --remove"
-              + " and --yes");
-    }
+    requireUsable();
     try (var destination = source.open(location)) {
       var records = MemberRecords.list(destination);
       List<TimelineRemoval> all = Timelines.list(destination, false).removals();
@@ -81,6 +78,21 @@ final class SnapshotTimelines implements Callable<Integer> {
     return 0;
   }
 
+  private void requireUsable() throws IOException {
+    if (remove == null && yes) {
+      throw new ParameterException(spec.commandLine(), "--yes needs --remove ID");
+    }
+    if (remove != null && !remove.matches("\\p{XDigit}{1,16}")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--remove needs the hexadecimal id of a timeline, without 0x; the command lists them"
+              + " without --remove and --yes");
+    }
+    if (!location.contains("://") && !Files.isDirectory(Path.of(location))) {
+      throw new IOException(location + " is not a directory: give a member's --backup-dir");
+    }
+  }
+
   private static Optional<String> obstacle(TimelineRemoval timeline, MemberRecords records) {
     return timeline.obstacle(records::areOneInstallation, Time.SYSTEM.instant());
   }
@@ -97,6 +109,13 @@ final class SnapshotTimelines implements Callable<Integer> {
             result);
   }
 
+  private IOException unknown(long id, List<TimelineRemoval> all) {
+    boolean isCluster = all.stream().anyMatch(each -> each.candidate().clusterId() == id);
+    return new IOException(
+        "%s has no timeline %s%s: omit --remove for a list"
+            .formatted(location, remove, isCluster ? ", which is the id of a cluster" : ""));
+  }
+
   private void remove(
       long id, List<TimelineRemoval> all, Destination destination, MemberRecords records)
       throws IOException {
@@ -104,11 +123,7 @@ final class SnapshotTimelines implements Callable<Integer> {
         all.stream()
             .filter(each -> each.candidate().timeline() == id)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "%s has no timeline %016x: omit --remove for a list"
-                            .formatted(location, id)));
+            .orElseThrow(() -> unknown(id, all));
     Optional<String> obstacle = obstacle(timeline, records);
     if (obstacle.isPresent()) {
       throw new IOException("timeline %016x stays, because %s".formatted(id, obstacle.get()));

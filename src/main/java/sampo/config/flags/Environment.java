@@ -61,7 +61,7 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
     for (String flag : RECOVERY_FLAGS) {
       ownVariable(flag)
           .filter(this::isSet)
-          .forEach(name -> overrides.put(flag, new Source(name, variables.getOrDefault(name, ""))));
+          .forEach(name -> overrides.put(flag, new Source(name, value(name))));
     }
     return overrides;
   }
@@ -131,7 +131,7 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
     return variablesOf(flag)
         .filter(this::isSet)
         .findFirst()
-        .map(variable -> new Source(variable, variables.getOrDefault(variable, "")))
+        .map(variable -> new Source(variable, value(variable)))
         .orElse(null);
   }
 
@@ -154,7 +154,13 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
   }
 
   private boolean isSet(String variable) {
-    return !variables.getOrDefault(variable, "").isEmpty();
+    return !value(variable).isEmpty();
+  }
+
+  /// As in etcd, its variables keep their white space.
+  private String value(String variable) {
+    String value = variables.getOrDefault(variable, "");
+    return variable.startsWith("SAMPO_") ? value.strip() : value;
   }
 
   private static Stream<String> variablesOf(OptionSpec option) {

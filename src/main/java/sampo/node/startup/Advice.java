@@ -210,7 +210,8 @@ final class Advice {
             .filter(each -> !each.isEmpty())
             .orElse("NAME");
     List<String> silent = evidence.silent();
-    String first = silent.isEmpty() ? "" : " First start %s, which may have data.".formatted(silent);
+    String first =
+        silent.isEmpty() ? "" : " First start %s, which may have data.".formatted(silent);
     return waits(
         Cause.NO_LEADER,
         running.keySet(),

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.config.InvalidSettings;
 import sampo.config.RestoreSettings;
 import sampo.config.Settings;
@@ -43,6 +44,7 @@ final class RecoveryFlagsTest {
     "--continue-from=m@1, --initial-cluster-state=auto",
     "--continue-from=m, hexadecimal id",
     "--continue-from=m@0, hexadecimal id",
+    "--continue-from=m@14841639068965178418, it is cdf818194e3a8c32",
     "--continue-from=m@1 --force-new-cluster, not both",
     "--force-new-cluster-bump-amount=-1, must not be negative",
     "--initial-snapshot-to=5, need --initial-snapshot or --auto-restore",
@@ -79,6 +81,25 @@ final class RecoveryFlagsTest {
     assertThat(membership.survivor()).hasToString("m@a:ignore-silent");
     assertThat(membership.restore()).isEqualTo(new RestoreSettings(true, "", "5", "", ""));
     assertThat(read.notes()).anyMatch(note -> note.contains("line 1 has no effect"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void valuesAsPeopleWriteThemMeanTheSame(boolean hasFile, @TempDir Path directory)
+      throws IOException {
+    Path file = Files.writeString(directory.resolve("sampo.yml"), "backup-dir: b");
+    var variables =
+        Map.of(
+            "SAMPO_INITIAL_CLUSTER_STATE", "auto\r",
+            "SAMPO_AUTO_RESTORE", "true ",
+            "SAMPO_CONTINUE_FROM", "m@0xA:ACCEPT-LOSS\r",
+            "SAMPO_INITIAL_SNAPSHOT", "\r");
+
+    var read = inEnvironment(variables, hasFile ? "--config-file=" + file : "--backup-dir=b");
+
+    var membership = read.settings().service().membership();
+    assertThat(membership.survivor()).hasToString("m@a:accept-loss");
+    assertThat(membership.restore()).isEqualTo(new RestoreSettings(true, "", "", "", ""));
   }
 
   @Test

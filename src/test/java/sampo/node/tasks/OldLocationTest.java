@@ -121,6 +121,10 @@ final class OldLocationTest {
     assertThatThrownBy(() -> remove(timeline(stranger))).hasMessageContaining("the newest state");
     assertThatThrownBy(() -> remove(2)).hasMessageContaining("has no timeline");
     assertThatThrownBy(() -> timelines("--remove=", "--yes")).hasMessageContaining("hexadecimal");
+    assertThatThrownBy(() -> remove(7)).hasMessageContaining("the id of a cluster");
+    assertThatThrownBy(() -> timelines("--yes")).hasMessageContaining("--yes needs --remove");
+    assertThatThrownBy(() -> Commands.run("snapshot", "timelines", "pom.xml"))
+        .hasMessageContaining("pom.xml is not a directory");
     assertThat(saved.files("")).isEqualTo(before);
 
     remove(timeline(old));
