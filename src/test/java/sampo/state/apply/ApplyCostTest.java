@@ -6,8 +6,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
@@ -48,7 +51,11 @@ final class ApplyCostTest {
   private static final int OPERATIONS = 128;
 
   private static final long MAX_ALLOCATED = 512L << 20;
-  private static final Duration MAX_TIME = Duration.ofSeconds(4);
+
+  /// The CPU time of a request, in units of [#sortNanos], so that the machine's speed cancels out.
+  private static final double MAX_SORTS = 40;
+
+  private static final List<ByteString> SHUFFLED = new ArrayList<>();
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final LeaseTable LEASES = new LeaseTable(LeaseListener.NONE);
@@ -69,8 +76,18 @@ final class ApplyCostTest {
     for (int i = 0; i < KEYS; i++) {
       var key = ByteString.copyFromUtf8(String.format(Locale.ROOT, "%064d", i));
       var _ = batch.put(PutRequest.newBuilder().setKey(key).setValue(key).setLease(1).build());
+      SHUFFLED.add(key);
     }
+    Collections.shuffle(SHUFFLED, new Random(1));
     batch.commit(1, 1);
+  }
+
+  /// The CPU time in which the JDK sorts a tenth of the keys now.
+  private static long sortNanos() {
+    long began = THREADS.getCurrentThreadCpuTime();
+    new ArrayList<>(SHUFFLED.subList(0, KEYS / 10))
+        .sort(ByteString.unsignedLexicographicalComparator());
+    return THREADS.getCurrentThreadCpuTime() - began;
   }
 
   private static Stream<Named<Proposal>> requests() {
@@ -143,6 +160,7 @@ final class ApplyCostTest {
   @MethodSource("requests")
   void aSmallRequestCostsLittle(Proposal request) throws InvalidProtocolBufferException {
     var proposal = ProposalGate.read(ProposalGate.admit(request));
+    long sortBefore = sortNanos();
     long bytes = THREADS.getCurrentThreadAllocatedBytes();
     long nanos = THREADS.getCurrentThreadCpuTime();
     var batch = STORE.begin();
@@ -154,6 +172,10 @@ final class ApplyCostTest {
       batch.abandon();
     }
     assertThat(THREADS.getCurrentThreadAllocatedBytes() - bytes).isLessThan(MAX_ALLOCATED);
-    assertThat(Duration.ofNanos(THREADS.getCurrentThreadCpuTime() - nanos)).isLessThan(MAX_TIME);
+    long used = THREADS.getCurrentThreadCpuTime() - nanos;
+    long sort = Math.max(sortBefore, sortNanos());
+    assertThat((double) used / sort)
+        .as("CPU time, in sorts of a tenth of the keys")
+        .isLessThan(MAX_SORTS);
   }
 }
