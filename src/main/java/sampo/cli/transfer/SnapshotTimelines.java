@@ -3,7 +3,6 @@ package sampo.cli.transfer;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -18,6 +17,7 @@ import picocli.CommandLine.Spec;
 import sampo.backup.archive.TimelineRemoval;
 import sampo.backup.archive.Timelines;
 import sampo.backup.destination.Destination;
+import sampo.backup.destination.Location;
 import sampo.cli.connect.BackupSource;
 import sampo.node.tasks.MemberRecords;
 import sampo.util.time.Time;
@@ -54,8 +54,12 @@ final class SnapshotTimelines implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    requireUsable();
+    requireValidOptions();
     try (var destination = source.open(location)) {
+      if (Location.parse(location) instanceof Location.Directory(var path)
+          && !Files.isDirectory(path)) {
+        throw new IOException(location + " is not a directory: give a member's --backup-dir");
+      }
       var records = MemberRecords.list(destination);
       List<TimelineRemoval> all = Timelines.list(destination, false).removals();
       if (all.isEmpty()) {
@@ -78,7 +82,7 @@ final class SnapshotTimelines implements Callable<Integer> {
     return 0;
   }
 
-  private void requireUsable() throws IOException {
+  private void requireValidOptions() {
     if (remove == null && yes) {
       throw new ParameterException(spec.commandLine(), "--yes needs --remove ID");
     }
@@ -87,9 +91,6 @@ final class SnapshotTimelines implements Callable<Integer> {
           spec.commandLine(),
           "--remove needs the hexadecimal id of a timeline, without 0x; the command lists them"
               + " without --remove and --yes");
-    }
-    if (!location.contains("://") && !Files.isDirectory(Path.of(location))) {
-      throw new IOException(location + " is not a directory: give a member's --backup-dir");
     }
   }
 

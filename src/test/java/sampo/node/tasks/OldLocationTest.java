@@ -125,6 +125,8 @@ final class OldLocationTest {
     assertThatThrownBy(() -> timelines("--yes")).hasMessageContaining("--yes needs --remove");
     assertThatThrownBy(() -> Commands.run("snapshot", "timelines", "pom.xml"))
         .hasMessageContaining("pom.xml is not a directory");
+    assertThatThrownBy(() -> Commands.run("snapshot", "timelines", "s3:/bucket"))
+        .hasMessageContaining("s3://BUCKET/PREFIX");
     assertThat(saved.files("")).isEqualTo(before);
 
     remove(timeline(old));
