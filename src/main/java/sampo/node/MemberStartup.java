@@ -131,8 +131,9 @@ public final class MemberStartup {
       if (survivor == null && flags.canRestore() && !voided.isEmpty()) {
         directory.clearNote();
       } else if (survivor != null && survivor.clusterId() != cluster) {
-        LOGGER.info(
-            "--continue-from={} does not concern this member, whose cluster is {}",
+        LOGGER.warn(
+            "--continue-from={} has no effect, because this member's cluster is {}. If the cluster"
+                + " has continued, remove the setting; otherwise correct the id",
             survivor,
             Long.toHexString(cluster));
       }

@@ -334,6 +334,11 @@ final class RecoveryTest {
     awaitLine(advised);
 
     stop("c");
+    common = List.of("--continue-from=c@%x".formatted(lost ^ 1));
+    start("c");
+    awaitLine("cluster is %x. If the cluster has continued, remove".formatted(lost));
+
+    stop("c");
     common = List.of(advised);
     start("c");
     awaitLine("continues alone once");
