@@ -112,8 +112,8 @@ final class RecoveryDiagnosisTest {
     browser.awaitText("This member has not started. It has no data");
     start(survivor, AUTO);
     var advice =
-        awaitDoctor("m2: It runs.*--continue-from.*\n.*\n.*m3: It runs.*--continue-from", survivor);
-    assertThat(advice).doesNotContain("Start it");
+        awaitDoctor("m2: It runs.*--continue-from.*\n.*m3: It runs.*--continue-from", survivor);
+    assertThat(advice).doesNotContain("Start it", "member list");
     browser.open(survivor.clientUrl());
     browser.awaitMatch("[role=alert]", "m2, m3: It runs.*--continue-from=m1@");
     assertThat(browser.text()).contains("of cluster ").doesNotContain("Start m2", "has not voted");

@@ -86,7 +86,8 @@ final class Availability {
     var id = one.id();
     if (one.kind() == Kind.WAITS) {
       failing.add(id);
-      add(WAITS, isNew(id) ? info : warning, id, waits(one));
+      // The reason has the remedy, and the member list shows no more.
+      findings.add(new Finding(WAITS, isNew(id) ? info : warning, links.name(id), waits(one), ""));
     } else if (links.hasDiverged(id)) {
       failing.add(id);
     } else if (one.kind() == Kind.OTHER_CLUSTER && !links.isHeard(one)) {
