@@ -51,7 +51,7 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
       ". If they are the same, one side is left over from before a recovery, or was restored from"
           + " another backup. Compare the sides with `sampo doctor` and all endpoints, and choose"
           + " one. Stop the members of the other side, move their data directories aside, and start"
-          + " them with --initial-cluster-state=existing. If the chosen side has no leader, they"
+          + " them with --initial-cluster-state=auto. If the chosen side has no leader, they"
           + " wait and print the next step";
 
   /// So many peers refuse this member that it can never be part of a quorum. It has no stack trace,
@@ -239,8 +239,8 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
             + " one side has gone on from empty disks, from old copies or from another restore."
             + " Save both sides with `sampo snapshot save --allow-stale`, and choose one. Stop"
             + " the members of the other side, move their data directories aside, and start"
-            + " them with --initial-cluster-state=existing. If the chosen side is no quorum,"
-            + " start all members with the state auto and --continue-from=NAME@%x, where NAME is a"
+            + " them with --initial-cluster-state=auto. If the chosen side is no quorum,"
+            + " start all members with that state and --continue-from=NAME@%x, where NAME is a"
             + " member of that side; see docs/guides/disasters.md")
         .formatted(peers.stream().sorted().toList(), clusterId);
   }
