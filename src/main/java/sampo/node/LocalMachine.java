@@ -124,9 +124,9 @@ final class LocalMachine implements Machine {
               + " newest state instead. restoring.md says how to repeat a declared restore");
     }
     LOGGER.info(
-        !restore.otherwise().isEmpty()
-            ? "the backups are newer than the data of all members: restores {}"
-            : "no member has data: restores {}",
+        restore.isDeclared()
+            ? "no member has data: restores the declared state from {}"
+            : "no member's data are as new as the backups: restores {}",
         restore.location());
     if (program.applyAsInt(command(restore, staged)) == 0) {
       var restored = new IdleDirectory(staged);
