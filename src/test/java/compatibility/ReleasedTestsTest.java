@@ -47,6 +47,9 @@ final class ReleasedTestsTest {
   private static final List<String> PACKAGES =
       List.of("sampo/cli", "sampo/client", "sampo/junit", "sampo/pekko", "sampo/pekko/state");
 
+  /// It fails for each flag that was added since the release. [NamesTest] guards the released ones.
+  private static final String REFERENCES = "sampo.cli.ReferenceTest";
+
   private static final String RUNNER = "src/test/java/compatibility/ReleasedTestRunner.java";
 
   private static final int JVMS = Integer.getInteger("released.jvms", 2);
@@ -74,7 +77,7 @@ final class ReleasedTestsTest {
     var tests =
         files.stream()
             .map(this::className)
-            .filter(name -> name.endsWith("Test"))
+            .filter(name -> name.endsWith("Test") && !name.equals(REFERENCES))
             .filter(wanted)
             .toList();
     var results = run(tests);
