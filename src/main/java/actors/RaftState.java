@@ -353,6 +353,7 @@ final class RaftState {
 
   /// Lets the applier serve reads once the store has applied `index`.
   void serveReadsAt(long index, List<ReadBatch> reads) {
+    reads.forEach(ReadBatch::indexed);
     raftContext.applier().tell(new Applier.ReadAt(index, reads));
   }
 

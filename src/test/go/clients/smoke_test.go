@@ -47,6 +47,7 @@ func TestSmoke(t *testing.T) {
 		isCut.Store(true)
 		awaitWithdrawal(t, learner)
 		writeUntilDiverted(t, c)
+		useOnly(t, learner)
 	})
 }
 
@@ -97,7 +98,7 @@ func useLeasesAndLocks(t *testing.T, client *clientv3.Client) {
 }
 
 // writeUntilDiverted writes with all endpoints until some attempts were rejected. The client retries a write only
-// after the exact text of DivertedCall.GO_RETRIES.
+// after the exact text of Diversion.GO_RETRIES.
 func writeUntilDiverted(t *testing.T, c *members.Cluster) {
 	var writes, rejected int64
 	client := connectWithoutTimeouts(t, c, grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string,
@@ -121,8 +122,16 @@ func writeUntilDiverted(t *testing.T, c *members.Cluster) {
 	equal(t, "the number of writes that took effect", found.Kvs[0].Version, writes)
 }
 
-// limited returns a context that is canceled after smokeTimeout. It has no deadline, because a withdrawn member keeps
-// a call that comes back with the same deadline, as a retry can if this process is suspended for 0.5 s.
+// useOnly checks that a client with no other endpoint gets etcd's error for a write, and its serializable reads.
+func useOnly(t *testing.T, withdrawn *members.Member) {
+	client := connectWithoutTimeouts(t, &members.Cluster{Members: []*members.Member{withdrawn}})
+	_, err := client.Put(clientv3.WithRequireLeader(limited(t)), "key", "")
+	equal(t, "the error of a write", err, rpctypes.ErrNoLeader)
+	_, err = client.Get(limited(t), "key", clientv3.WithSerializable())
+	noError(t, err)
+}
+
+// limited returns a context that is canceled after smokeTimeout. It has no deadline, by which a member could tell a retry.
 func limited(t *testing.T) context.Context {
 	ctx, cancel := context.WithCancel(t.Context())
 	time.AfterFunc(smokeTimeout, cancel)

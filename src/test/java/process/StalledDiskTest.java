@@ -104,7 +104,7 @@ final class StalledDiskTest {
       withdrawn.untilAsserted(
           () -> {
             for (int put = 0; put < 10; put++) {
-              Jetcd.await(jetcd.getKVClient().put(key, key));
+              Jetcd.await(jetcd.getKVClient().put(key, Jetcd.bytes("value " + put)));
             }
           });
     }

@@ -60,7 +60,7 @@ record LockServices(
     watches.close();
     var grantsOnly = new Leases.Context(new LeaseTable(LeaseListener.NONE), _ -> {}, () -> 0, 1);
     var leases = new Leases(context, requests, grantsOnly);
-    var queue = new LockQueue.Context(kv, watches, leases);
+    var queue = new LockQueue.Context(context, kv, watches, leases);
     return new LockServices(
         member, store, kv, leases, new Locks(queue), new Elections(queue), Caller.inside(thread));
   }

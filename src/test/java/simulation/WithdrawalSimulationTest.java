@@ -2,6 +2,7 @@ package simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import actors.Raft;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.raft.MemberId;
 import sampo.raft.impairment.Observation;
+import sampo.raft.impairment.ReadProbe;
 import sampo.raft.impairment.Vitals;
 import sampo.raft.impairment.Withdrawal;
 import sampo.raft.impairment.WithdrawalStatus;
@@ -122,8 +124,13 @@ final class WithdrawalSimulationTest {
       final WithdrawalStatus status = new WithdrawalStatus();
       final Map<MemberId, Vitals.Report> reports = new HashMap<>();
       final Map<MemberId, Long> heard = new HashMap<>();
+      final ReadProbe probe;
+      ReadProbe.Result read = ReadProbe.Result.WAITING;
 
       Monitor(SimulatedMember member) {
+        this.probe =
+            new ReadProbe(
+                Duration.ofSeconds(1), batch -> member.tellRaft(new Raft.Read(() -> batch)));
         this.member = member;
       }
 
@@ -136,7 +143,7 @@ final class WithdrawalSimulationTest {
                 raft.commitIndex(),
                 raft.lastApplied(),
                 raft.diskStalls(),
-                status.isWithdrawn(),
+                status.isWithdrawn() || read == ReadProbe.Result.STUCK,
                 0,
                 Vitals.DEFAULT_PRIORITY);
       }
@@ -155,9 +162,10 @@ final class WithdrawalSimulationTest {
             voters.stream()
                 .filter(peer -> !cluster.member(peer).isUp())
                 .collect(Collectors.toSet());
+        read = probe.observe(now(), own, Objects.requireNonNull(member.status()).lastIndex());
         status.set(
             withdrawal.observe(
-                new Observation(now(), member.id(), own, voters, reports, silent, down)));
+                new Observation(now(), member.id(), own, voters, reports, silent, down), read));
         if (status.isWithdrawn()) {
           withdrawn.add(member.id());
         }

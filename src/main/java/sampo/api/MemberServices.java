@@ -81,7 +81,7 @@ public record MemberServices(
     var kv = new Kv(member, requests, context.swept, context.rangeTimes);
     var watches = new Watches(member, requests, context.hub, context.watchProgressInterval);
     var leases = new Leases(member, requests, context.leases);
-    var locks = new LockQueue.Context(kv, watches, leases);
+    var locks = new LockQueue.Context(member, kv, watches, leases);
     return new MemberServices(
         kv,
         watches,

@@ -83,6 +83,7 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
   private List<String> paths = List.of();
   private Predicate<Q> byLearners = _ -> false;
   private Predicate<Q> whenWithdrawn = _ -> false;
+  private boolean needsNoDisk;
   private Function<Q, @Nullable AuditedRequest> audit = _ -> null;
 
   private Rpc(MethodDescriptor<Q, R> method, Kind kind) {
@@ -109,6 +110,12 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
   /// Sets the requests that need no other member, and that a withdrawn member therefore serves.
   Rpc<Q, R> servedWhenWithdrawn(Predicate<Q> requests) {
     whenWithdrawn = requests;
+    return this;
+  }
+
+  /// Marks a method that only asks the leader, so that a member with a stalled disk serves it.
+  Rpc<Q, R> servedWithoutDisk() {
+    needsNoDisk = true;
     return this;
   }
 
@@ -163,6 +170,10 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
 
   public boolean isServedWhenWithdrawn(Q request) {
     return whenWithdrawn.test(request);
+  }
+
+  public boolean needsNoDisk() {
+    return needsNoDisk;
   }
 
   /// The part of a request for the audit log; null if it is not recorded.

@@ -98,7 +98,8 @@ public final class Rpcs {
         .at("lease/revoke", "kv/lease/revoke")
         .audited(r -> about(hex(r.getID())));
     stream(LeaseGrpc.getLeaseKeepAliveMethod(), ENDLESS, s -> s.leases()::keepAlive)
-        .at("lease/keepalive");
+        .at("lease/keepalive")
+        .servedWithoutDisk();
     unary(LeaseGrpc.getLeaseTimeToLiveMethod(), s -> s.leases()::timeToLive)
         .at("lease/timetolive", "kv/lease/timetolive");
     unary(LeaseGrpc.getLeaseLeasesMethod(), s -> s.leases()::leases)

@@ -2,13 +2,16 @@ package sampo.net;
 
 import io.grpc.Metadata;
 
-/// The header by which a client that chooses its members itself tells a withdrawn member what to do
-/// with a call. Other members, older releases and etcd ignore it.
+/// The header by which a client tells a withdrawn member what to do with a call. Other members,
+/// older releases and etcd ignore it.
 public enum WhenWithdrawn {
   /// The call is meant for this member.
   SERVE,
   /// The client has another member to try. The call then fails with "no leader", without effect.
-  REJECT;
+  REJECT,
+  /// etcd's Go client or jetcd has other endpoints, so the member need not find that out. Without
+  /// them, calls fail that could have waited for the end of the withdrawal.
+  LEAVE;
 
   private static final Metadata.Key<String> HEADER =
       Metadata.Key.of("sampo-when-withdrawn", Metadata.ASCII_STRING_MARSHALLER);

@@ -65,9 +65,9 @@ final class EventPoll implements ResponseSink {
     }
   }
 
-  /// Whether the request still waits for events. Fails it if this member knows no leader.
+  /// Whether the request still waits for events. Fails it if this member reaches no leader.
   private boolean isOpen() {
-    if (!member.hasLeader()) {
+    if (!member.reachesLeader()) {
       fail(EtcdError.NO_LEADER.exception());
     }
     return !answer.isDone();

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveResponse;
 import sampo.service.request.RequestListener;
@@ -26,6 +27,9 @@ final class KeepAlives implements RequestListener<LeaseKeepAliveRequest> {
 
   /// Whether the next request has been pulled but has not arrived yet.
   private boolean pulling = true;
+
+  /// The oldest renewal in flight at the last [#gainsFromReopening].
+  private @Nullable Object oldest;
 
   private boolean halfClosed;
   private boolean ended;
@@ -67,6 +71,14 @@ final class KeepAlives implements RequestListener<LeaseKeepAliveRequest> {
     ended = true;
     waiting.forEach(answer -> answer.cancel(false));
     waiting.clear();
+  }
+
+  /// Renewals that succeed go on: a new stream may need a login, which this member cannot serve.
+  @Override
+  public boolean gainsFromReopening() {
+    Object before = oldest;
+    oldest = waiting.peek();
+    return before != null && before.equals(oldest);
   }
 
   private void proceed() {

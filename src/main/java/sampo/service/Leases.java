@@ -215,19 +215,8 @@ public final class Leases {
     return new KeepAlives(
         client,
         caller.thread(),
-        request -> failingFastIfImpaired(keepAliveOnce(request, caller)),
+        request -> keepAliveOnce(request, caller),
         context.maxWaitingPerStream);
-  }
-
-  /// A withdrawn member serves a stream that comes back, because its client may have no other
-  /// endpoint. But etcd's Go client also comes back by chance, and stays until the stream fails.
-  /// That must happen long before its lease expires.
-  private <T> CompletableFuture<T> failingFastIfImpaired(CompletableFuture<T> response) {
-    if (member.withdrawal().isImpaired()) {
-      Runnable fail = () -> response.completeExceptionally(EtcdError.TIMEOUT.exception());
-      member.time().schedule(member.limits().electionTimeout(), Runnable::run, fail);
-    }
-    return response;
   }
 
   private CompletableFuture<LeaseAnswer> ask(LeaseQuestion question) {

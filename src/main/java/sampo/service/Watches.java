@@ -169,6 +169,11 @@ public final class Watches implements AutoCloseable {
       stream.close();
     }
 
+    @Override
+    public boolean gainsFromReopening() {
+      return stream.isResumable();
+    }
+
     private void pullIfReady() {
       if (owesPull && client.isReady()) {
         owesPull = false;

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -35,7 +34,6 @@ import sampo.fixture.JvmCluster;
 import sampo.fixture.JvmMember;
 import sampo.raft.MemberId;
 import sampo.raft.impairment.Impairment;
-import sampo.raft.impairment.Withdrawal;
 import sampo.service.request.Caller;
 import sampo.state.lease.LeaseTimes;
 import sampo.util.threads.Failures;
@@ -250,20 +248,20 @@ final class LeasesTest {
     assertThat(join(renewal).getTTL()).isEqualTo(60);
   }
 
-  // The client can then renew at another member, long before the timeout of a request.
+  // Patroni 3 takes an early error for the loss of its lease, and a timeout for that of a member.
   @Test
-  void aStreamOfRenewalsFailsSoonAtAnImpairedMember() {
+  void aRenewalWaitsAtAWithdrawnMemberAndOnlyThenIsWorthANewStream() {
     grant(5, 60);
     member.loseLeader();
-    member.context().withdrawal().set(new Withdrawal.Impaired(Impairment.ISOLATED));
+    member.context().withdrawal().set(Impairment.ISOLATED);
     var client = new UserActs.Listener<LeaseKeepAliveResponse>(_ -> true);
-    try (var connection = Executors.newSingleThreadExecutor()) {
-      var stream = leases.keepAlive(client, Caller.inside(connection));
-      var renewal = LeaseKeepAliveRequest.newBuilder().setID(5).build();
-      join(CompletableFuture.runAsync(() -> stream.next(renewal), connection));
-      member.time().advance(member.context().limits().electionTimeout());
-      assertThatThrownBy(() -> join(client.end)).satisfies(refusedWith(EtcdError.TIMEOUT));
-    }
+    var stream = leases.keepAlive(client, Caller.inside(Runnable::run));
+    assertThat(stream.gainsFromReopening()).isFalse();
+    stream.next(LeaseKeepAliveRequest.newBuilder().setID(5).build());
+    assertThat(stream.gainsFromReopening()).isFalse();
+    member.time().advance(member.context().limits().electionTimeout());
+    assertThat(stream.gainsFromReopening()).isTrue();
+    assertThat(client.end).isNotDone();
   }
 
   // -- requests

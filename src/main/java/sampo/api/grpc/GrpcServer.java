@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.api.EventLoops;
 import sampo.api.Interceptor;
@@ -103,16 +102,17 @@ public final class GrpcServer implements AutoCloseable {
       Interceptor.@Nullable Method<ReportRequest, ReportResponse> reports)
       throws IOException {
     GrpcLog.install();
-    var leaderLoss = new LeaderLoss(member::hasLeader);
-    var context =
-        new CallContext(member, services, metrics, port.maxMessageBytes(), leaderLoss, inFlight);
-    var health = health(member);
+    var leaderLoss = new LeaderLoss(member::reachesLeader);
     var diversion = new Diversion(member);
+    var context =
+        new CallContext(
+            member, services, metrics, port.maxMessageBytes(), leaderLoss, diversion, inFlight);
+    var health = health(member);
     var rows = new ArrayList<>(Rpcs.all());
     if (reports != null) {
       rows.add(Rpcs.report(reports));
     }
-    var definitions = new ArrayList<>(GrpcServices.of(rows, context, diversion));
+    var definitions = new ArrayList<>(GrpcServices.of(rows, context));
     definitions.add(HealthService.create(health));
     var boss = eventLoops(1, "client-port");
     var workers = eventLoops(port.workers(), "client-connections");
@@ -134,15 +134,20 @@ public final class GrpcServer implements AutoCloseable {
     }
   }
 
+  /// An isolated member may be the last one, whose serializable reads a probe must not take away.
   private static HealthStatusManager health(MemberContext member) {
     var health = new HealthStatusManager();
-    Consumer<Boolean> publish =
-        isWithdrawn ->
+    Runnable publish =
+        () ->
             health.setStatus(
                 HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
-                isWithdrawn ? ServingStatus.NOT_SERVING : ServingStatus.SERVING);
-    member.withdrawal().onChange(publish);
-    publish.accept(member.withdrawal().isWithdrawn());
+                switch (member.withdrawal().cause()) {
+                  case NO_LEADER, NO_PROGRESS, STALLED_DISK -> ServingStatus.NOT_SERVING;
+                  case ISOLATED -> ServingStatus.SERVING;
+                  case null -> ServingStatus.SERVING;
+                });
+    member.withdrawal().onCause(publish);
+    publish.run();
     return health;
   }
 

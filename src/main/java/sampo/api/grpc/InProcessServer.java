@@ -14,6 +14,7 @@ import sampo.api.EventLoops;
 import sampo.api.MemberServices;
 import sampo.api.Rpcs;
 import sampo.api.grpc.call.CallContext;
+import sampo.api.grpc.call.Diversion;
 import sampo.api.grpc.call.EventLoopExecutor;
 import sampo.api.grpc.call.GrpcServices;
 import sampo.api.grpc.call.InFlightCalls;
@@ -51,9 +52,17 @@ public final class InProcessServer implements AutoCloseable {
       InFlightCalls inFlight,
       Executor answers)
       throws IOException {
-    var leaderLoss = new LeaderLoss(member::hasLeader);
-    var context = new CallContext(member, services, metrics, maxMessageBytes, leaderLoss, inFlight);
-    var definitions = GrpcServices.of(Rpcs.all(), context, null);
+    var leaderLoss = new LeaderLoss(member::reachesLeader);
+    var context =
+        new CallContext(
+            member,
+            services,
+            metrics,
+            maxMessageBytes,
+            leaderLoss,
+            new Diversion(member),
+            inFlight);
+    var definitions = GrpcServices.of(Rpcs.all(), context);
     var name = InProcessServerBuilder.generateName();
     var thread = EventLoops.start("in-process-calls");
     var eventLoop = new EventLoopExecutor(thread.group().next(), member.time());

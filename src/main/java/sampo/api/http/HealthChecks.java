@@ -1,6 +1,7 @@
 package sampo.api.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,10 @@ final class HealthChecks {
   /// The list of all checks has this one only if it fails, so that it is etcd's list otherwise.
   private static final String WITHDRAWAL = "withdrawal";
 
+  /// To exclude it excludes [#WITHDRAWAL] too, because a withdrawn member serves serializable
+  /// reads.
+  private static final String LINEARIZABLE_READ = "linearizable_read";
+
   private final String type;
   private final HealthMetrics metrics;
   private final Map<String, Check> checks = new LinkedHashMap<>();
@@ -55,8 +60,8 @@ final class HealthChecks {
         () -> now(health.alarms().contains(AlarmType.CORRUPT) ? "alarm activated: CORRUPT" : null));
     ready.checks.put("serializable_read", () -> read(health, true));
     ready.checks.put(
-        "linearizable_read",
-        () -> health.withdrawal().isImpaired() ? withdrawal(health) : read(health, false));
+        LINEARIZABLE_READ,
+        () -> health.withdrawal().isWithdrawn() ? withdrawal(health) : read(health, false));
     ready.checks.put(
         "non_learner", () -> now(health.rejectsAsLearner() ? "not supported for learner" : null));
     ready.checks.put(WITHDRAWAL, () -> withdrawal(health));
@@ -68,7 +73,10 @@ final class HealthChecks {
     var endpoints = new LinkedHashMap<String, Endpoint>();
     Endpoint all =
         request -> {
-          var excluded = request.all("exclude");
+          var excluded = new HashSet<>(request.all("exclude"));
+          if (excluded.contains(LINEARIZABLE_READ)) {
+            excluded.add(WITHDRAWAL);
+          }
           var names = checks.keySet().stream().filter(name -> !excluded.contains(name)).toList();
           return run(names, request);
         };

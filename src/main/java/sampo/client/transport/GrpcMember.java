@@ -34,6 +34,7 @@ import sampo.etcd.etcdserverpb.StatusResponse;
 import sampo.net.GrpcErrors;
 import sampo.net.HostNameResolver;
 import sampo.net.RetryPolicy;
+import sampo.net.WhenWithdrawn;
 import sampo.raft.WriteId;
 import sampo.tls.ClientContext;
 import sampo.util.time.Time;
@@ -269,6 +270,7 @@ public final class GrpcMember
     var headers = new Metadata();
     if (needsLeader) {
       headers.put(HAS_LEADER, "true");
+      WhenWithdrawn.REJECT.addTo(headers);
     }
     if (token != null) {
       headers.put(TOKEN, token);

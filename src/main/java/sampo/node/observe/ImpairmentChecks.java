@@ -4,7 +4,6 @@ import actors.Raft;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.api.dashboard.Reports;
@@ -15,9 +14,11 @@ import sampo.node.components.MemberComponents;
 import sampo.raft.MemberId;
 import sampo.raft.impairment.Impairment;
 import sampo.raft.impairment.Observation;
+import sampo.raft.impairment.ReadProbe;
 import sampo.raft.impairment.Succession;
 import sampo.raft.impairment.Vitals;
 import sampo.raft.impairment.Withdrawal;
+import sampo.remoting.peerport.PeerTraffic;
 
 /// Gives [Withdrawal] and [Succession] their observations, and carries their decisions out. It
 /// never waits for the disk or the network, because it matters when those fail.
@@ -31,7 +32,8 @@ public final class ImpairmentChecks {
   private final PeerVitals peers;
   private final Withdrawal withdrawal;
   private final Succession succession;
-  private final AtomicLong withdrawals = new AtomicLong();
+  private final ReadProbe probe;
+  private volatile boolean isStuck;
 
   /// Adds the report and the metrics.
   public ImpairmentChecks(MemberComponents parts, MemberActors actors) {
@@ -41,6 +43,10 @@ public final class ImpairmentChecks {
     var reports = parts.instruments().reports();
     this.peers = new PeerVitals(reports, actors.contacts(), parts.time());
     this.withdrawal = new Withdrawal(parts.settings().electionTimeout(), parts.time().nanoTime());
+    this.probe =
+        new ReadProbe(
+            parts.settings().electionTimeout(),
+            read -> actors.raft().tell(new Raft.Read(() -> read)));
     this.succession = new Succession(settings.withdraws(), parts.time().nanoTime());
     reports.with(PeerVitals.REPORT, Reports.Readers.USERS, () -> PeerVitals.json(vitals()));
     register(parts.instruments().registry());
@@ -59,7 +65,9 @@ public final class ImpairmentChecks {
         },
         "cause");
     metrics.counter(
-        "sampo_withdrawals_total", "Times that this member has withdrawn.", withdrawals::get);
+        "sampo_withdrawals_total",
+        "Times that this member has withdrawn.",
+        parts.withdrawal()::count);
   }
 
   private void report() {
@@ -68,7 +76,6 @@ public final class ImpairmentChecks {
     if (cause == null) {
       LOGGER.info("{} ends its withdrawal, and takes clients again", name);
     } else {
-      withdrawals.incrementAndGet();
       LOGGER.warn(
           "{} withdraws, and sends its clients to other members: {}. Run sampo doctor",
           name,
@@ -83,7 +90,7 @@ public final class ImpairmentChecks {
         status.commitIndex(),
         status.lastApplied(),
         status.diskStalls(),
-        parts.withdrawal().isWithdrawn(),
+        parts.withdrawal().isWithdrawn() || isStuck,
         parts.insight().journal().usualMicros(parts.time().nanoTime()),
         settings.priorities().of(parts.settings().name()));
   }
@@ -98,7 +105,7 @@ public final class ImpairmentChecks {
     Set<MemberId> silent = own.leader() == null ? peers.silent(others) : Set.of();
     var now = new Observation(nanos, self, own, voters, peers.latest(), silent, peers.down(nanos));
     if (settings.withdraws()) {
-      parts.withdrawal().set(withdrawal.observe(now));
+      parts.withdrawal().set(withdrawal.observe(now, read(now, others.isEmpty())));
     }
     succession.observe(now).ifPresent(handover -> handOver(handover, own));
     if (withdrawal.needsReports() || succession.takeTurnToAsk(now)) {
@@ -109,6 +116,15 @@ public final class ImpairmentChecks {
           .filter(member -> others.contains(member.getKey()))
           .forEach(member -> peers.probe(member.getKey(), member.getValue(), nanos));
     }
+  }
+
+  private ReadProbe.Result read(Observation now, boolean isAlone) {
+    long received =
+        parts.status().status().lastIndex() + PeerTraffic.of(actors.system()).largeMessages();
+    var result =
+        isAlone ? ReadProbe.Result.SERVED : probe.observe(now.nanos(), now.own(), received);
+    isStuck = result == ReadProbe.Result.STUCK;
+    return result;
   }
 
   private void handOver(Succession.Handover handover, Vitals own) {

@@ -1,84 +1,87 @@
 package sampo.raft.impairment;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.OptionalLong;
-import java.util.function.LongSupplier;
+import java.util.SequencedMap;
 
-/// The calls that a withdrawn member has lately sent to other members. They show which clients have
-/// no other endpoint: only those come back with the same call. Thread-safe.
+/// Decides which calls of one connection a withdrawn member sends away, so that none uses up the
+/// retries of its library. A retry cannot be told from an equal request, so in doubt a call is
+/// served, as etcd would serve it. Not thread-safe.
 public final class DivertedCalls {
 
-  /// The time for which a client gets no new connection after one of its calls was diverted. A
-  /// client with other endpoints uses those meanwhile.
-  public static final Duration DELAY = Duration.ofMillis(500);
+  /// How often a library retries a call that is sent away.
+  public enum Retries {
+    /// gRPC's transparent retry. Equal requests are served for as long as etcd lets one wait.
+    ONCE(1, Duration.ofSeconds(7), Duration.ofSeconds(7)),
+    /// The 100 attempts of etcd's Go client, 25 ms apart, which seven withdrawn members may share.
+    /// Attempts that are too slow to be counted outlast the timeout of a request.
+    MANY(10, Duration.ofSeconds(1), Duration.ofMillis(100));
 
-  private static final Duration KEPT_FOR = Duration.ofSeconds(5);
-  private static final int MAX_KEPT = 4096;
+    private final int rejections;
+    private final long rememberedNanos;
+    private final long servedNanos;
 
-  /// A call, as far as its retry is the same.
+    /// @param served the time for which equal requests are served after the last rejection
+    Retries(int rejections, Duration remembered, Duration served) {
+      this.rejections = rejections;
+      this.rememberedNanos = remembered.toNanos();
+      this.servedNanos = served.toNanos();
+    }
+  }
+
+  /// A call that has used less of its timeout, by the clock of its client, has most retries left.
+  private static final long YOUNG = Duration.ofMillis(50).toNanos();
+
+  /// Further calls are served. This also keeps the refused streams of a connection below the limit
+  /// for cancelled ones, at which the server would close it.
+  private static final int MAX_REMEMBERED = 2048;
+
+  /// The attempts with equal requests.
+  private static final class Attempts {
+    long forgetAt;
+    long longestTimeout;
+    int rejections;
+    boolean wasServed;
+    long servedUntil;
+  }
+
+  /// By the hashes of their requests, the latest rejection last.
+  private final SequencedMap<Integer, Attempts> recent = new LinkedHashMap<>();
+
+  /// Whether to send a call away. The caller must then do so.
   ///
-  /// @param host the machine of the client
-  /// @param digest a hash of the method and the first request
-  /// @param deadline in the units of [System#nanoTime]
-  public record Call(String host, int digest, OptionalLong deadline) {
-
-    /// A new call with the same request has a deadline that is at least [#DELAY] later.
-    public boolean isSameAs(Call other) {
-      return digest == other.digest
-          && host.equals(other.host)
-          && deadline.isPresent() == other.deadline.isPresent()
-          && Math.abs(deadline.orElse(0) - other.deadline.orElse(0)) < DELAY.toNanos() / 2;
+  /// @param request a hash of the first request
+  /// @param timeout the nanoseconds that the call had left when its client sent this attempt
+  /// @param nanos the present time, in the units of [System#nanoTime]
+  public boolean sendsAway(int request, Retries retries, OptionalLong timeout, long nanos) {
+    while (!recent.isEmpty() && nanos - recent.firstEntry().getValue().forgetAt >= 0) {
+      recent.pollFirstEntry();
     }
-  }
-
-  private record Diverted(Call call, long nanos) {}
-
-  private final LongSupplier nanoTime;
-  private final Deque<Diverted> diverted = new ArrayDeque<>();
-  private final Deque<Call> ambiguous = new ArrayDeque<>();
-
-  /// @param nanoTime the clock, in the units of [System#nanoTime]
-  public DivertedCalls(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
-  }
-
-  public synchronized void add(Call call) {
-    diverted.addFirst(new Diverted(call, nanoTime.getAsLong()));
-    if (diverted.size() > MAX_KEPT) {
-      diverted.removeLast();
+    Attempts equal = recent.get(request);
+    if (equal == null || (equal.wasServed && nanos - equal.servedUntil >= 0)) {
+      equal = new Attempts();
     }
-  }
-
-  /// Notes a call that its client makes again and again with one deadline, so that it shows
-  /// nothing.
-  public synchronized void addAmbiguous(Call call) {
-    ambiguous.addFirst(call);
-    if (ambiguous.size() > MAX_KEPT) {
-      ambiguous.removeLast();
+    equal.longestTimeout = Math.max(equal.longestTimeout, timeout.orElse(0));
+    boolean mayBeOld =
+        retries == Retries.ONCE
+            || timeout.isEmpty()
+            || equal.longestTimeout - timeout.getAsLong() >= YOUNG;
+    boolean isFull = recent.size() >= MAX_REMEMBERED * retries.rejections;
+    if (isFull || (mayBeOld && equal.rejections == retries.rejections)) {
+      equal.servedUntil = equal.wasServed ? equal.servedUntil : nanos + retries.servedNanos;
+      equal.wasServed = true;
+      return false;
     }
+    equal.rejections += mayBeOld ? 1 : 0;
+    equal.forgetAt = nanos + retries.rememberedNanos;
+    recent.putLast(request, equal);
+    return true;
   }
 
-  /// The nanoseconds for which a new connection of a host waits.
-  public synchronized long delayOf(String host) {
-    long now = nanoTime.getAsLong();
-    return diverted.stream()
-        .takeWhile(one -> now - one.nanos < DELAY.toNanos())
-        .filter(one -> one.call.host.equals(host))
-        .mapToLong(one -> one.nanos + DELAY.toNanos() - now)
-        .findFirst()
-        .orElse(0);
-  }
-
-  /// Whether a call was diverted before its present connection was opened.
-  ///
-  /// @param openedNanos when that connection was opened
-  public synchronized boolean hasComeBack(Call call, long openedNanos) {
-    long now = nanoTime.getAsLong();
-    return diverted.stream()
-            .takeWhile(one -> now - one.nanos < KEPT_FOR.toNanos())
-            .anyMatch(one -> openedNanos - one.nanos >= 0 && one.call.isSameAs(call))
-        && ambiguous.stream().noneMatch(call::isSameAs);
+  /// Whether a request was sent away lately, and none like it had to be served since.
+  public boolean hasStayedAway(int request) {
+    Attempts equal = recent.get(request);
+    return equal != null && !equal.wasServed;
   }
 }

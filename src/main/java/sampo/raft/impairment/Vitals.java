@@ -7,6 +7,7 @@ import sampo.raft.MemberId;
 ///
 /// @param leader null if the member knows none
 /// @param diskStalls whether a write has waited longer than `sampo.journal.stall-after`
+/// @param isWithdrawn also true if its [ReadProbe] is stuck, so that no peer relies on it
 /// @param writeMicros the time that most of its latest writes to the log have at least taken; 0 if
 ///   it is unknown
 /// @param priority its `--leader-priority`

@@ -5,56 +5,41 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.MemberId;
 
 /// Decides whether a member withdraws, so that its clients use the other members.
 ///
-/// 1. The member has a symptom: it knows no leader, or its disk stalls. Slowness is none, so a cold
-///    JVM, a heavy client and a long round trip lead to nothing.
+/// 1. The member has a symptom: it knows no leader, its disk stalls, or its [ReadProbe] is stuck.
+///    Slowness is none, so a cold JVM, a heavy client and a long round trip lead to nothing.
 /// 2. It asks its peers. Only reports count that were requested after the symptom had lasted for a
 ///    while: a symptom that all members share has reached the peers by then.
 /// 3. It withdraws if the others are a quorum that serves without it. So at most a minority does.
-/// 4. Silent peers, unless they are known to be down, count as serving for a member without a
-///    leader, which cannot tell a cut from the loss of their machines. A wrong guess costs its
-///    clients one reconnect. The opposite guess would fail a share of all requests for as long as a
-///    member is isolated.
-/// 5. It returns once it has caught up and has had no symptom for a while, which doubles with each
-///    relapse. It also returns if the others no longer serve.
+/// 4. Peers that it does not reach count as serving, unless they are known to be down: it cannot
+///    tell a cut from the loss of their machines. After a wrong guess, calls come back and are
+///    served. The opposite guess would fail a share of all requests for as long as a member is
+///    isolated.
+/// 5. It returns as soon as it has served a linearizable read, or if the others no longer serve.
 ///
 /// Not thread-safe.
 public final class Withdrawal {
 
-  /// Whether clients should use the member.
-  public sealed interface State {}
-
-  public record Serving() implements State {}
-
-  /// Withdrawn, and unable to serve.
-  public record Impaired(Impairment cause) implements State {}
-
-  /// Withdrawn, and able to serve again.
-  public record Recovering(Impairment cause) implements State {}
-
   private enum Symptom {
     NONE,
     NO_LEADER,
-    STALLED_DISK
+    STALLED_DISK,
+    NO_PROGRESS
   }
 
   /// A stall has lasted for `sampo.journal.stall-after` when it is reported.
   private static final long STALL_SETTLES = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// The time that a member gets after its startup for its first leader.
+  /// The time that a member gets after its startup for its first leader and its first read.
   private static final long STARTUP = TimeUnit.SECONDS.toNanos(20);
 
   private static final long REPORT_EXPIRES = TimeUnit.SECONDS.toNanos(3);
-  private static final long FIRST_PROBATION = TimeUnit.SECONDS.toNanos(2);
-  private static final long LONGEST_PROBATION = TimeUnit.SECONDS.toNanos(16);
-
-  /// A withdrawal within this time after the last one is a relapse.
-  private static final long RELAPSE = TimeUnit.SECONDS.toNanos(30);
 
   /// A longer time between two observations shows that this process was paused.
   private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(1500);
@@ -67,36 +52,33 @@ public final class Withdrawal {
   /// When peers were last known to be down. One that starts again is silent at first.
   private final Map<MemberId, Long> downAt = new HashMap<>();
 
-  private State state = new Serving();
+  private @Nullable Impairment state;
   private Symptom symptom = Symptom.NONE;
   private boolean hasHadLeader;
+  private boolean hasServed;
   private long symptomSince;
   private long observed;
   private long confirmed;
   private long unconfirmed;
-  private long returned;
-  private long probation = FIRST_PROBATION;
-
-  /// The commit index of the others when the symptom had ended; -1 until they have told it.
-  private long catchUpIndex = -1;
 
   /// @param nanos the time of the startup, in the units of [System#nanoTime]
   public Withdrawal(Duration electionTimeout, long nanos) {
     this.electionTimeout = electionTimeout.toNanos();
     this.observed = nanos;
     this.symptomSince = nanos;
-    this.returned = nanos - RELAPSE;
   }
 
   /// Whether the next decisions need new reports of the peers.
   public boolean needsReports() {
-    return !(state instanceof Serving)
+    return state != null
         || (symptom != Symptom.NONE && observed - symptomSince >= settles() - electionTimeout);
   }
 
   /// Decides again. Must be called several times a second.
-  public State observe(Observation now) {
-    noteSymptom(now);
+  ///
+  /// @return the cause of the withdrawal; null if the member serves
+  public @Nullable Impairment observe(Observation now, ReadProbe.Result read) {
+    noteSymptom(now, read);
     now.down().forEach(peer -> downAt.put(peer, now.nanos()));
     downAt.values().removeIf(nanos -> now.nanos() - nanos > STARTUP);
     Impairment cause = cause(now);
@@ -105,33 +87,41 @@ public final class Withdrawal {
     } else {
       confirmed = now.nanos();
     }
-    state =
-        switch (state) {
-          case Serving _ -> cause == null || mayBeJustLate() ? state : withdraw(cause);
-          case Impaired(var before) -> whileWithdrawn(cause == null ? before : cause, now);
-          case Recovering(var before) -> whileWithdrawn(cause == null ? before : cause, now);
-        };
+    if (symptom == Symptom.NONE && read == ReadProbe.Result.SERVED) {
+      state = null;
+    } else if (cause != null && (state != null || !mayBeJustLate())) {
+      state = cause;
+    } else if (now.nanos() - confirmed > ELECTION * electionTimeout) {
+      state = null;
+    }
     return state;
   }
 
-  private void noteSymptom(Observation now) {
-    Symptom next = symptomOf(now.own());
+  private void noteSymptom(Observation now, ReadProbe.Result read) {
+    Symptom next = symptomOf(now, read);
     if (next != symptom || now.nanos() - observed > PAUSE) {
       symptom = next;
       symptomSince = now.nanos();
       confirmed = now.nanos();
-      catchUpIndex = -1;
     }
     hasHadLeader |= now.own().leader() != null;
+    hasServed |= read == ReadProbe.Result.SERVED;
     observed = now.nanos();
   }
 
-  /// A member that has committed nothing is new or joins, and has no clients to lose.
-  private static Symptom symptomOf(Vitals own) {
-    if (own.leader() == null) {
-      return own.commitIndex() == 0 ? Symptom.NONE : Symptom.NO_LEADER;
+  /// A member that has committed nothing is new or joins, and has no clients to lose. A leader
+  /// without progress steps down.
+  private static Symptom symptomOf(Observation now, ReadProbe.Result read) {
+    Vitals own = now.own();
+    if (own.commitIndex() == 0) {
+      return Symptom.NONE;
+    } else if (own.leader() == null) {
+      return Symptom.NO_LEADER;
+    } else if (own.diskStalls()) {
+      return Symptom.STALLED_DISK;
     }
-    return own.diskStalls() ? Symptom.STALLED_DISK : Symptom.NONE;
+    boolean isStuck = read == ReadProbe.Result.STUCK && !now.self().equals(own.leader());
+    return isStuck ? Symptom.NO_PROGRESS : Symptom.NONE;
   }
 
   /// The time for which the symptom must have lasted.
@@ -140,6 +130,8 @@ public final class Withdrawal {
       case NONE -> 0;
       case STALLED_DISK -> STALL_SETTLES;
       case NO_LEADER -> electionTimeout + (hasHadLeader ? 0 : STARTUP);
+      // The probes of two members may be an election timeout apart.
+      case NO_PROGRESS -> electionTimeout * 3 / 2 + (hasServed ? 0 : STARTUP);
     };
   }
 
@@ -149,32 +141,52 @@ public final class Withdrawal {
       return null;
     }
     return switch (symptom) {
-      case NONE -> null;
+      // A withdrawn member that is catching up.
+      case NONE -> state != null && now.areQuorum(serving(now, Set.of())) ? state : null;
+      case NO_PROGRESS -> withoutProgress(now);
       case NO_LEADER -> withoutLeader(now);
       case STALLED_DISK -> withStalledDisk(now);
     };
   }
 
-  /// The leader that a peer follows counts as serving, although it is not reached.
   private @Nullable Impairment withoutLeader(Observation now) {
-    var serving = new HashSet<MemberId>();
-    var reports = reports(now);
-    for (var peer : reports) {
+    if (!now.areQuorum(serving(now, now.silent()))) {
+      return null;
+    }
+    return serving(now, Set.of()).isEmpty() ? Impairment.ISOLATED : Impairment.NO_LEADER;
+  }
+
+  /// Over a link that works in one direction, a peer is heard but does not respond. The leader
+  /// still has a quorum then, or it would have stepped down.
+  private @Nullable Impairment withoutProgress(Observation now) {
+    var unreached = new HashSet<>(now.voters());
+    now.reports()
+        .forEach(
+            (peer, report) -> {
+              if (report.askedNanos() - symptomSince >= 0 && isCurrent(report, now)) {
+                unreached.remove(peer);
+              }
+            });
+    return now.areQuorum(serving(now, unreached)) ? Impairment.NO_PROGRESS : null;
+  }
+
+  /// The members that serve. So does the leader that one of them follows, unless it reports
+  /// otherwise.
+  private Set<MemberId> serving(Observation now, Set<MemberId> unreached) {
+    var serving = new HashSet<>(unreached);
+    serving.removeAll(downAt.keySet());
+    var failing = new HashSet<MemberId>();
+    for (var peer : reports(now)) {
       Vitals vitals = peer.getValue().vitals();
       if (vitals.serves()) {
         serving.add(peer.getKey());
         serving.add(vitals.leader());
+      } else {
+        failing.add(peer.getKey());
       }
     }
-    boolean isAnyServing = !serving.isEmpty();
-    now.silent().stream().filter(peer -> !downAt.containsKey(peer)).forEach(serving::add);
-    reports.stream()
-        .filter(peer -> !peer.getValue().vitals().serves())
-        .forEach(peer -> serving.remove(peer.getKey()));
-    if (!now.areQuorum(serving)) {
-      return null;
-    }
-    return isAnyServing ? Impairment.NO_LEADER : Impairment.ISOLATED;
+    serving.removeAll(failing);
+    return serving;
   }
 
   private @Nullable Impairment withStalledDisk(Observation now) {
@@ -192,7 +204,7 @@ public final class Withdrawal {
   private List<Map.Entry<MemberId, Vitals.Report>> reports(Observation now) {
     return now.reports().entrySet().stream()
         .filter(peer -> peer.getValue().askedNanos() - symptomSince >= settles())
-        .filter(peer -> now.nanos() - peer.getValue().askedNanos() < REPORT_EXPIRES)
+        .filter(peer -> isCurrent(peer.getValue(), now))
         .toList();
   }
 
@@ -202,31 +214,7 @@ public final class Withdrawal {
     return observed - symptomSince > settles() + margin && observed - unconfirmed < margin;
   }
 
-  private State withdraw(Impairment cause) {
-    boolean isRelapse = observed - returned < RELAPSE;
-    probation = isRelapse ? Math.min(2 * probation, LONGEST_PROBATION) : FIRST_PROBATION;
-    return new Impaired(cause);
-  }
-
-  private State whileWithdrawn(Impairment cause, Observation now) {
-    if (symptom != Symptom.NONE) {
-      return now.nanos() - confirmed > ELECTION * electionTimeout ? serve() : new Impaired(cause);
-    }
-    if (catchUpIndex < 0) {
-      catchUpIndex =
-          reports(now).stream()
-              .mapToLong(peer -> peer.getValue().vitals().commitIndex())
-              .max()
-              .orElse(-1);
-    }
-    if (now.own().appliedIndex() < catchUpIndex) {
-      return new Impaired(cause);
-    }
-    return now.nanos() - symptomSince < probation ? new Recovering(cause) : serve();
-  }
-
-  private State serve() {
-    returned = observed;
-    return new Serving();
+  private static boolean isCurrent(Vitals.Report report, Observation now) {
+    return now.nanos() - report.askedNanos() < REPORT_EXPIRES;
   }
 }

@@ -2,6 +2,7 @@ package sampo.raft.impairment;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,24 +10,27 @@ import org.jspecify.annotations.Nullable;
 public final class WithdrawalStatus {
 
   private final List<Consumer<Boolean>> listeners = new CopyOnWriteArrayList<>();
-  private volatile Withdrawal.State state = new Withdrawal.Serving();
+  private final List<Runnable> causeListeners = new CopyOnWriteArrayList<>();
+  private final AtomicLong count = new AtomicLong();
+  private volatile @Nullable Impairment cause;
 
   /// The cause of the withdrawal; null while the member serves.
   public @Nullable Impairment cause() {
-    return switch (state) {
-      case Withdrawal.Serving _ -> null;
-      case Withdrawal.Impaired(var cause) -> cause;
-      case Withdrawal.Recovering(var cause) -> cause;
-    };
+    return cause;
   }
 
   public boolean isWithdrawn() {
-    return cause() != null;
+    return cause != null;
   }
 
-  /// Whether the member is withdrawn, and a request would wait for its timeout.
-  public boolean isImpaired() {
-    return state instanceof Withdrawal.Impaired;
+  /// The number of withdrawals so far, which identifies the latest one.
+  public long count() {
+    return count.get();
+  }
+
+  /// Whether the withdrawal with this [#count] still lasts.
+  public boolean lasts(long withdrawal) {
+    return isWithdrawn() && count() == withdrawal;
   }
 
   /// Adds a listener, which gets true at each withdrawal and false at its end. It must not block.
@@ -34,12 +38,26 @@ public final class WithdrawalStatus {
     listeners.add(listener);
   }
 
+  /// Adds a listener for each change of [#cause]. It must not block.
+  public void onCause(Runnable listener) {
+    causeListeners.add(listener);
+  }
+
   /// Publishes a decision. Only one thread may call this.
-  public void set(Withdrawal.State next) {
-    boolean before = isWithdrawn();
-    state = next;
-    if (isWithdrawn() != before) {
-      listeners.forEach(listener -> listener.accept(!before));
+  ///
+  /// @param next null if the member serves
+  public void set(@Nullable Impairment next) {
+    Impairment before = cause;
+    if (next == before) {
+      return;
+    }
+    if (before == null) {
+      count.incrementAndGet();
+    }
+    cause = next;
+    causeListeners.forEach(Runnable::run);
+    if (before == null || next == null) {
+      listeners.forEach(listener -> listener.accept(next != null));
     }
   }
 }

@@ -7,6 +7,9 @@ public interface ReadBatch {
   /// Runs the reads. The applier calls it once the store has applied the read index.
   void serve();
 
+  /// Called by the Raft actor once it has the read index. Must not block.
+  default void indexed() {}
+
   /// Whether there is nothing to serve, so that no read index is needed.
   default boolean isEmpty() {
     return false;

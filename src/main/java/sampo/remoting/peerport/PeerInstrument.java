@@ -115,6 +115,7 @@ public final class PeerInstrument extends RemoteInstrument {
     }
     MemberId from = received.body().from();
     contacts.heard(from);
+    traffic.arrived(size);
     if (received.body() instanceof Handshake.Hello && inboundFilter != null) {
       inboundFilter.cluster().announced(from, Capability.ofBits(announced));
       announced = 0;

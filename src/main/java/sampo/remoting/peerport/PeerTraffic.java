@@ -28,8 +28,12 @@ public final class PeerTraffic implements Extension {
 
   private static final Id ID = new Id();
 
+  /// The size of a jumbo frame.
+  private static final int LARGEST_PACKET = 9000;
+
   private final Map<Address, LongAdder> sent = new ConcurrentHashMap<>();
   private final Map<MemberId, LongAdder> received = new ConcurrentHashMap<>();
+  private final LongAdder largeMessages = new LongAdder();
 
   private volatile @Nullable UnansweredHeartbeats unanswered;
   private final RoundTrips roundTrips = new RoundTrips(System::nanoTime);
@@ -47,6 +51,19 @@ public final class PeerTraffic implements Extension {
 
   void received(MemberId from, int bytes) {
     received.computeIfAbsent(from, _ -> new LongAdder()).add(bytes);
+  }
+
+  /// Notes any message of a peer.
+  void arrived(int bytes) {
+    if (bytes > LARGEST_PACKET) {
+      largeMessages.increment();
+    }
+  }
+
+  /// The number of received messages of more than one packet. It grows while a large entry or a
+  /// snapshot arrives over a thin link, but not over one with a wrong MTU.
+  public long largeMessages() {
+    return largeMessages.sum();
   }
 
   /// Called when a peer has answered a heartbeat.

@@ -1,9 +1,11 @@
 package sampo.service.locks;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
@@ -17,6 +19,7 @@ import sampo.service.Kv;
 import sampo.service.Leases;
 import sampo.service.Watches;
 import sampo.service.request.Caller;
+import sampo.service.request.MemberContext;
 import sampo.util.threads.Failures;
 
 /// The queue of a lock or an election. [LockRecipe] has its keys, so clients that follow the same
@@ -50,13 +53,33 @@ public final class LockQueue {
           EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST);
 
   /// The services that a queue uses.
-  public record Context(Kv kv, Watches watches, Leases leases) {}
+  public record Context(MemberContext member, Kv kv, Watches watches, Leases leases) {}
 
   private final Context context;
   private final OpenCalls open = new OpenCalls();
+  private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
 
   LockQueue(Context context) {
     this.context = context;
+    context.member.withdrawal().onChange(this::limitWaits);
+  }
+
+  /// A withdrawn member cannot tell a caller that its turn has come, and a lease that is still
+  /// renewed would block the queue for all. So the calls time out as any request does there.
+  private void limitWaits(boolean isWithdrawn) {
+    if (!isWithdrawn) {
+      return;
+    }
+    var member = context.member;
+    long withdrawal = member.withdrawal().count();
+    var calls = List.copyOf(waiting);
+    Runnable timeOut =
+        () -> {
+          if (member.withdrawal().lasts(withdrawal)) {
+            calls.forEach(call -> call.completeExceptionally(EtcdError.TIMEOUT.exception()));
+          }
+        };
+    var _ = member.time().schedule(member.limits().requestTimeout(), Runnable::run, timeOut);
   }
 
   /// Returns the lease, or grants a new one if it is 0.
@@ -69,8 +92,8 @@ public final class LockQueue {
             .thenApply(LeaseGrantResponse::getID);
   }
 
-  /// Runs a call of Lock or Campaign. Its errors have the code UNKNOWN. To cancel the result
-  /// abandons the call.
+  /// Runs a call of Lock or Campaign. Its errors have the code UNKNOWN, but for that of
+  /// [#limitWaits], which clients retry. To cancel the result abandons the call.
   ///
   /// @param value the value of a candidate; null for a lock
   <R> CompletableFuture<R> acquire(
@@ -80,6 +103,8 @@ public final class LockQueue {
       Caller caller,
       Function<QueueCall.Turn, R> response) {
     var answer = new CompletableFuture<R>();
+    waiting.add(answer);
+    var _ = answer.whenComplete((_, _) -> waiting.remove(answer));
     var _ =
         session(lease, caller)
             .thenAccept(

@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import sampo.memory.ClientMemory;
 import sampo.monitoring.insight.Insight;
+import sampo.raft.impairment.Impairment;
 import sampo.raft.impairment.WithdrawalStatus;
 import sampo.state.mvcc.View;
 import sampo.util.time.Time;
@@ -40,6 +41,11 @@ public record MemberContext(
   /// Whether this member knows a leader.
   public boolean hasLeader() {
     return status.get().leader() != null;
+  }
+
+  /// Whether this member knows a leader, and has not withdrawn because only heartbeats arrive.
+  public boolean reachesLeader() {
+    return hasLeader() && withdrawal.cause() != Impairment.NO_PROGRESS;
   }
 
   /// Whether this member is the leader.

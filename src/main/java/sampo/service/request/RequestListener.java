@@ -18,4 +18,10 @@ public interface RequestListener<Q> {
   /// The client cancelled or disconnected, or the member closed the connection. No method is called
   /// after this one.
   void gone();
+
+  /// Whether the stream waits in vain at a withdrawn member, and its client loses nothing by
+  /// opening it again. Asked once in each election timeout of a withdrawal.
+  default boolean gainsFromReopening() {
+    return false;
+  }
 }

@@ -200,6 +200,7 @@ final class StreamWatchers {
   void answerProgress() {
     if (!watchers.isEmpty() && watchers.values().stream().allMatch(this::isUpToDate)) {
       responses.progressOfAll(position);
+      watchers.values().forEach(watcher -> watcher.resumesAt = position);
     }
   }
 
@@ -210,10 +211,16 @@ final class StreamWatchers {
       if (watcher.wantsProgress) {
         if (watcher.quiet && isUpToDate(watcher) && sink.isReady()) {
           responses.progress(watcher.id, position);
+          watcher.resumesAt = position;
         }
         watcher.quiet = true;
       }
     }
+  }
+
+  boolean areResumable() {
+    long oldest = hub.store().view().compactRevision();
+    return watchers.values().stream().allMatch(watcher -> watcher.resumesAt >= oldest);
   }
 
   /// Whether a watcher has reached its start revision and was sent all its events up to `position`.
@@ -386,6 +393,7 @@ final class StreamWatchers {
     responses.events(watcher, share.events(), hub.store().view(), revision);
     watcher.next = revision + 1;
     watcher.quiet = false;
+    watcher.resumesAt = share.events().getLast().getKv().getModRevision() + 1;
     hub.sent(share.events().size());
     sentBytes += share.bytes();
     return true;

@@ -145,6 +145,12 @@ public final class WatchStream {
     return watchers.completeUpTo();
   }
 
+  /// Whether the client could resume all watchers on a new stream. It could not if one has been
+  /// quiet since a revision that is compacted by now.
+  public boolean isResumable() {
+    return watchers.areResumable();
+  }
+
   /// Ends the stream after its client has gone.
   public void close() {
     closed = true;

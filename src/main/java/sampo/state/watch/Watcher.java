@@ -29,6 +29,9 @@ final class Watcher {
   /// The cursor. All events of earlier revisions that the watcher wants have been sent.
   long next;
 
+  /// The revision from which its client would resume it, by the last response.
+  long resumesAt;
+
   /// Whether no events were sent since the last round of progress notifications.
   boolean quiet = true;
 
@@ -51,6 +54,7 @@ final class Watcher {
     this.keys = keys;
     this.start = request.getStartRevision();
     this.next = next;
+    this.resumesAt = start == 0 ? next - 1 : start;
     this.wantsPrevious = request.getPrevKv();
     this.wantsProgress = request.getProgressNotify();
     this.wantsFragments = request.getFragment();

@@ -14,6 +14,7 @@ import process.fixture.Member;
 import sampo.api.Rpc;
 import sampo.api.Rpcs;
 import sampo.api.grpc.call.CallContext;
+import sampo.api.grpc.call.Diversion;
 import sampo.api.grpc.call.GrpcServices;
 import sampo.api.grpc.call.InFlightCalls;
 import sampo.api.grpc.call.LeaderLoss;
@@ -38,11 +39,12 @@ public final class DirectCalls implements AutoCloseable {
             metrics,
             member.context().limits().maxMessageBytes(),
             new LeaderLoss(() -> true),
+            new Diversion(member.context()),
             new InFlightCalls(member.time()));
     // Endless methods wait for other clients.
     var rows = Rpcs.all().stream().filter(rpc -> rpc instanceof Rpc.Unary && !rpc.isEndless());
     methods =
-        GrpcServices.of(rows.toList(), context, null).stream()
+        GrpcServices.of(rows.toList(), context).stream()
             .flatMap(service -> service.getMethods().stream())
             .sorted(
                 (a, b) ->

@@ -20,6 +20,7 @@ import sampo.etcd.etcdserverpb.AlarmRequest.AlarmAction;
 import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.fixture.JvmMember;
 import sampo.raft.MemberId;
+import sampo.raft.impairment.Impairment;
 import sampo.service.request.Caller;
 
 /// The paths for monitoring (etcd: `api/etcdhttp`), over a real socket.
@@ -84,6 +85,13 @@ final class RoutesTest {
 
             """);
     assertThat(http.get("/readyz?exclude=linearizable_read").body()).isEqualTo("ok\n");
+  }
+
+  @Test
+  void aWithdrawnMemberIsReadyForSerializableReads() throws Exception {
+    port.member().context().withdrawal().set(Impairment.ISOLATED);
+    assertThat(http.get("/readyz").statusCode()).isEqualTo(503);
+    assertThat(http.get("/readyz?exclude=linearizable_read").statusCode()).isEqualTo(200);
   }
 
   @Test

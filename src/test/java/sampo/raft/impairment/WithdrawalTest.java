@@ -13,9 +13,6 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import sampo.raft.MemberId;
-import sampo.raft.impairment.Withdrawal.Impaired;
-import sampo.raft.impairment.Withdrawal.Recovering;
-import sampo.raft.impairment.Withdrawal.Serving;
 
 /// The member A observes itself and its peers every 300 ms of virtual time. B leads at first.
 final class WithdrawalTest {
@@ -24,6 +21,7 @@ final class WithdrawalTest {
   private static final MemberId B = new MemberId(2);
   private static final MemberId C = new MemberId(3);
   private static final MemberId D = new MemberId(4);
+  private static final @Nullable Impairment SERVES = null;
   private static final long TICK = Duration.ofMillis(300).toNanos();
 
   /// Begins shortly before the clock overflows.
@@ -35,6 +33,7 @@ final class WithdrawalTest {
   private final Set<MemberId> silent = new HashSet<>();
   private final Set<MemberId> down = new HashSet<>();
   private List<MemberId> voters = List.of(A, B, C);
+  private ReadProbe.Result read = ReadProbe.Result.SERVED;
   private Vitals own = vitals(B, 10);
 
   private static Vitals vitals(@Nullable MemberId leader, long index) {
@@ -46,12 +45,13 @@ final class WithdrawalTest {
   }
 
   /// Lets time pass, and returns the states without repetitions.
-  private List<Withdrawal.State> during(double seconds) {
-    var states = new ArrayList<Withdrawal.State>();
+  private List<Impairment> during(double seconds) {
+    var states = new ArrayList<Impairment>();
     for (long left = (long) (seconds * 1e9); left > 0; left -= TICK) {
       nanos += TICK;
-      var state = withdrawal.observe(new Observation(nanos, A, own, voters, reports, silent, down));
-      if (states.isEmpty() || !states.getLast().equals(state)) {
+      var state =
+          withdrawal.observe(new Observation(nanos, A, own, voters, reports, silent, down), read);
+      if (states.isEmpty() || states.getLast() != state) {
         states.add(state);
       }
       if (withdrawal.needsReports()) {
@@ -69,26 +69,26 @@ final class WithdrawalTest {
   private void cutFromLeader() {
     loseLeader();
     responding.put(C, vitals(B, 20));
-    assertThat(during(2)).containsExactly(new Serving(), new Impaired(Impairment.NO_LEADER));
+    assertThat(during(2)).containsExactly(SERVES, Impairment.NO_LEADER);
   }
 
   @Test
   void aHealthyMemberAsksNobody() {
-    assertThat(during(60)).containsExactly(new Serving());
+    assertThat(during(60)).containsExactly(SERVES);
     assertThat(withdrawal.needsReports()).isFalse();
   }
 
   @Test
   void aMemberWithdrawsWhileAPeerHasALeader() {
     cutFromLeader();
-    assertThat(during(600)).containsExactly(new Impaired(Impairment.NO_LEADER));
+    assertThat(during(600)).containsExactly(Impairment.NO_LEADER);
   }
 
   @Test
   void anIsolatedMemberWithdraws() {
     loseLeader();
     silent.addAll(List.of(B, C));
-    assertThat(during(2)).containsExactly(new Serving(), new Impaired(Impairment.ISOLATED));
+    assertThat(during(2)).containsExactly(SERVES, Impairment.ISOLATED);
   }
 
   @Test
@@ -96,12 +96,12 @@ final class WithdrawalTest {
     loseLeader();
     silent.addAll(List.of(B, C));
     down.add(C);
-    assertThat(during(60)).containsExactly(new Serving());
+    assertThat(during(60)).containsExactly(SERVES);
     down.clear();
-    assertThat(during(15)).as("C starts").containsExactly(new Serving());
+    assertThat(during(15)).as("C starts").containsExactly(SERVES);
     silent.clear();
     responding.put(C, vitals(B, 10));
-    assertThat(during(2)).as("C has the new leader first").containsExactly(new Serving());
+    assertThat(during(2)).as("C has the new leader first").containsExactly(SERVES);
   }
 
   @Test
@@ -109,9 +109,9 @@ final class WithdrawalTest {
     responding.put(C, vitals(B, 10));
     loseLeader();
     silent.add(B);
-    assertThat(during(0.9)).as("C has not noticed it yet").containsExactly(new Serving());
+    assertThat(during(0.9)).as("C has not noticed it yet").containsExactly(SERVES);
     responding.put(C, vitals(null, 10));
-    assertThat(during(60)).containsExactly(new Serving());
+    assertThat(during(60)).containsExactly(SERVES);
   }
 
   @Test
@@ -119,7 +119,7 @@ final class WithdrawalTest {
     voters = LongStream.rangeClosed(1, 5).mapToObj(MemberId::new).toList();
     loseLeader();
     responding.putAll(Map.of(C, vitals(B, 10), D, vitals(null, 10)));
-    assertThat(during(60)).containsExactly(new Serving());
+    assertThat(during(60)).containsExactly(SERVES);
   }
 
   @Test
@@ -127,22 +127,22 @@ final class WithdrawalTest {
     voters = List.of(A, B);
     loseLeader();
     silent.add(B);
-    assertThat(during(60)).containsExactly(new Serving());
+    assertThat(during(60)).containsExactly(SERVES);
   }
 
   @Test
   void aMemberThatJoinsDoesNotWithdraw() {
     own = vitals(null, 0);
     responding.putAll(Map.of(B, vitals(B, 20), C, vitals(B, 20)));
-    assertThat(during(600)).containsExactly(new Serving());
+    assertThat(during(600)).containsExactly(SERVES);
   }
 
   @Test
   void aColdMemberHasTimeForItsFirstLeader() {
     own = vitals(null, 10);
     responding.putAll(Map.of(B, vitals(B, 20), C, vitals(B, 20)));
-    assertThat(during(20)).containsExactly(new Serving());
-    assertThat(during(3)).endsWith(new Impaired(Impairment.NO_LEADER));
+    assertThat(during(20)).containsExactly(SERVES);
+    assertThat(during(3)).endsWith(Impairment.NO_LEADER);
   }
 
   @Test
@@ -151,20 +151,20 @@ final class WithdrawalTest {
     during(0.3);
     nanos += Duration.ofSeconds(10).toNanos();
     silent.addAll(List.of(B, C));
-    assertThat(during(0.9)).containsExactly(new Serving());
+    assertThat(during(0.9)).containsExactly(SERVES);
   }
 
   @Test
   void aMemberThatIsFarBehindDoesNotWithdraw() {
     responding.putAll(Map.of(B, vitals(B, 1_000_000), C, vitals(B, 1_000_000)));
-    assertThat(during(60)).containsExactly(new Serving());
+    assertThat(during(60)).containsExactly(SERVES);
   }
 
   @Test
   void aStalledMemberWithdrawsIfAQuorumGoesOn() {
     own = stalled(10);
     responding.putAll(Map.of(B, vitals(B, 11), C, vitals(B, 11)));
-    assertThat(during(1.5)).containsExactly(new Serving(), new Impaired(Impairment.STALLED_DISK));
+    assertThat(during(1.5)).containsExactly(SERVES, Impairment.STALLED_DISK);
   }
 
   @Test
@@ -173,7 +173,7 @@ final class WithdrawalTest {
     var withdrawn = new Vitals(B, 11, 11, false, true, 0, 1);
     for (var other : List.of(stalled(11), vitals(B, 10), vitals(null, 11), withdrawn)) {
       responding.putAll(Map.of(B, vitals(B, 11), C, other));
-      assertThat(during(30)).as("%s", other).containsExactly(new Serving());
+      assertThat(during(30)).as("%s", other).containsExactly(SERVES);
     }
   }
 
@@ -181,34 +181,50 @@ final class WithdrawalTest {
   void aWithdrawalOutlastsAnElectionButNotTheQuorum() {
     cutFromLeader();
     responding.put(C, vitals(null, 20));
-    assertThat(during(3)).containsExactly(new Impaired(Impairment.NO_LEADER));
-    assertThat(during(2)).endsWith(new Serving());
+    assertThat(during(3)).containsExactly(Impairment.NO_LEADER);
+    assertThat(during(2)).endsWith(SERVES);
   }
 
   @Test
-  void aMemberReturnsOnceItHasCaughtUp() {
+  void aMemberReturnsWithItsFirstReadAlsoAfterTheTenthFault() {
+    for (int fault = 0; fault < 10; fault++) {
+      cutFromLeader();
+      own = vitals(B, 15);
+      read = ReadProbe.Result.WAITING;
+      assertThat(during(10)).containsExactly(Impairment.NO_LEADER);
+      read = ReadProbe.Result.SERVED;
+      assertThat(during(0.3)).containsExactly(SERVES);
+    }
+  }
+
+  @Test
+  void aMemberThatCatchesUpReturnsIfTheOthersDoNotServe() {
     cutFromLeader();
     own = vitals(B, 15);
-    assertThat(during(30)).endsWith(new Impaired(Impairment.NO_LEADER));
-    responding.put(C, vitals(B, 1_000));
-    own = vitals(B, 20);
-    assertThat(during(0.3)).containsExactly(new Serving());
+    read = ReadProbe.Result.WAITING;
+    responding.put(C, stalled(20));
+    assertThat(during(5)).endsWith(SERVES);
   }
 
   @Test
-  void aLinkThatFlapsCausesFewWithdrawals() {
-    responding.put(C, vitals(B, 10));
-    var states = new ArrayList<Withdrawal.State>();
-    for (int flap = 0; flap < 50; flap++) {
-      own = vitals(B, 10);
-      states.addAll(during(5));
-      own = vitals(null, 10);
-      states.addAll(during(3));
+  void aStuckMemberWithdrawsBesidePeersThatServeOrThatItOnlyHears() {
+    for (var peers : List.of(Map.of(B, own, C, own), Map.<MemberId, Vitals>of())) {
+      read = ReadProbe.Result.SERVED;
+      assertThat(during(1)).containsExactly(SERVES);
+      responding.clear();
+      responding.putAll(peers);
+      read = ReadProbe.Result.STUCK;
+      assertThat(during(2.4)).containsExactly(SERVES, Impairment.NO_PROGRESS);
     }
-    assertThat(states.subList(20, states.size()))
-        .contains(new Recovering(Impairment.NO_LEADER))
-        .doesNotContain(new Serving());
-    own = vitals(B, 10);
-    assertThat(during(17)).endsWith(new Serving());
+  }
+
+  @Test
+  void nobodyWithdrawsIfAllFollowersAreStuck() {
+    during(1);
+    read = ReadProbe.Result.STUCK;
+    responding.putAll(Map.of(B, own, C, own));
+    assertThat(during(1.2)).as("C has not noticed it yet").containsExactly(SERVES);
+    responding.put(C, new Vitals(B, 10, 10, false, true, 0, 1));
+    assertThat(during(60)).containsExactly(SERVES);
   }
 }

@@ -47,7 +47,8 @@ final class AbandonedCallsTest {
   }
 
   private LongFunction<CompletableFuture<?>> service(boolean isElection) {
-    var context = new LockQueue.Context(member.kv(), member.watches(), member.leases());
+    var context =
+        new LockQueue.Context(member.context(), member.kv(), member.watches(), member.leases());
     var caller = Caller.inside(tasks::add);
     var name = copyFromUtf8("door");
     var locks = new Locks(context);

@@ -23,7 +23,8 @@ final class PredecessorWaitTest {
     enter("name/b");
     long own = enter("name/c");
     member.readAtOnce();
-    var context = new LockQueue.Context(member.kv(), member.watches(), member.leases());
+    var context =
+        new LockQueue.Context(member.context(), member.kv(), member.watches(), member.leases());
     var test = Thread.currentThread();
     var wait =
         PredecessorWait.await(

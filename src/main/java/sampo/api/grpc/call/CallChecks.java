@@ -5,6 +5,8 @@ import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.api.Rpc;
 import sampo.etcd.EtcdError;
@@ -19,6 +21,9 @@ final class CallChecks {
   /// Read as bytes, because gRPC's ASCII marshaller silently changes characters that are not ASCII.
   private static final Metadata.Key<byte[]> CLIENT_VERSION =
       InternalMetadata.keyOf("client-api-version", new RawBytes());
+
+  private static final Metadata.Key<String> TIMEOUT =
+      Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER);
 
   private CallChecks() {}
 
@@ -55,6 +60,26 @@ final class CallChecks {
   /// Whether the client tells its version, which only etcd's Go client does.
   static boolean namesVersion(Metadata headers) {
     return headers.containsKey(CLIENT_VERSION);
+  }
+
+  /// The nanoseconds that a call had left when its client sent it. gRPC has already rejected a
+  /// malformed header.
+  static OptionalLong timeout(Metadata headers) {
+    String timeout = headers.get(TIMEOUT);
+    if (timeout == null) {
+      return OptionalLong.empty();
+    }
+    int digits = timeout.length() - 1;
+    var unit =
+        switch (timeout.charAt(digits)) {
+          case 'H' -> TimeUnit.HOURS;
+          case 'M' -> TimeUnit.MINUTES;
+          case 'S' -> TimeUnit.SECONDS;
+          case 'm' -> TimeUnit.MILLISECONDS;
+          case 'u' -> TimeUnit.MICROSECONDS;
+          default -> TimeUnit.NANOSECONDS;
+        };
+    return OptionalLong.of(unit.toNanos(Long.parseLong(timeout, 0, digits, 10)));
   }
 
   /// The client's version, which becomes the label of a metric; null if it is not valid UTF-8.

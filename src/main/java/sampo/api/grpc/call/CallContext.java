@@ -14,4 +14,5 @@ public record CallContext(
     GrpcMetrics metrics,
     int maxMessageBytes,
     LeaderLoss leaderLoss,
+    Diversion diversion,
     InFlightCalls inFlight) {}

@@ -1,66 +1,163 @@
 package sampo.api.grpc.call;
 
 import com.google.protobuf.Message;
-import io.grpc.ServerCallHandler;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.channel.Channel;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import sampo.api.Rpc;
+import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.net.WhenWithdrawn;
-import sampo.raft.impairment.DivertedCalls;
+import sampo.raft.impairment.DivertedCalls.Retries;
+import sampo.raft.impairment.Impairment;
 import sampo.service.request.MemberContext;
 
-/// Sends the gRPC clients of a withdrawn member to their other endpoints.
+/// Sends the gRPC calls of a withdrawn member to the other endpoints of their clients.
 ///
-/// Clients skip only endpoints without a connection. But a member that closed its port would also
-/// shut out operators, and the clients that have no other endpoint. So it decides for each call:
+/// 1. It serves what it can serve, and all calls of a library that it does not know
+///    ([ClientLibrary]).
+/// 2. It rejects any other call before it has an effect, in the way after which its library retries
+///    it at the next endpoint.
+/// 3. It serves a call that keeps coming back, before its retries are used up
+///    ([sampo.raft.impairment.DivertedCalls]).
+/// 4. It ends the endless calls that wait in vain, if their library opens them again.
 ///
-/// 1. It serves what needs no other member ([Rpc#isServedWhenWithdrawn]).
-/// 2. It rejects any other call in a way that makes the client retry it, and sends GOAWAY.
-/// 3. The client connects again, and that connection is delayed. A client with other endpoints has
-///    its response by then.
-/// 4. A call that comes back has nowhere else to go. It is served as if there were no withdrawal,
-///    and so is the rest of its connection.
-///
-/// Watches and renewals of leases end when the withdrawal begins, and their clients resume them.
-/// Thread-safe.
+/// What it has learned about a connection is dropped with the withdrawal. Thread-safe.
 public final class Diversion {
 
+  /// The only error after which etcd's Go client retries a write.
+  private static final Status GO_RETRIES =
+      Status.UNAVAILABLE.withDescription("there is no connection available");
+
+  /// gRPC keeps a request for its retry only up to 256 kB in Go, and 1 MB in Java.
+  private static final int MAX_RETRIED_BYTES = 250_000;
+
   private final MemberContext member;
-  private final DivertedCalls calls;
-  private final Set<DivertedCall<?>> streams = ConcurrentHashMap.newKeySet();
+  private final HeldConnections held;
+  private final Map<GrpcConnection, DivertedConnection> connections = new ConcurrentHashMap<>();
+
+  /// The endless calls, each with the number of withdrawals that had begun before it.
+  private final Map<DivertibleCall, Long> endless = new ConcurrentHashMap<>();
 
   public Diversion(MemberContext member) {
     this.member = member;
-    this.calls = new DivertedCalls(member.time()::nanoTime);
+    this.held = new HeldConnections(member.time(), member.withdrawal());
     member
         .withdrawal()
         .onChange(
-            isWithdrawn -> {
-              if (isWithdrawn) {
-                streams.forEach(DivertedCall::endStream);
-              }
+            _ -> {
+              connections.clear();
+              checkEndlessCalls(member.withdrawal().count());
             });
   }
 
-  /// Notes a new gRPC connection, before its HTTP/2 handler is added.
-  public void connected(Channel channel) {
-    DivertedConnection.open(channel, calls, member.time(), member.withdrawal().isWithdrawn());
+  /// Notes a new connection, before its HTTP/2 handler is added.
+  public void connected(GrpcHttp2ConnectionHandler handler, Channel channel) {
+    held.connected(handler, channel);
   }
 
-  /// Puts the decision before the handler of a method. A stream that lasts until its client ends it
-  /// is followed from its start, because a withdrawal may begin later.
-  <Q extends Message, R> ServerCallHandler<ReceivedRequest<Q>, R> before(
-      Rpc<Q, ?> rpc, ServerCallHandler<ReceivedRequest<Q>, R> next) {
-    boolean isStream = DivertedCall.isEndlessStream(rpc);
-    return (call, headers) -> {
-      var http2 = isStream || member.withdrawal().isWithdrawn() ? GrpcConnection.of(call) : null;
-      var connection = http2 == null ? null : DivertedConnection.of(http2.context().channel());
-      if (http2 == null || connection == null || WhenWithdrawn.SERVE.isIn(headers)) {
-        return next.startCall(call, headers);
-      }
-      var place = new DivertedCall.Place(member, connection, http2.context(), streams);
-      return new DivertedCall<>(rpc, place, call, headers, next);
+  /// Whether a new stream must not fail with "no leader" before its first request: its library
+  /// would give up, even if the stream only replaces one that this member has ended.
+  boolean awaitsRequest(Metadata headers) {
+    return member.withdrawal().isWithdrawn()
+        && switch (ClientLibrary.of(headers)) {
+          case GO, JAVA -> true;
+          case SAMPO, OTHER -> false;
+        };
+  }
+
+  /// Decides at the first request of a call, on its event loop.
+  ///
+  /// @return false if the call is to be served; an endless one must then [#forget] itself
+  <Q extends Message> boolean sendsAway(DivertibleCall call, Rpc<Q, ?> rpc, Q request) {
+    var connection = call.connection();
+    if (connection == null) {
+      return false;
+    }
+    if (request instanceof RangeRequest range && range.getSerializable()) {
+      DivertedConnection.noteLocalRead(connection);
+    }
+    if (rpc.isEndless() && !rpc.isServedWhenWithdrawn(request)) {
+      endless.put(call, member.withdrawal().count());
+    }
+    Impairment cause = member.withdrawal().cause();
+    if (cause == null
+        || rpc.isServedWhenWithdrawn(request)
+        || (cause == Impairment.STALLED_DISK && rpc.needsNoDisk())) {
+      return false;
+    }
+    return switch (ClientLibrary.of(call.headers())) {
+      case OTHER -> false;
+      case SAMPO -> reject(call, GrpcStatus.of(EtcdError.NO_LEADER));
+      case JAVA -> refuse(call, request, diverted(connection));
+      // The Go client does not retry a call with one request and a stream of responses.
+      case GO ->
+          rpc instanceof Rpc.Unary || rpc.takesStream()
+              ? diverted(connection).sendsAway(call, request, Retries.MANY)
+                  && reject(call, GO_RETRIES)
+              : refuse(call, request, diverted(connection));
     };
+  }
+
+  /// Drops an endless call that has ended.
+  void forget(DivertibleCall call) {
+    endless.remove(call);
+  }
+
+  private DivertedConnection diverted(GrpcConnection connection) {
+    return connections.computeIfAbsent(
+        connection, _ -> new DivertedConnection(connection, member, held));
+  }
+
+  private static boolean reject(DivertibleCall call, Status status) {
+    call.reject(status);
+    return true;
+  }
+
+  private static boolean refuse(DivertibleCall call, Message request, DivertedConnection at) {
+    if (request.getSerializedSize() > MAX_RETRIED_BYTES
+        || !at.sendsAway(call, request, Retries.ONCE)) {
+      return false;
+    }
+    at.refuse(call, request.hashCode());
+    return true;
+  }
+
+  /// Runs once in each election timeout of a withdrawal.
+  private void checkEndlessCalls(long withdrawal) {
+    if (!member.withdrawal().lasts(withdrawal)) {
+      return;
+    }
+    Runnable again = () -> checkEndlessCalls(withdrawal);
+    var _ = member.time().schedule(member.limits().electionTimeout(), Runnable::run, again);
+    connections.keySet().removeIf(connection -> !connection.context().channel().isActive());
+    endless.forEach(
+        (call, before) -> {
+          var connection = call.connection();
+          // Younger calls were sent away in vain. Renewals end whenever they fail.
+          if (connection != null && (before < withdrawal || call.rpc().needsNoDisk())) {
+            connection.context().executor().execute(() -> endIfItGains(call, connection));
+          }
+        });
+  }
+
+  private void endIfItGains(DivertibleCall call, GrpcConnection connection) {
+    var library = ClientLibrary.of(call.headers());
+    // jetcd tells its application of each end, which one that requires a leader expects.
+    boolean reopens =
+        switch (library) {
+          case GO, SAMPO -> true;
+          case JAVA ->
+              (call.rpc().takesStream() && CallChecks.requiresLeader(call.headers()))
+                  || WhenWithdrawn.LEAVE.isIn(call.headers())
+                  || diverted(connection).hasOtherEndpoints();
+          case OTHER -> false;
+        };
+    if (reopens && call.gainsFromReopening()) {
+      call.reject(library == ClientLibrary.GO ? GO_RETRIES : GrpcStatus.of(EtcdError.STOPPED));
+    }
   }
 }

@@ -1,101 +1,102 @@
 package sampo.api.grpc.call;
 
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import com.google.protobuf.Message;
 import io.grpc.netty.InternalGracefulServerCloseCommand;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.util.AttributeKey;
-import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import sampo.api.Rpc;
+import sampo.net.WhenWithdrawn;
 import sampo.raft.impairment.DivertedCalls;
-import sampo.util.time.Time;
+import sampo.service.request.MemberContext;
 
-/// A connection as [Diversion] knows it, and the frames by which it sends the client away. Used on
-/// the event loop of the connection only.
+/// A connection during one withdrawal. Used on its event loop only.
+///
+/// The single retry of grpc-java may hit this member again if other calls run beside it. So that
+/// library also gets GOAWAY, but only after its calls have stayed away: a client with one endpoint,
+/// or behind a load balancer, might not get another connection.
 final class DivertedConnection {
 
-  private static final AttributeKey<DivertedConnection> OF_CHANNEL =
-      AttributeKey.valueOf("diverted-connection");
+  /// A retry that takes longer is still served, but may wait for the end of the withdrawal.
+  private static final Duration COMES_BACK_WITHIN = Duration.ofMillis(150);
 
-  private final Channel channel;
-  private final DivertedCalls calls;
-  private final long openedNanos;
+  private static final AttributeKey<Boolean> READS_LOCALLY = AttributeKey.valueOf("reads-locally");
+
+  private final GrpcConnection connection;
+  private final MemberContext member;
+  private final HeldConnections held;
+  private final DivertedCalls calls = new DivertedCalls();
+
+  /// The refused calls that have stayed away, less those that have come back.
+  private int balance;
+
   private boolean isClosing;
 
-  /// The call that has shown that the client has no other endpoint; null if none has.
-  private DivertedCalls.@Nullable Call proof;
-
-  private DivertedConnection(Channel channel, DivertedCalls calls, long openedNanos) {
-    this.channel = channel;
-    this.calls = calls;
-    this.openedNanos = openedNanos;
+  DivertedConnection(GrpcConnection connection, MemberContext member, HeldConnections held) {
+    this.connection = connection;
+    this.member = member;
+    this.held = held;
   }
 
-  /// Notes a new connection, before its HTTP/2 handler is added.
+  /// Notes a serializable read, at any time. Its connection is of use without a quorum, and stays.
+  static void noteLocalRead(GrpcConnection connection) {
+    connection.context().channel().attr(READS_LOCALLY).set(true);
+  }
+
+  boolean hasOtherEndpoints() {
+    return isClosing || balance > 0;
+  }
+
+  /// See [DivertedCalls#sendsAway].
+  boolean sendsAway(DivertibleCall call, Message request, DivertedCalls.Retries retries) {
+    var timeout = CallChecks.timeout(call.headers());
+    return WhenWithdrawn.LEAVE.isIn(call.headers())
+        || calls.sendsAway(request.hashCode(), retries, timeout, member.time().nanoTime());
+  }
+
+  /// Ends a call with REFUSED_STREAM, which tells gRPC that it had no effect
+  /// (https://www.rfc-editor.org/rfc/rfc9113#section-8.7).
   ///
-  /// @param mayDelay whether it waits if its client was just sent away
-  static void open(Channel channel, DivertedCalls calls, Time time, boolean mayDelay) {
-    var connection = new DivertedConnection(channel, calls, time.nanoTime());
-    channel.attr(OF_CHANNEL).set(connection);
-    long delay = mayDelay ? calls.delayOf(connection.host()) : 0;
-    if (delay > 0) {
-      channel.pipeline().addFirst(new HeldOutput(time, Duration.ofNanos(delay)));
+  /// @param request the hash of its request
+  void refuse(DivertibleCall call, int request) {
+    var eventLoop = connection.context().executor();
+    if (WhenWithdrawn.LEAVE.isIn(call.headers())) {
+      goAway();
+    } else if (ClientLibrary.of(call.headers()) == ClientLibrary.JAVA
+        && call.rpc() instanceof Rpc.Unary) {
+      var _ = member.time().schedule(COMES_BACK_WITHIN, eventLoop, () -> count(request));
+    }
+    int streamId = Objects.requireNonNull(call.stream()).id();
+    eventLoop.execute(() -> reset(streamId));
+  }
+
+  private void count(int request) {
+    balance += calls.hasStayedAway(request) ? 1 : -1;
+    if (balance > 0 && !connection.context().channel().hasAttr(READS_LOCALLY)) {
+      goAway();
     }
   }
 
-  static @Nullable DivertedConnection of(Channel channel) {
-    return channel.attr(OF_CHANNEL).get();
-  }
-
-  /// The address of the client without its port; empty for a Unix socket.
-  String host() {
-    return channel.remoteAddress() instanceof InetSocketAddress address
-        ? address.getHostString()
-        : "";
-  }
-
-  /// Whether an earlier call has shown that the client has no other endpoint. If that call comes
-  /// once more, it was no retry, but one of many equal calls.
-  boolean staysWith(DivertedCalls.Call call) {
-    if (proof != null && proof.isSameAs(call)) {
-      calls.addAmbiguous(call);
-      proof = null;
-    }
-    return proof != null;
-  }
-
-  boolean isRetry(DivertedCalls.Call call) {
-    return calls.hasComeBack(call, openedNanos);
-  }
-
-  /// Serves all further calls, because of a retry.
-  void keepFor(DivertedCalls.Call retry) {
-    proof = retry;
-  }
-
-  /// Sends GOAWAY: the client begins no more calls here, and those that run may end.
-  void sendAway(DivertedCalls.Call call) {
-    calls.add(call);
-    if (!isClosing) {
+  /// The client begins no more calls here. Only `Long.MAX_VALUE` lets those that run go on.
+  private void goAway() {
+    var channel = connection.context().channel();
+    if (!isClosing && channel.isActive() && member.withdrawal().isWithdrawn()) {
       isClosing = true;
+      held.expect(channel);
       var _ =
           channel.writeAndFlush(
-              InternalGracefulServerCloseCommand.create("withdrawn", -1, TimeUnit.NANOSECONDS));
+              InternalGracefulServerCloseCommand.create(
+                  "withdrawn", Long.MAX_VALUE, TimeUnit.NANOSECONDS));
     }
   }
 
-  /// Ends a call with REFUSED_STREAM, which tells gRPC's clients that it had no effect, so that
-  /// they retry it (https://www.rfc-editor.org/rfc/rfc9113#section-8.7). gRPC's server has no such
-  /// operation, and is told that the client has cancelled the call.
-  ///
-  /// @param http2 the context of gRPC's handler
-  static void refuse(ChannelHandlerContext http2, int streamId) {
-    var handler = (GrpcHttp2ConnectionHandler) http2.handler();
+  /// gRPC's server has no such operation, and is told that the client has cancelled the call.
+  private void reset(int streamId) {
+    var handler = connection.handler();
+    var http2 = connection.context();
     if (handler.connection().stream(streamId) == null) {
       return;
     }
@@ -108,32 +109,5 @@ final class DivertedConnection {
     } catch (Http2Exception tooManyResets) {
       handler.onError(http2, false, tooManyResets);
     }
-  }
-
-  /// Holds the first frames of the server back. A client uses no connection before it has them.
-  private static final class HeldOutput extends ChannelOutboundHandlerAdapter {
-
-    private final Time time;
-    private final Duration delay;
-
-    HeldOutput(Time time, Duration delay) {
-      this.time = time;
-      this.delay = delay;
-    }
-
-    @Override
-    public void handlerAdded(ChannelHandlerContext context) {
-      var _ = time.schedule(delay, context.executor(), () -> release(context));
-    }
-
-    private void release(ChannelHandlerContext context) {
-      if (!context.isRemoved()) {
-        context.flush();
-        context.pipeline().remove(this);
-      }
-    }
-
-    @Override
-    public void flush(ChannelHandlerContext context) {}
   }
 }

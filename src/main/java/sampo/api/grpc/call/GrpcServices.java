@@ -7,7 +7,6 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import java.util.LinkedHashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import sampo.api.Rpc;
 
 /// Turns rows of [sampo.api.Rpcs] into the services of a gRPC server.
@@ -15,26 +14,22 @@ public final class GrpcServices {
 
   private GrpcServices() {}
 
-  /// @param diversion null if the clients have no other member to go to
-  public static List<ServerServiceDefinition> of(
-      List<Rpc<?, ?>> rows, CallContext context, @Nullable Diversion diversion) {
+  public static List<ServerServiceDefinition> of(List<Rpc<?, ?>> rows, CallContext context) {
     var services = new LinkedHashMap<String, ServerServiceDefinition.Builder>();
     for (var rpc : rows) {
       services
           .computeIfAbsent(rpc.method().getServiceName(), ServerServiceDefinition::builder)
-          .addMethod(method(rpc, context, diversion));
+          .addMethod(method(rpc, context));
     }
     return services.values().stream().map(ServerServiceDefinition.Builder::build).toList();
   }
 
   private static <Q extends Message, R extends Message> ServerMethodDefinition<?, ?> method(
-      Rpc<Q, R> rpc, CallContext context, @Nullable Diversion diversion) {
+      Rpc<Q, R> rpc, CallContext context) {
     var requests = ReceivedRequest.Decoder.of(rpc, context.maxMessageBytes());
     var descriptor = rpc.method().toBuilder(requests, rpc.method().getResponseMarshaller());
-    var handler = handler(rpc, context);
     return ServerMethodDefinition.create(
-        descriptor.setType(type(rpc)).build(),
-        diversion == null ? handler : diversion.before(rpc, handler));
+        descriptor.setType(type(rpc)).build(), handler(rpc, context));
   }
 
   private static <Q extends Message, R extends Message>

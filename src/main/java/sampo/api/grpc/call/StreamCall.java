@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import sampo.api.Rpc;
@@ -20,12 +21,14 @@ import sampo.service.request.ResponseStream;
 /// @param <Q> the request
 /// @param <R> the response
 final class StreamCall<Q extends Message, R extends Message>
-    extends ServerCall.Listener<ReceivedRequest<Q>> implements ResponseStream<R>, ArrivingCall {
+    extends ServerCall.Listener<ReceivedRequest<Q>> implements ResponseStream<R>, DivertibleCall {
 
   private final ServedMethod<Q> method;
   private final ServerCall<ReceivedRequest<Q>, R> call;
   private final Executor eventLoop;
   private final @Nullable GrpcConnection connection;
+  private final @Nullable Http2Stream stream;
+  private final Metadata headers;
   private final long began;
   private final Runnable leaderLost = this::onLeaderLost;
   private final Runnable stopped = this::onStopped;
@@ -34,6 +37,10 @@ final class StreamCall<Q extends Message, R extends Message>
   private final Caller caller;
   private boolean headersSent;
   private boolean ended;
+  private boolean hasRequest;
+
+  /// Whether [Diversion] ends the call, so that the service must not.
+  private boolean isSentAway;
 
   /// The client has not read what was sent last.
   private ClientWaits.@Nullable Wait wait;
@@ -55,9 +62,8 @@ final class StreamCall<Q extends Message, R extends Message>
     this.call = call;
     this.eventLoop = EventLoopExecutor.of(call);
     this.connection = GrpcConnection.of(call);
-    if (connection != null) {
-      var _ = connection.bodies().begin(this);
-    }
+    this.stream = connection == null ? null : connection.bodies().begin(this);
+    this.headers = headers;
     this.caller = Callers.of(call, headers, eventLoop);
     this.traces = new StreamTraces<>(method, caller);
     this.listener = service.open(this, caller);
@@ -80,7 +86,8 @@ final class StreamCall<Q extends Message, R extends Message>
       Metadata headers) {
     long began = method.metrics().started();
     var error = CallChecks.check(method, headers, method.rpc().emptyRequest());
-    if (error == null) {
+    if (error == null
+        || (error == EtcdError.NO_LEADER && method.context().diversion().awaitsRequest(headers))) {
       if (method.member().memory().beginCall(true)) {
         return new StreamCall<>(method, service, call, headers, began);
       }
@@ -104,7 +111,10 @@ final class StreamCall<Q extends Message, R extends Message>
     if (request == null) {
       method.metrics().unreadable();
       reject(decoded.status());
+    } else if (!hasRequest && method.context().diversion().sendsAway(this, method.rpc(), request)) {
+      isSentAway = true;
     } else {
+      hasRequest = true;
       traces.received(request, received.bytes());
       listener.next(request);
     }
@@ -112,7 +122,7 @@ final class StreamCall<Q extends Message, R extends Message>
 
   @Override
   public void onHalfClose() {
-    if (!ended) {
+    if (!ended && !isSentAway) {
       listener.halfClosed();
     }
   }
@@ -204,6 +214,31 @@ final class StreamCall<Q extends Message, R extends Message>
   }
 
   @Override
+  public Rpc<?, ?> rpc() {
+    return method.rpc();
+  }
+
+  @Override
+  public Metadata headers() {
+    return headers;
+  }
+
+  @Override
+  public @Nullable GrpcConnection connection() {
+    return connection;
+  }
+
+  @Override
+  public @Nullable Http2Stream stream() {
+    return stream;
+  }
+
+  @Override
+  public boolean gainsFromReopening() {
+    return !ended && listener.gainsFromReopening();
+  }
+
+  @Override
   public Flow flow() {
     return caller.flow(method.member().permissions());
   }
@@ -283,6 +318,7 @@ final class StreamCall<Q extends Message, R extends Message>
     method.context().leaderLoss().remove(leaderLost);
     if (method.rpc().isEndless()) {
       method.context().inFlight().remove(stopped);
+      method.context().diversion().forget(this);
     }
     method.metrics().handled(code.value(), began);
   }

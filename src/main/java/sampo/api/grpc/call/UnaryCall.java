@@ -8,6 +8,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import sampo.api.Interceptor;
+import sampo.api.Rpc;
 import sampo.etcd.EtcdError;
 import sampo.fairness.Flow;
 import sampo.service.request.Caller;
@@ -19,13 +20,14 @@ import sampo.service.request.Caller;
 /// @param <Q> the request
 /// @param <R> the response
 final class UnaryCall<Q extends Message, R extends Message>
-    extends ServerCall.Listener<ReceivedRequest<Q>> implements ArrivingCall {
+    extends ServerCall.Listener<ReceivedRequest<Q>> implements DivertibleCall {
 
   private final ServedMethod<Q> method;
   private final Interceptor.Method<Q, R> service;
   private final ServerCall<ReceivedRequest<Q>, R> call;
   private final Metadata headers;
   private final Executor eventLoop;
+  private final @Nullable GrpcConnection connection;
   private final @Nullable Http2Stream stream;
   private final CallMemory memory;
   private final CallResponse<R> response;
@@ -45,7 +47,7 @@ final class UnaryCall<Q extends Message, R extends Message>
     this.call = call;
     this.headers = headers;
     this.eventLoop = EventLoopExecutor.of(call);
-    var connection = GrpcConnection.of(call);
+    this.connection = GrpcConnection.of(call);
     this.stream = connection == null ? null : connection.bodies().begin(this);
     this.memory = new CallMemory(method.member().memory(), connection, method.rpc().isEndless());
     this.response = new CallResponse<>(method, call, headers, eventLoop, stream, memory);
@@ -67,6 +69,32 @@ final class UnaryCall<Q extends Message, R extends Message>
   @Override
   public void arriving() {
     memory.endWait();
+  }
+
+  @Override
+  public Rpc<?, ?> rpc() {
+    return method.rpc();
+  }
+
+  @Override
+  public Metadata headers() {
+    return headers;
+  }
+
+  @Override
+  public @Nullable GrpcConnection connection() {
+    return connection;
+  }
+
+  @Override
+  public @Nullable Http2Stream stream() {
+    return stream;
+  }
+
+  /// A `Lock` or `Campaign` keeps its place in the queue at another member, by its lease.
+  @Override
+  public boolean gainsFromReopening() {
+    return true;
   }
 
   @Override
@@ -115,7 +143,7 @@ final class UnaryCall<Q extends Message, R extends Message>
     var message = decoded.message();
     if (message == null) {
       reject(decoded.status());
-    } else {
+    } else if (!method.context().diversion().sendsAway(this, method.rpc(), message)) {
       serve(message, request.bytes());
     }
   }
@@ -161,6 +189,7 @@ final class UnaryCall<Q extends Message, R extends Message>
       method.context().inFlight().end();
     } else {
       method.context().inFlight().remove(stop);
+      method.context().diversion().forget(this);
     }
   }
 }

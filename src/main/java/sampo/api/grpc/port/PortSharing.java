@@ -10,7 +10,7 @@ import io.netty.handler.codec.http.HttpScheme;
 import io.netty.util.AsciiString;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
 import sampo.api.ConnectionTime;
@@ -39,7 +39,7 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
   private final ClientMemory memory;
   private final Time time;
   private final int maxMessageBytes;
-  private Consumer<Channel> connected = _ -> {};
+  private BiConsumer<GrpcHttp2ConnectionHandler, Channel> connected = (_, _) -> {};
 
   /// @param http serves the requests that are not gRPC; null to refuse them
   /// @param firstBytesTimeout how long a new connection may take for its first bytes
@@ -67,7 +67,7 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
 
   /// Sets the listener for each connection that turns out to speak HTTP/2. It is called before the
   /// server sends its first frame.
-  public PortSharing notifying(Consumer<Channel> listener) {
+  public PortSharing notifying(BiConsumer<GrpcHttp2ConnectionHandler, Channel> listener) {
     connected = listener;
     return this;
   }
@@ -108,7 +108,7 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
   /// Prepares a connection that speaks HTTP/2, and returns the attributes of its calls.
   private Attributes setUp(GrpcHttp2ConnectionHandler grpc, Channel channel) {
     ConnectionTime.set(channel, time);
-    connected.accept(channel);
+    connected.accept(grpc, channel);
     var connection = GrpcConnection.open(grpc, channel, time, memory, maxMessageBytes);
     if (http != null) {
       http.serveBesideGrpc(grpc, connection.bodies().uploads(), connection.waits());

@@ -1,0 +1,86 @@
+package sampo.raft.impairment;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import sampo.raft.MemberId;
+import sampo.raft.proposal.ReadBatch;
+
+/// Measures health on the path of the work: by a linearizable read of nothing, once in an election
+/// timeout. It needs a read index from the leader and all committed entries, whereas heartbeats
+/// also pass a link that works in one direction, or only for small packets. Not thread-safe.
+public final class ReadProbe {
+
+  /// The state of the latest read.
+  public enum Result {
+    SERVED,
+    /// It is new, or the member has no leader, or is catching up.
+    WAITING,
+    /// For an election timeout, the leader has sent no read index, or none of the missing entries.
+    STUCK
+  }
+
+  /// The election timeouts after which a read is submitted again, as a client would do.
+  private static final int RETRY_AFTER = 7;
+
+  private static final class Read implements ReadBatch {
+    volatile boolean hasIndex;
+    volatile boolean isServed;
+
+    @Override
+    public void indexed() {
+      hasIndex = true;
+    }
+
+    @Override
+    public void serve() {
+      isServed = true;
+    }
+  }
+
+  private final long electionTimeout;
+  private final Consumer<ReadBatch> raft;
+  private @Nullable Read read;
+  private @Nullable MemberId leader;
+  private long submitted;
+  private long progressed;
+  private long position;
+
+  /// @param raft submits a read to the Raft actor
+  public ReadProbe(Duration electionTimeout, Consumer<ReadBatch> raft) {
+    this.electionTimeout = electionTimeout.toNanos();
+    this.raft = raft;
+  }
+
+  /// Checks the latest read, and begins the next one. Must be called several times a second.
+  ///
+  /// @param received any number that grows when entries arrive, or chunks of a large one
+  public Result observe(long nanos, Vitals own, long received) {
+    boolean isCatchingUp =
+        position != received + own.appliedIndex() || own.appliedIndex() < own.commitIndex();
+    boolean isLeaderSteady = leader != null && Objects.equals(leader, own.leader());
+    position = received + own.appliedIndex();
+    leader = own.leader();
+    Read latest = read;
+    if (latest == null || latest.isServed) {
+      if (latest == null || nanos - submitted >= electionTimeout) {
+        submit(new Read(), nanos);
+      }
+      progressed = nanos;
+      return latest == null ? Result.WAITING : Result.SERVED;
+    }
+    if (!isLeaderSteady || (latest.hasIndex && isCatchingUp)) {
+      progressed = nanos;
+    } else if (nanos - submitted >= RETRY_AFTER * electionTimeout) {
+      submit(latest, nanos);
+    }
+    return nanos - progressed < electionTimeout ? Result.WAITING : Result.STUCK;
+  }
+
+  private void submit(Read next, long nanos) {
+    read = next;
+    submitted = nanos;
+    raft.accept(next);
+  }
+}
