@@ -75,6 +75,19 @@ final class Follower extends Role {
     return follower;
   }
 
+  /// A former leader that stands only after the election timeouts of all others have passed. It
+  /// does stand then, because its log may be the only one that can win.
+  ///
+  /// @param why the reason for the log
+  static Follower standingLate(RaftState state, String why) {
+    var follower = new Follower(state);
+    var settings = state.settings();
+    state.start(
+        FollowerTimer.LEADER_SILENT, settings.leaderTimeout().plus(settings.electionTimeout()));
+    state.announce(follower.name(), why);
+    return follower;
+  }
+
   @Override
   RoleName name() {
     return RoleName.FOLLOWER;

@@ -183,6 +183,7 @@ public final class Guardian {
       ActorContext<Raft.Message> raft, Identity identity, Peers<Raft.Rpc> sending) {
     var remote = RemotePeers.<Raft.Rpc>of(raft.getSystem(), identity.addresses(), RAFT_PATH);
     var self = raft.getSelf();
+    identity.addresses().onBulkConnectionLost(to -> self.tell(new Raft.BulkConnectionLost(to)));
     return (to, message) -> {
       sending.tell(to, message);
       if (to.equals(identity.self())) {

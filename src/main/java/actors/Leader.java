@@ -19,7 +19,7 @@ import sampo.raft.StallDetector;
 /// 5. It names a read index once a quorum has confirmed, by a round of heartbeats, that it still
 ///    leads ([LeaderReads]).
 /// 6. It steps down when no quorum has answered for an election timeout (thesis §6.2), or when a
-///    quorum answers but stores none of its entries for a long time ([StallDetector]).
+///    quorum answers but stores none of its entries ([StallDetector]).
 /// 7. It transfers leadership when its own disk stalls and the others are a quorum without it.
 /// 8. It changes the members of the cluster ([MembershipChanges]), and steps down once it has
 ///    committed its own removal.
@@ -115,6 +115,8 @@ final class Leader extends Role {
       case Raft.Applied applied -> noteApplied(applied);
       case Raft.Compaction compaction -> onCompaction(compaction);
       case Raft.TransferLeadership request -> onTransferLeadership(request);
+      case Raft.BulkConnectionLost lost -> onBulkConnectionLost(lost);
+      case Raft.AppendNoOp _ -> onAppendNoOp();
       case Raft.Recovered _, Raft.Claimed _ -> ignore();
       case LeaderTimer.HEARTBEAT_TICK -> onHeartbeatTick();
       case LeaderTimer.HOLD_BACK_TIMEOUT -> onHoldBackTimeout();
@@ -140,6 +142,13 @@ final class Leader extends Role {
   private Behavior<Message> onProposeAsLeader(Raft.ProposeAsLeader propose) {
     if (propose.term() == state.term() && takesProposals()) {
       proposals.append(propose.proposals());
+    }
+    return this;
+  }
+
+  private Behavior<Message> onAppendNoOp() {
+    if (takesProposals()) {
+      proposals.appendNoOp();
     }
     return this;
   }
@@ -294,24 +303,42 @@ final class Leader extends Role {
     heardSinceQuorumCheck.add(state.self());
     boolean hasQuorum = state.membership().hasQuorumIn(heardSinceQuorumCheck);
     replicator.releaseRemoved(heardSinceQuorumCheck);
+    boolean stallLasts =
+        stallDetector.lasts(
+            replicator.quorumIndex(), state.log().lastIndex(), replicator.awaitedBytes());
+    heardSinceQuorumCheck.removeIf(stallDetector::isCutOff);
+    boolean entriesReachQuorum = state.membership().hasQuorumIn(heardSinceQuorumCheck);
     heardSinceQuorumCheck.clear();
     if (!hasQuorum) {
       state.explain(ElectionCause.LOST_QUORUM);
       return stepDown("lost touch with a quorum");
     }
-    if (stallDetector.lasts(
-        replicator.quorumIndex(), state.log().lastIndex(), replicator.awaitedBytes())) {
-      state.explain(ElectionCause.STANDSTILL);
-      return stepDown(
-          "a quorum answers, but has stored no entry for "
-              + stallDetector.checks()
-              + " election timeouts");
+    if (stallLasts || !entriesReachQuorum) {
+      return stepDownAfterStall();
     }
     if (othersAreQuorum && state.isDiskBehind() && !transfer.isInProgress()) {
       transfer.begin(null);
     }
     transfer.checkStore(othersAreQuorum);
     return this;
+  }
+
+  private Behavior<Message> onBulkConnectionLost(Raft.BulkConnectionLost lost) {
+    stallDetector.noteConnectionLost(lost.to());
+    return this;
+  }
+
+  /// Votes still reach this member and its log is the longest, so it would usually be elected
+  /// again. Therefore another voter stands at once, and this one late.
+  private Behavior<Message> stepDownAfterStall() {
+    state.explain(ElectionCause.STANDSTILL);
+    transfer.startElection();
+    leave();
+    return Follower.standingLate(
+        state,
+        "a quorum answers, but has stored no entry for "
+            + stallDetector.checks()
+            + " election timeouts");
   }
 
   private Behavior<Message> stepDown(String why) {

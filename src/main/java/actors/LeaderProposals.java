@@ -188,6 +188,12 @@ final class LeaderProposals {
     replicator.replicate();
   }
 
+  /// Appends an entry that changes nothing.
+  void appendNoOp() {
+    write(List.of(Entry.noOp(state.log().lastIndex() + 1, state.term())));
+    replicator.replicate();
+  }
+
   /// Writes entries in parallel to their replication: the leader may commit an entry that a quorum
   /// of other members holds before its own disk does (thesis §10.2.1).
   private void write(List<Entry> entries) {

@@ -54,6 +54,15 @@ final class LeadershipTransfer {
     return true;
   }
 
+  /// Lets a voter stand although it lacks entries, for a leader that cannot replicate them. It wins
+  /// only with the votes of a quorum that lacks them too, so none of them is committed.
+  void startElection() {
+    MemberId next = successor();
+    if (next != null) {
+      state.tell(next, new Raft.TimeoutNow(state.self(), state.term()));
+    }
+  }
+
   /// In an idle cluster the log of a voter that is down stays as long as any. A voter that is only
   /// late, by less than an election timeout, is the second choice.
   private @Nullable MemberId successor() {

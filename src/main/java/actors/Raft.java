@@ -347,6 +347,13 @@ public final class Raft {
   /// @param target the voter that shall lead; null for the responding one whose log is longest
   public record TransferLeadership(@Nullable MemberId target) implements ForLeader {}
 
+  /// The connection that takes entries to a peer has ended. The kernel ends one on which no byte
+  /// moves, but not a slow one ([sampo.raft.StallDetector]).
+  public record BulkConnectionLost(MemberId to) implements ForLeader {}
+
+  /// Asks the leader for an entry without a proposal, by which idle members measure their disks.
+  public record AppendNoOp() implements ForLeader {}
+
   // -- timers
 
   /// A timer that has expired. Each timer is its own key.

@@ -349,6 +349,7 @@ public final class SampoNode implements AutoCloseable {
   @Override
   public void close() {
     if (closing.compareAndSet(false, true)) {
+      running.core().status().candidacy().noteStopping();
       running.core().transferLeadership();
       close(running.core().stopGrace());
     }

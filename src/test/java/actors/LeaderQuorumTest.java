@@ -78,6 +78,29 @@ final class LeaderQuorumTest {
   }
 
   @Test
+  void aBulkConnectionThatIsLostDuringAStallCountsAsACutLink() {
+    assertThat(roleAfter(3)).isEqualTo("leader");
+    member.tell(new Raft.BulkConnectionLost(B));
+
+    assertThat(roleAfter(1)).isEqualTo("follower");
+    assertThat(member.sent())
+        .extracting(TestMember.Sent::message)
+        .hasAtLeastOneElementOfType(Raft.TimeoutNow.class);
+    assertThat(member.timers()).containsOnlyKeys(Raft.FollowerTimer.LEADER_SILENT);
+  }
+
+  @Test
+  void aLostBulkConnectionCostsNothingIfAQuorumMayProgress() {
+    member.tell(new Raft.BulkConnectionLost(B));
+    assertThat(roleAfter(3)).as("lost before the stall").isEqualTo("leader");
+    member.tell(new Raft.BulkConnectionLost(TestMember.C));
+    assertThat(roleAfter(3)).as("lost to a minority").isEqualTo("leader");
+    member.tell(new Raft.BulkConnectionLost(B));
+    member.tell(new Raft.AppendEntriesAccepted(B, TERM, 1));
+    assertThat(roleAfter(3)).as("entries have arrived since").isEqualTo("leader");
+  }
+
+  @Test
   void keepsLeadingWhileTheQuorumCatchesUp() {
     for (long stored = 1; stored <= member.lastIndex(); stored++) {
       assertThat(roleAfter(9)).isEqualTo("leader");

@@ -57,6 +57,8 @@ final class Messages {
             new Raft.SnapshotBegun(B, 1),
             new Raft.SnapshotSent(B),
             new Raft.TransferLeadership(null),
+            new Raft.BulkConnectionLost(B),
+            new Raft.AppendNoOp(),
             new Raft.ProposeAsLeader(1, List.of())));
   }
 }

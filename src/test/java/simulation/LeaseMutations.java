@@ -62,7 +62,8 @@ final class LeaseMutations {
             new Edit(
                 "actors.Follower",
                 "case Raft.ForLeader _, Raft.Recovered _ -> ignore();",
-                "case Raft.TransferLeadership _, Raft.Recovered _ -> ignore();"),
+                "case Raft.TransferLeadership _, Raft.BulkConnectionLost _, Raft.AppendNoOp _,"
+                    + " Raft.Recovered _ -> ignore();"),
             new Edit(
                 "actors.Follower",
                 "      case Raft.Read read -> onRead(read);",

@@ -43,6 +43,7 @@ public final class PeerAddresses {
   private final Map<MemberId, Set<Capability>> capabilities = new ConcurrentHashMap<>();
 
   private volatile Consumer<MemberId> onUnknownPeer = _ -> {};
+  private volatile Consumer<MemberId> onBulkConnectionLost = _ -> {};
   private Map<MemberId, String> named;
   private volatile Map<MemberId, String> members;
 
@@ -162,6 +163,16 @@ public final class PeerAddresses {
   /// by the log.
   public void noteUnknownPeer(MemberId from) {
     onUnknownPeer.accept(from);
+  }
+
+  /// Adds a listener for [#noteBulkConnectionLost], which must not block.
+  public synchronized void onBulkConnectionLost(Consumer<MemberId> listener) {
+    onBulkConnectionLost = onBulkConnectionLost.andThen(listener);
+  }
+
+  /// Reports the end of the connection that takes [PeerMessage.Bulk] to a peer.
+  public void noteBulkConnectionLost(MemberId to) {
+    onBulkConnectionLost.accept(to);
   }
 
   /// The members beside this one.

@@ -63,6 +63,19 @@ final class BulkConnectionTest {
   }
 
   @Test
+  void theEndOfThatConnectionIsReported() {
+    var lost = new ConcurrentLinkedQueue<MemberId>();
+    var receiver = start(RECEIVER, withBulk(Map.of()));
+    var peers = startSender();
+    awaitDelivery(peers, proposals(10));
+    systems.cluster().onBulkConnectionLost(lost::add);
+
+    receiver.terminate();
+
+    await(() -> lost.contains(RECEIVER));
+  }
+
+  @Test
   void aPeerThatWasRolledBackGetsLargeMessagesOnTheOrdinaryConnection() {
     var upgraded = start(RECEIVER, withBulk(Map.of()));
     var peers = startSender();

@@ -31,6 +31,7 @@ import sampo.config.InvalidSettings;
 import sampo.raft.EntryId;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
+import sampo.raft.impairment.Candidacy;
 import sampo.util.time.Time;
 
 /// The last status that a member's Raft actor has published, and the failure that stopped the
@@ -58,6 +59,7 @@ public final class MemberStatus implements RaftContext.Listener {
   private static final int KEPT_CAUSES = 64;
 
   private final Deque<Cause> causes = new ArrayDeque<>();
+  private final Candidacy candidacy = new Candidacy();
   private final String name;
   private final Duration stallAfter;
   private final Consumer<Membership> onMembers;
@@ -281,6 +283,14 @@ public final class MemberStatus implements RaftContext.Listener {
     if (causes.size() > KEPT_CAUSES) {
       causes.remove();
     }
+    if (cause == ElectionCause.STANDSTILL) {
+      candidacy.noteStall(time.nanoTime());
+    }
+  }
+
+  /// Whether a leader may hand over to this member automatically.
+  public Candidacy candidacy() {
+    return candidacy;
   }
 
   /// The reasons for the last elections that this member has caused, the oldest first.

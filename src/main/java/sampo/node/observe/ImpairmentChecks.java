@@ -13,6 +13,7 @@ import sampo.node.components.MemberActors;
 import sampo.node.components.MemberComponents;
 import sampo.raft.MemberId;
 import sampo.raft.impairment.Impairment;
+import sampo.raft.impairment.LostForwards;
 import sampo.raft.impairment.Observation;
 import sampo.raft.impairment.ReadProbe;
 import sampo.raft.impairment.Succession;
@@ -30,6 +31,7 @@ public final class ImpairmentChecks {
   private final MemberActors actors;
   private final RoleSettings settings;
   private final PeerVitals peers;
+  private final LostForwards lostForwards = new LostForwards();
   private final Withdrawal withdrawal;
   private final Succession succession;
   private final ReadProbe probe;
@@ -51,6 +53,14 @@ public final class ImpairmentChecks {
     reports.with(PeerVitals.REPORT, Reports.Readers.USERS, () -> PeerVitals.json(vitals()));
     register(parts.instruments().registry());
     parts.withdrawal().onChange(_ -> report());
+    parts.peers().onBulkConnectionLost(this::noteBulkConnectionLost);
+  }
+
+  private void noteBulkConnectionLost(MemberId to) {
+    var status = parts.status().status();
+    if (to.equals(status.leader()) && parts.replies().size() > 0) {
+      lostForwards.note(to, status.term(), parts.time().nanoTime());
+    }
   }
 
   private void register(Metrics metrics) {
@@ -92,7 +102,15 @@ public final class ImpairmentChecks {
         status.diskStalls(),
         parts.withdrawal().isWithdrawn() || isStuck,
         parts.insight().journal().usualMicros(parts.time().nanoTime()),
-        settings.priorities().of(parts.settings().name()));
+        settings.priorities().of(parts.settings().name()),
+        parts.status().candidacy().offersToLead(parts.time().nanoTime()),
+        lostForwards.subtractFrom(
+            peers.heard(otherMembers()), status.term(), parts.time().nanoTime()));
+  }
+
+  /// Learners are among them, because they need the next leader too.
+  private Set<MemberId> otherMembers() {
+    return parts.peers().othersThan(parts.settings().memberId());
   }
 
   /// Must be called several times a second, by one thread.
@@ -108,7 +126,12 @@ public final class ImpairmentChecks {
       parts.withdrawal().set(withdrawal.observe(now, read(now, others.isEmpty())));
     }
     succession.observe(now).ifPresent(handover -> handOver(handover, own));
-    if (withdrawal.needsReports() || succession.takeTurnToAsk(now)) {
+    if (succession.takeTurnToWrite()) {
+      actors.raft().tell(new Raft.AppendNoOp());
+    }
+    if (succession.takeTurnToAsk(now)) {
+      peers.ask(otherMembers(), nanos);
+    } else if (withdrawal.needsReports()) {
       peers.ask(others, nanos);
     }
     if (withdrawal.needsReports() && own.leader() == null) {
@@ -134,10 +157,14 @@ public final class ImpairmentChecks {
         handover.to(),
         switch (handover.reason()) {
           case PRIORITY -> "that member has a higher --leader-priority";
+          case LOST_FORWARDS -> "the writes of other members do not reach it; check the MTU";
           case SLOW_DISK ->
               "a write to its own log takes %d ms, far longer than at the other members"
                   .formatted(own.writeMicros() / 1000);
         });
+    if (handover.reason() == Succession.Reason.LOST_FORWARDS) {
+      parts.status().candidacy().noteStall(parts.time().nanoTime());
+    }
     actors.raft().tell(new Raft.TransferLeadership(handover.to()));
   }
 }

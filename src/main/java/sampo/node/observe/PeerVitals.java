@@ -1,5 +1,6 @@
 package sampo.node.observe;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -100,6 +101,13 @@ final class PeerVitals {
         .collect(Collectors.toSet());
   }
 
+  /// The peers that are not silent.
+  Set<MemberId> heard(Collection<MemberId> peers) {
+    return peers.stream()
+        .filter(peer -> !contacts.isSilentFor(peer, SILENCE))
+        .collect(Collectors.toSet());
+  }
+
   /// The peers whose process was gone at their probe of the last seconds.
   Set<MemberId> down(long nanos) {
     return probes.entrySet().stream()
@@ -148,21 +156,34 @@ final class PeerVitals {
     json.addProperty("withdrawn", vitals.isWithdrawn());
     json.addProperty("writeMicros", vitals.writeMicros());
     json.addProperty("priority", vitals.priority());
+    json.addProperty("offersToLead", vitals.offersToLead());
+    Set<MemberId> heard = vitals.heard();
+    if (heard != null) {
+      var ids = new JsonArray();
+      heard.forEach(peer -> ids.add(Long.toHexString(peer.value())));
+      json.add("heard", ids);
+    }
     return json;
   }
 
   static Vitals parse(ByteString report) {
     var json = JsonParser.parseString(report.toStringUtf8()).getAsJsonObject();
     return new Vitals(
-        field(json, "leader")
-            .map(id -> new MemberId(Long.parseUnsignedLong(id.getAsString(), 16)))
-            .orElse(null),
+        field(json, "leader").map(PeerVitals::memberId).orElse(null),
         field(json, "commitIndex").map(JsonElement::getAsLong).orElse(0L),
         field(json, "appliedIndex").map(JsonElement::getAsLong).orElse(0L),
         field(json, "diskStalls").map(JsonElement::getAsBoolean).orElse(false),
         field(json, "withdrawn").map(JsonElement::getAsBoolean).orElse(false),
         field(json, "writeMicros").map(JsonElement::getAsLong).orElse(0L),
-        field(json, "priority").map(JsonElement::getAsInt).orElse(Vitals.DEFAULT_PRIORITY));
+        field(json, "priority").map(JsonElement::getAsInt).orElse(Vitals.DEFAULT_PRIORITY),
+        field(json, "offersToLead").map(JsonElement::getAsBoolean).orElse(false),
+        json.get("heard") instanceof JsonArray ids
+            ? ids.asList().stream().map(PeerVitals::memberId).collect(Collectors.toSet())
+            : null);
+  }
+
+  private static MemberId memberId(JsonElement hex) {
+    return new MemberId(Long.parseUnsignedLong(hex.getAsString(), 16));
   }
 
   private static Optional<JsonElement> field(JsonObject json, String name) {

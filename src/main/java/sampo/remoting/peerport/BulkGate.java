@@ -8,7 +8,8 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.util.function.BooleanSupplier;
 
-/// Keeps the connection for bulk messages silent unless the other process takes them.
+/// Recognizes the connection for bulk messages. Keeps it silent unless the other process takes
+/// them, and reports its end.
 ///
 /// Remoting opens that connection to every process, and sends its own handshake and farewell on it.
 /// An application or a release up to 0.3.0 would log a warning for each. The other connections
@@ -21,10 +22,13 @@ final class BulkGate extends ChannelOutboundHandlerAdapter {
       Unpooled.wrappedBuffer(new byte[] {'A', 'K', 'K', 'A', 3});
 
   private final BooleanSupplier takesBulk;
+  private final Runnable onLost;
   private boolean hasBegun;
 
   /// @param takesBulk whether the other process has announced that
-  BulkGate(BooleanSupplier takesBulk) {
+  /// @param onLost runs when the connection ends, if it is the one for bulk messages and was in use
+  BulkGate(BooleanSupplier takesBulk, Runnable onLost) {
+    this.onLost = onLost;
     this.takesBulk = takesBulk;
   }
 
@@ -40,6 +44,9 @@ final class BulkGate extends ChannelOutboundHandlerAdapter {
     if (isBulk && !takesBulk.getAsBoolean() && FrameCheck.areOfRemoting(bytes, frames)) {
       var _ = context.write(bytes.writerIndex(frames), promise);
     } else {
+      if (isBulk) {
+        var _ = context.channel().closeFuture().addListener(_ -> onLost.run());
+      }
       var _ = context.write(bytes, promise);
       context.pipeline().remove(this);
     }

@@ -103,6 +103,10 @@ public final class InboundFilter extends Setup {
         .anyMatch(member -> cluster.supports(member, Capability.BULK_CONNECTION));
   }
 
+  void noteBulkConnectionLost(InetSocketAddress peer) {
+    cluster.at(peer.getHostString(), peer.getPort()).forEach(cluster::noteBulkConnectionLost);
+  }
+
   /// Whether a message comes from another member of this cluster, and is for this one.
   boolean isOfPeer(PeerMessage message) {
     return cluster.isOfPeer(message, self);

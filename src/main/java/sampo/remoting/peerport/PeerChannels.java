@@ -35,11 +35,13 @@ import sampo.remoting.peerport.PeerConnection.Ready;
 /// @param tls null if the connections have none
 /// @param silenceTimeout see [PeerPortSettings#silenceTimeout]
 /// @param takesBulk whether the process at an address has announced that
+/// @param onBulkLost gets the address of each bulk connection that has ended
 record PeerChannels(
     EventLoopDispatcher thread,
     Duration silenceTimeout,
     @Nullable PeerTls tls,
     Predicate<InetSocketAddress> takesBulk,
+    Consumer<InetSocketAddress> onBulkLost,
     InboundLimits limits,
     Refusals refusals) {
 
@@ -118,7 +120,9 @@ record PeerChannels(
     connect
         .timeout()
         .foreach(most -> channel.config().setConnectTimeoutMillis((int) most.toMillis()));
-    channel.pipeline().addLast(new BulkGate(() -> takesBulk.test(connect.remoteAddress())), socket);
+    var peer = connect.remoteAddress();
+    var gate = new BulkGate(() -> takesBulk.test(peer), () -> onBulkLost.accept(peer));
+    channel.pipeline().addLast(gate, socket);
     return stage(thread.loop().register(channel))
         .thenCompose(
             _ ->

@@ -81,6 +81,7 @@ final class PeerPort extends AbstractActor {
             PeerPortSettings.silenceTimeout(settings.config()),
             tls,
             address -> filter != null && filter.takesBulk(address),
+            filter == null ? _ -> {} : filter::noteBulkConnectionLost,
             new InboundLimits(settings.config()),
             refusals);
   }

@@ -23,14 +23,21 @@ final class SuccessionTest {
   private static final long TICK = Duration.ofMillis(300).toNanos();
   private static final long INDEX = 100;
 
+  private static final Set<MemberId> ALL = Set.of(A, B, C);
+
   private long nanos;
+  private int noOps;
   private Succession succession = new Succession(true, nanos);
   private final Map<MemberId, Vitals> responding = new HashMap<>(Map.of(B, fast(1), C, fast(1)));
   private final Map<MemberId, Vitals.Report> reports = new HashMap<>();
   private Vitals own = fast(1);
 
   private static Vitals writing(long millis, int priority) {
-    return new Vitals(A, INDEX, INDEX, false, false, millis * 1000, priority);
+    return new Vitals(A, INDEX, INDEX, false, false, millis * 1000, priority, true, ALL);
+  }
+
+  private static Vitals hearing(int priority, MemberId... heard) {
+    return new Vitals(A, INDEX, INDEX, false, false, 2000, priority, true, Set.of(heard));
   }
 
   private static Vitals fast(int priority) {
@@ -42,6 +49,7 @@ final class SuccessionTest {
     for (long end = nanos + Duration.ofSeconds(seconds).toNanos(); nanos < end; nanos += TICK) {
       var now = new Observation(nanos, A, own, List.of(A, B, C), reports, Set.of(), Set.of());
       succession.observe(now).ifPresent(handovers::add);
+      noOps += succession.takeTurnToWrite() ? 1 : 0;
       if (succession.takeTurnToAsk(now)) {
         responding.forEach((peer, vitals) -> reports.put(peer, new Vitals.Report(vitals, nanos)));
       }
@@ -67,10 +75,12 @@ final class SuccessionTest {
     for (var unfit :
         List.of(
             writing(500, 9),
-            new Vitals(A, INDEX, INDEX - 1, false, false, 0, 9),
-            new Vitals(A, INDEX, INDEX, true, false, 0, 9),
-            new Vitals(A, INDEX, INDEX, false, true, 0, 9),
-            new Vitals(null, INDEX, INDEX, false, false, 0, 9))) {
+            new Vitals(A, INDEX, INDEX, false, false, 2000, 9, false, ALL),
+            new Vitals(A, INDEX, INDEX, false, false, 2000, 9),
+            new Vitals(A, INDEX, INDEX - 1, false, false, 2000, 9, true, ALL),
+            new Vitals(A, INDEX, INDEX, true, false, 2000, 9, true, ALL),
+            new Vitals(A, INDEX, INDEX, false, true, 2000, 9, true, ALL),
+            new Vitals(null, INDEX, INDEX, false, false, 2000, 9, true, ALL))) {
       responding.put(B, unfit);
       assertThat(during(60)).as("%s", unfit).isEmpty();
     }
@@ -123,6 +133,84 @@ final class SuccessionTest {
   @Test
   void transfersThatFailBackOff() {
     own = fast(0);
-    assertThat(during(600)).hasSizeBetween(5, 10);
+    responding.put(C, fast(0));
+    assertThat(during(600)).hasSize(6);
+  }
+
+  @Test
+  void handoversThatDoNotLastBackOffUntilOneHasLasted() {
+    responding.put(C, fast(0));
+    var following = new Vitals(B, INDEX, INDEX, false, false, 2000, 0);
+    int handovers = 0;
+    for (int round = 0; round < 100; round++) {
+      own = fast(0);
+      handovers += during(3).size();
+      own = following;
+      assertThat(during(3)).isEmpty();
+    }
+    assertThat(handovers).isEqualTo(6);
+    assertThat(during(3600)).isEmpty();
+    own = fast(0);
+    assertThat(during(20)).hasSize(2);
+  }
+
+  @Test
+  void aSuccessorReachesInBothDirectionsAllThatTheLeaderHears() {
+    responding.put(B, hearing(9, A));
+    assertThat(during(60)).as("B does not hear C").isEmpty();
+    responding.putAll(Map.of(B, hearing(9, A, C), C, hearing(1, A)));
+    assertThat(during(60)).as("C does not hear B").isEmpty();
+    responding.put(C, fast(1));
+    own = hearing(1, B, C, LEARNER);
+    responding.put(LEARNER, hearing(1, A));
+    assertThat(during(60)).as("B does not reach a learner").isEmpty();
+    own = hearing(1, B);
+    responding.put(B, hearing(9, A));
+    assertThat(during(25)).as("nor does the leader").contains(new Handover(B, Reason.PRIORITY));
+  }
+
+  @Test
+  void aThirdMemberOfAnOlderReleasePreventsNoHandover() {
+    responding.putAll(Map.of(B, fast(9), C, new Vitals(A, INDEX, INDEX, false, false, 0, 1)));
+    assertThat(during(25)).containsExactly(new Handover(B, Reason.PRIORITY));
+  }
+
+  @Test
+  void anUnknownDiskIsMeasuredBeforeAHandover() {
+    responding.put(B, writing(0, 1));
+    assertThat(during(60)).isEmpty();
+    assertThat(noOps).as("without a higher priority").isZero();
+    responding.put(B, writing(0, 9));
+    assertThat(during(60)).isEmpty();
+    assertThat(noOps).isPositive();
+    responding.put(B, fast(9));
+    assertThat(during(6)).containsExactly(new Handover(B, Reason.PRIORITY));
+  }
+
+  @Test
+  void priorityZeroHandsOnToAnOlderReleaseUnlessAReportSpeaksAgainstIt() {
+    own = fast(0);
+    responding.putAll(Map.of(B, new Vitals(A, INDEX, INDEX, false, false, 0, 1), C, hearing(0, A)));
+    assertThat(during(60)).isEmpty();
+    responding.put(C, fast(0));
+    assertThat(during(2)).containsExactly(new Handover(B, Reason.PRIORITY));
+    assertThat(noOps).isZero();
+  }
+
+  @Test
+  void aLeaderHandsOverIfTheProposalsOfAllFollowersAreLost() {
+    responding.put(B, hearing(2, C));
+    assertThat(during(60)).as("the fault may be at B").isEmpty();
+    responding.put(C, hearing(1, B));
+    assertThat(during(6)).containsExactly(new Handover(B, Reason.LOST_FORWARDS));
+  }
+
+  @Test
+  void lostProposalsCountOnlyLatelyAndInTheirTerm() {
+    var lost = new LostForwards();
+    lost.note(A, 7, 0);
+    assertThat(lost.subtractFrom(ALL, 7, TICK)).containsOnly(B, C);
+    assertThat(lost.subtractFrom(ALL, 8, TICK)).isEqualTo(ALL);
+    assertThat(lost.subtractFrom(ALL, 7, 100 * TICK)).isEqualTo(ALL);
   }
 }
