@@ -1,291 +1,178 @@
 package main
 
 import (
-	"context"
+	"encoding/json"
 	"flag"
 	"fmt"
-	"math/rand/v2"
-	"net/http"
+	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
-
-	clientv3 "go.etcd.io/etcd/client/v3"
-
-	"sampo/test/links"
 )
 
-// An impairment harms one member, which keeps running. It returns that member, and the function that ends it.
-type impairment struct {
-	name, label string
-	begin       func(c *cluster) (*member, func())
+// The stores of the matrix.
+const defaults, automationOff, etcdStore = "defaults", "off", "etcd"
+
+// A plan is what one trial measures. It is the argument of the trial's process.
+type plan struct {
+	Store, Pass                      string
+	Program, Programs, Data, Results string
+	Rows, Clients, Routes            []string
+	Duration                         time.Duration
+	Rate                             int
+	CloseSessions                    bool
 }
 
-var impairments = []impairment{
-	{"link", "the link between the leader and a follower is cut", func(c *cluster) (*member, func()) {
-		leader, follower, _ := c.roles()
-		c.between(links.Cut, follower, leader)
-		return follower, func() { c.connect(links.Link{}) }
-	}},
-	{"isolated", "a follower reaches no peer", func(c *cluster) (*member, func()) {
-		leader, follower, other := c.roles()
-		c.between(links.Cut, follower, leader, other)
-		return follower, func() { c.connect(links.Link{}) }
-	}},
-	{"follower-disk", "a follower's disk hangs", func(c *cluster) (*member, func()) {
-		_, follower, _ := c.roles()
-		return follower, follower.delaySyncs(time.Hour)
-	}},
-	{"leader-disk", "the leader's disk hangs", func(c *cluster) (*member, func()) {
-		leader, _, _ := c.roles()
-		return leader, leader.delaySyncs(time.Hour)
-	}},
-	{"slow-leader", "the leader's syncs take 500 ms", func(c *cluster) (*member, func()) {
-		leader, _, _ := c.roles()
-		return leader, leader.delaySyncs(500 * time.Millisecond)
-	}},
+// listFlag defines a flag that takes some of the known names, by default all. They keep the order of the known ones.
+func listFlag(flags *flag.FlagSet, chosen *[]string, name, usage string, known ...string) {
+	*chosen = known
+	flags.Func(name, usage+"; some of `"+strings.Join(known, ",")+"`", func(text string) error {
+		names := strings.Split(text, ",")
+		if slices.ContainsFunc(names, func(name string) bool { return !slices.Contains(known, name) }) {
+			fail("--%s takes some of %s, not %q", name, strings.Join(known, ","), text)
+		}
+		*chosen = filtered(known, func(name string) bool { return slices.Contains(names, name) })
+		return nil
+	})
 }
 
-// delaySyncs delays each sync of the member, until the returned function is called.
-func (m *member) delaySyncs(delay time.Duration) func() {
-	const calls = "fsync,fdatasync,msync"
-	tracer := exec.Command("strace", "--follow-forks", "--quiet=all", "--output=/dev/null", "--trace="+calls,
-		fmt.Sprintf("--inject=%s:delay_enter=%dms", calls, delay.Milliseconds()), fmt.Sprint("--attach=", m.process.Pid))
-	tracer.Stderr = os.Stderr
-	tracer.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	check(tracer.Start())
-	check(m.await(time.Minute, func(context.Context) bool { return procField(m.proc("status"), "TracerPid:") > 0 }))
-	return func() {
-		_ = tracer.Process.Kill()
-		_ = tracer.Wait()
+func mapped[T, R any](all []T, to func(T) R) (results []R) {
+	for _, each := range all {
+		results = append(results, to(each))
 	}
+	return results
 }
 
-const (
-	reactionTime  = 5 * time.Second  // requests count from this time after the fault
-	medianFrom    = 15 * time.Second // and for the median from this one
-	watchesWithin = 10 * time.Second
-	holders       = 9 // clients with a watch and a lease each
-	leaseSeconds  = 10
-)
+func filtered[T any](all []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(each T) bool { return !keep(each) })
+}
 
-// impaired measures what clients with all endpoints notice of one impaired member.
-func impaired(arguments []string) {
-	var o options
+type impairedOptions struct {
+	options
+	plan
+	stores, passes []string
+	runs           int
+	together       bool
+	printOnly      string
+}
+
+func parseImpaired(arguments []string) (o impairedOptions) {
 	flags := flag.NewFlagSet("ops/bench --impaired", flag.ExitOnError)
 	o.define(flags)
-	var names []string
-	for _, each := range impairments {
-		names = append(names, each.name)
-	}
-	rows := flags.String("rows", strings.Join(names, ","), "the faults, with commas")
-	duration := flags.Duration("duration", 25*time.Second, "how long each fault lasts; at least 20s")
+	listFlag(flags, &o.Rows, "rows", "the faults", mapped(impairments, func(f impairment) string { return f.name })...)
+	listFlag(flags, &o.Clients, "clients", "the client libraries", mapped(libraries, func(l library) string { return l.name })...)
+	listFlag(flags, &o.Routes, "routes", "the endpoints of the clients", oneEndpoint, allEndpoints, behindProxy, newClient)
+	listFlag(flags, &o.stores, "stores", "Sampo, Sampo with --withdraw-when-impaired=false, and etcd", defaults, automationOff, etcdStore)
+	listFlag(flags, &o.passes, "passes", "the settings of the clusters, by default the first and the last",
+		"plain", "password", "priorities", "password+priorities")
+	o.passes = []string{"plain", "password+priorities"}
+	flags.DurationVar(&o.Duration, "duration", 12*time.Second, "how long a fault lasts, unless it is a short one; at least 12s")
+	flags.IntVar(&o.Rate, "rate", 1, "the requests a second of each client; Go and jetcd with all endpoints make three times as many")
+	flags.IntVar(&o.runs, "runs", 1, "how often each pass runs, for the spread")
+	flags.BoolVar(&o.together, "together", false, "run the stores side by side, in a third of the time")
+	flags.BoolVar(&o.CloseSessions, "close-sessions", false, "let HAProxy close the connections of a member that fails its probe")
+	flags.StringVar(&o.Programs, "programs", "", "the directory with the programs of ops/dev/test-clients")
+	flags.StringVar(&o.Results, "results", os.TempDir(), "the directory below which all requests and logs are kept")
+	flags.StringVar(&o.printOnly, "print", "", "measure nothing, and print the matrix of these directories of results, with commas")
 	parse(flags, arguments)
-	chosen := strings.Split(*rows, ",")
-	if slices.ContainsFunc(chosen, func(name string) bool { return !slices.Contains(names, name) }) {
-		fail("--rows takes some of %s, not %q", strings.Join(names, ","), *rows)
+	if o.Duration < (leaseSeconds+2)*time.Second || o.runs < 1 || o.Rate < 1 {
+		fail("--duration must be at least %ds, so that a lease can expire, and --runs and --rate at least 1", leaseSeconds+2)
 	}
-	if *duration < medianFrom+requestTimeout {
-		fail("--duration must be at least %v", medianFrom+requestTimeout)
+	o.stores = filtered(o.stores, func(store string) bool { return slices.Contains(o.systems(), o.systemOf(store)) })
+	if len(o.stores) == 0 {
+		fail("--only and --stores have no store in common")
+	}
+	return o
+}
+
+func (o *options) systemOf(store string) system {
+	if store == etcdStore {
+		return system{"etcd", o.etcd}
+	}
+	return system{"Sampo", o.sampo}
+}
+
+// impaired measures what real clients notice of a series of faults. docs/internals/benchmarks.md has the method.
+func impaired(arguments []string) {
+	o := parseImpaired(arguments)
+	if o.printOnly != "" {
+		readMatrix(strings.Split(o.printOnly, ",")...).print()
+		return
 	}
 	if _, err := exec.LookPath("strace"); err != nil {
 		fail("ops/bench --impaired needs strace, to delay the syncs of a member: install it")
 	}
-	n := enterNetwork()
-	faults := slices.DeleteFunc(slices.Clone(impairments), func(f impairment) bool { return !slices.Contains(chosen, f.name) })
-	cells := make([][][]string, len(faults))
-	for _, s := range o.systems() {
-		directory := o.directory(s)
-		c := n.startCluster(s, directory)
-		for row, fault := range faults {
-			found := fault.measure(c, *duration)
-			say("%s, %s: %s", s.name, fault.label, strings.Join(found, " | "))
-			cells[row] = append(cells[row], found)
-		}
-		killAll(c.members)
-		check(os.RemoveAll(directory))
-	}
-	printImpaired(faults, cells)
-}
-
-// printImpaired prints the figures of each fault, which are listed by system.
-func printImpaired(faults []impairment, cells [][][]string) {
-	header := []string{"fault", "failed requests, %", "median put before, ms", "from 15 s on, ms",
-		fmt.Sprint("silent watches, of ", holders), fmt.Sprint("expired leases, of ", holders), "ready again after, s"}
-	var table [][]string
-	for row, fault := range faults {
-		line := []string{fault.label}
-		for column := range header[1:] {
-			var pair []string
-			for _, of := range cells[row] {
-				pair = append(pair, of[column])
-			}
-			line = append(line, strings.Join(pair, " : "))
-		}
-		table = append(table, line)
-	}
-	printTable(header, table)
-}
-
-// A holder is a client with a watch, which does not require a leader, and a lease that it renews.
-type holder struct {
-	client   *clientv3.Client
-	lease    clientv3.LeaseID
-	revision atomic.Int64
-}
-
-// newHolder returns a holder whose streams begin at one member, so that each member has a third of them.
-func newHolder(first string, all []string) *holder {
-	h := &holder{client: connect(first)}
-	ctx := h.client.Ctx()
-	lease, err := h.client.Grant(ctx, leaseSeconds)
+	check(os.MkdirAll(o.Results, 0o700))
+	results, err := os.MkdirTemp(o.Results, time.Now().Format("20060102-150405-"))
 	check(err)
-	h.lease = lease.ID
-	renewals, err := h.client.KeepAlive(ctx, lease.ID)
-	check(err)
-	<-renewals
-	events := h.client.Watch(ctx, "impaired", clientv3.WithCreatedNotify())
-	<-events
-	h.client.SetEndpoints(all...)
-	go func() {
-		for range renewals {
-		}
-	}()
-	go func() {
-		for response := range events {
-			h.revision.Store(response.Header.Revision)
-		}
-	}()
-	return h
-}
-
-// A sample is one request.
-type sample struct {
-	began, took   time.Duration
-	isPut, failed bool
-}
-
-// steadyLoad makes 10 puts and 10 linearizable reads a second, in a random order because endpoints are taken in turn.
-func steadyLoad(client *clientv3.Client, duration time.Duration) (samples []sample) {
-	var lock sync.Mutex
-	var requests sync.WaitGroup
-	start := time.Now()
-	ticks := time.NewTicker(50 * time.Millisecond)
-	defer ticks.Stop()
-	for ; time.Since(start) < duration; <-ticks.C {
-		requests.Go(func() {
-			one := sample{began: time.Since(start), isPut: rand.IntN(2) == 0}
-			request := clientv3.OpGet("impaired")
-			if one.isPut {
-				request = clientv3.OpPut("impaired", "value")
-			}
-			ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
-			defer cancel()
-			_, err := client.Do(ctx, request)
-			one.took, one.failed = time.Since(start)-one.began, err != nil
-			lock.Lock()
-			defer lock.Unlock()
-			samples = append(samples, one)
-		})
+	say("requests and logs: %s", results)
+	atOnce, complete := 1, true
+	if o.together {
+		atOnce = len(o.stores)
 	}
-	requests.Wait()
-	return samples
-}
-
-func failedPercent(samples []sample) float64 {
-	var all, failed float64
-	for _, one := range samples {
-		if one.began >= reactionTime {
-			all++
-			if one.failed {
-				failed++
+	for run := range o.runs {
+		for _, pass := range o.passes {
+			for stores := range slices.Chunk(o.stores, atOnce) {
+				complete = runInStep(mapped(stores, func(store string) plan {
+					p, s := o.plan, o.systemOf(store)
+					p.Store, p.Pass, p.Program, p.Data = store, pass, s.program, o.directory(s)
+					p.Results = filepath.Join(results, fmt.Sprint(pass, "-", store, "-", run+1))
+					return p
+				})) && complete
 			}
 		}
 	}
-	return 100 * failed / all
+	readMatrix(results).print()
+	fmt.Println("\nRequests and logs:", results)
+	if !complete {
+		fail("the matrix is incomplete, because a trial has ended early")
+	}
 }
 
-func medianPut(samples []sample, from time.Duration) float64 {
-	var millis []float64
-	for _, one := range samples {
-		if one.isPut && one.began >= from {
-			millis = append(millis, one.took.Seconds()*1000)
-		}
-	}
-	slices.Sort(millis)
-	return millis[len(millis)/2]
-}
-
-// measure returns the cells of one row.
-func (f impairment) measure(c *cluster, duration time.Duration) []string {
-	var all []string
-	for _, m := range c.members {
-		all = append(all, m.endpoint)
-	}
-	client := connect(all...)
-	defer client.Close()
-	var held []*holder
-	for number := range holders {
-		held = append(held, newHolder(all[number%len(all)], all))
-		defer held[number].client.Close()
-	}
-	usual := medianPut(steadyLoad(client, 5*time.Second), 0)
-	victim, end := f.begin(c)
-	healthy := connect(slices.DeleteFunc(slices.Clone(all), func(one string) bool { return one == victim.endpoint })...)
-	defer healthy.Close()
-	silent := make(chan int)
-	go func() { silent <- silentWatches(healthy, held) }()
-	samples := steadyLoad(client, duration)
-	expired := expiredLeases(healthy, held)
-	end()
-	ended := time.Now()
-	check(victim.await(2*time.Minute, victim.isReady))
-	return []string{rounded(failedPercent(samples)), rounded(usual), rounded(medianPut(samples, medianFrom)),
-		fmt.Sprint(<-silent), fmt.Sprint(expired), rounded(time.Since(ended).Seconds())}
-}
-
-// silentWatches counts the watches that lack a write of the fault's eighth second after its tenth.
-func silentWatches(healthy *clientv3.Client, held []*holder) (count int) {
-	deadline := time.Now().Add(watchesWithin)
-	time.Sleep(watchesWithin - 2*time.Second)
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	written, err := healthy.Put(ctx, "impaired", "value")
-	check(err)
-	time.Sleep(time.Until(deadline))
-	for _, h := range held {
-		if h.revision.Load() < written.Header.Revision {
-			count++
-		}
-	}
-	return count
-}
-
-func expiredLeases(healthy *clientv3.Client, held []*holder) (count int) {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	for _, h := range held {
-		left, err := healthy.TimeToLive(ctx, h.lease)
+// runInStep runs trials, and says whether all were completed. They begin each fault together, so that they have the same
+// share of the machine: each writes a byte when it is ready, and goes on when it reads one.
+func runInStep(plans []plan) (complete bool) {
+	var processes []*exec.Cmd
+	var ready []io.Reader
+	var proceed []io.Writer
+	for _, p := range plans {
+		defer os.RemoveAll(p.Data)
+		text, err := json.Marshal(p)
 		check(err)
-		if left.TTL < 0 {
-			count++
+		process := exec.Command(os.Args[0], "trial", string(text))
+		process.Stderr = os.Stderr
+		process.Env = filtered(os.Environ(), func(entry string) bool { return !strings.Contains(strings.ToLower(entry), "_proxy=") })
+		in, out := startPiped(process)
+		processes, ready, proceed = append(processes, process), append(ready, out), append(proceed, in)
+	}
+	for len(ready) > 0 {
+		ready = filtered(ready, func(out io.Reader) bool { _, err := out.Read([]byte{0}); return err == nil })
+		for _, in := range proceed {
+			_, _ = in.Write([]byte{0}) // else Wait reports its end
 		}
 	}
-	return count
+	return len(filtered(processes, func(process *exec.Cmd) bool { return process.Wait() != nil })) == 0
 }
 
-func (m *member) isReady(ctx context.Context) bool {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, m.endpoint+"/readyz", nil)
+// awaitOtherTrials is a trial's side of runInStep.
+func awaitOtherTrials() {
+	_, err := os.Stdout.Write([]byte{0})
 	check(err)
-	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
-	if err != nil {
-		return false
-	}
-	defer response.Body.Close()
-	return response.StatusCode == http.StatusOK
+	_, err = os.Stdin.Read([]byte{0})
+	check(err)
+}
+
+// startPiped starts a process that ends with this one.
+func startPiped(process *exec.Cmd) (io.Writer, io.Reader) {
+	process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	in, err := process.StdinPipe()
+	check(err)
+	out, err := process.StdoutPipe()
+	check(err)
+	check(process.Start())
+	return in, out
 }

@@ -107,7 +107,7 @@ func init() { runtime.LockOSThread() }
 
 func main() {
 	commands := map[string]func([]string){"large": large, "neighbours": neighbours, "sites": sites, "against": against,
-		"impaired": impaired, "heavy": heavyProcess}
+		"impaired": impaired, "trial": trialProcess, "heavy": heavyProcess}
 	if len(os.Args) < 2 || commands[os.Args[1]] == nil {
 		fail("usage: ops/bench --large|--neighbours|--sites|--impaired|--against COMMIT [--help]")
 	}

@@ -25,13 +25,26 @@ type Link struct {
 	Loss float64
 	// OnlyNew drops the packets of all TCP connections that exist already, as a firewall does that has lost its state.
 	OnlyNew bool
+	// MaxBytes drops larger packets without an ICMP error, as a tunnel with a wrong MTU does. It is 0 for no limit.
+	MaxBytes int
+	// BlockedPort drops the TCP packets to this port, unless it is 0. Connections that the other side opens work.
+	BlockedPort uint16
 }
 
 // Cut drops everything, without an error for the sender.
 var Cut = Link{Loss: 1}
 
 // needsSinglePackets says whether the result would differ for the batches of up to 64 KiB that TCP hands to a device.
-func (l Link) needsSinglePackets() bool { return l.BitsPerSecond > 0 || (l.Loss > 0 && l.Loss < 1) }
+func (l Link) needsSinglePackets() bool {
+	return l.BitsPerSecond > 0 || l.MaxBytes > 0 || (l.Loss > 0 && l.Loss < 1)
+}
+
+func (l Link) filters(ip []byte) bool {
+	if l.MaxBytes > 0 && len(ip) > l.MaxBytes {
+		return true
+	}
+	return l.BlockedPort != 0 && ip[9] == syscall.IPPROTO_TCP && binary.BigEndian.Uint16(ip[4*(ip[0]&0x0f)+2:]) == l.BlockedPort
+}
 
 const (
 	// maxQueueTime is the buffer of the router before a limited link. Packets beyond it are dropped.
@@ -58,7 +71,7 @@ type direction struct {
 
 // admit returns the time at which an IP packet arrives, or false if it is dropped.
 func (d *direction) admit(ip []byte, now time.Time) (time.Time, bool) {
-	if rand.Float64() < d.Loss || (d.OnlyNew && !d.isOfNewConnection(ip)) {
+	if rand.Float64() < d.Loss || d.filters(ip) || (d.OnlyNew && !d.isOfNewConnection(ip)) {
 		return now, false
 	}
 	if d.BitsPerSecond == 0 {

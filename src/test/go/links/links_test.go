@@ -33,3 +33,14 @@ func TestAFirewallWithoutStatePassesOnlyNewConnections(t *testing.T) {
 	}
 	assert.Equal(t, []bool{false, true, true, false}, []bool{passes(1, 0), passes(2, 0x02), passes(2, 0), passes(1, 0)})
 }
+
+func TestFiltersDropOnlyLargePacketsAndThoseToTheBlockedPort(t *testing.T) {
+	way := direction{Link: Link{MaxBytes: 1400, BlockedPort: 80}}
+	passes := func(size int, from, to byte) bool {
+		ip := tcpPacket(size, from, 0)
+		ip[23] = to
+		_, passes := way.admit(ip, time.Now())
+		return passes
+	}
+	assert.Equal(t, []bool{true, false, false}, []bool{passes(1400, 80, 1), passes(1401, 80, 1), passes(40, 1, 80)})
+}

@@ -19,14 +19,15 @@ import org.junit.jupiter.api.Test;
 import process.fixture.Processes;
 import process.fixture.Program;
 
-/// Shell scripts pass ShellCheck, and JavaScript passes ESLint and `tsc --checkJs`, except for the
-/// older files in `ops/dev/lint/exempt.txt`. Each tool also gets a file with a planted fault, so
-/// that a tool that checks nothing fails the test.
+/// Shell scripts pass ShellCheck, JavaScript passes ESLint and `tsc --checkJs`, and Python passes
+/// Ruff and mypy, except for the older files in `ops/dev/lint/exempt.txt`. Each tool also gets a
+/// file with a planted fault, so that a tool that checks nothing fails the test.
 @Tag("process")
 @Tag("lint")
 final class LintTest {
 
   private static final Path SETTINGS = Path.of("ops/dev/lint");
+  private static final Path CLIENTS = Path.of("src/test/clients");
   private static final Path TOOLS = Path.of("target/lint");
   private static final List<String> ROOTS = List.of(".ci", "ops", "samples", "src");
   private static final Pattern SHELL = Pattern.compile("#!.*\\b(ba|da)?sh\\b");
@@ -64,14 +65,58 @@ final class LintTest {
             .toList();
     var lint = run(modules, tool("eslint"), "--config=" + TOOLS.resolve("eslint.config.js"));
     assertThat(lint.out()).as(lint.err()).contains("planted.js", "no-unused-vars", " 1 problem ");
-    assertThat(typeErrors(modules)).singleElement().asString().contains("planted.js", "TS2339");
+    var forBrowsers = modules.stream().filter(file -> !file.startsWith(CLIENTS)).toList();
+    var forNode = modules.stream().filter(file -> file.startsWith(CLIENTS) || file.equals(planted));
+    var node = " --module preserve --types node --baseUrl %1$s --typeRoots %1$s/@types";
+    for (var errors :
+        List.of(
+            typeErrors(forBrowsers, ""),
+            typeErrors(forNode.toList(), node.formatted(TOOLS.resolve("node_modules"))))) {
+      assertThat(errors).singleElement().asString().contains("planted.js", "TS2339");
+    }
+  }
+
+  /// The client libraries are not installed for this, so mypy does not know their types.
+  @Test
+  void pythonPassesRuffAndMypy() throws IOException {
+    assumeTrue(Program.onPath("python3"), "python3 is not installed");
+    var environment = TOOLS.resolve("python");
+    if (!Files.exists(environment.resolve("bin/pip"))) {
+      var created = run(List.of(environment), "python3", "-m", "venv");
+      assumeTrue(created.exitCode() == 0, "python3-venv is not installed");
+    }
+    var bin = environment + "/bin/";
+    var pip =
+        run(
+            List.of(SETTINGS.resolve("requirements.txt")),
+            bin + "pip",
+            "install",
+            "--no-compile",
+            "-r");
+    assertThat(pip.exitCode()).as(pip.err()).isZero();
+    var files =
+        Stream.concat(
+                Stream.of(plant("planted.py", "import os\n\nsize: int = ''\n")),
+                checkedFiles().stream())
+            .filter(file -> file.toString().endsWith(".py"))
+            .toList();
+    var settings = SETTINGS.resolve("pyproject.toml");
+    assertThat(
+            run(files, bin + "ruff", "check", "-q", "--no-cache", "--config=" + settings).lines())
+        .singleElement()
+        .asString()
+        .contains("planted.py", "imported but unused");
+    assertThat(run(files, bin + "mypy", "--config-file=" + settings).lines())
+        .singleElement()
+        .asString()
+        .contains("planted.py", "[assignment]");
   }
 
   /// The type checker follows imports, so its errors in exempt files are left out. The
   /// configuration of ESLint imports packages that are installed only below `target`.
-  private static List<String> typeErrors(List<Path> modules) throws IOException {
+  private static List<String> typeErrors(List<Path> modules, String more) throws IOException {
     var exempt = exempt();
-    var options = "--allowJs --checkJs --strict --noEmit --skipLibCheck --target es2022";
+    var options = "--allowJs --checkJs --strict --noEmit --skipLibCheck --target es2022" + more;
     var command = Stream.concat(Stream.of(tool("tsc")), Stream.of(options.split(" ")));
     var sources = modules.stream().filter(file -> !file.startsWith(SETTINGS)).toList();
     return run(sources, command.toArray(String[]::new)).lines().stream()

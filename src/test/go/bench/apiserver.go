@@ -1,0 +1,101 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+const apiServer = "kube-apiserver"
+
+// kubernetes is the API of one kube-apiserver.
+type kubernetes struct {
+	url, token string
+	transport  *http.Transport
+}
+
+// startAPIServer starts a kube-apiserver with only the core API, so that nine of them fit on a small machine.
+func (t *trial) startAPIServer(name string, endpoints []string) connector {
+	address, directory := freeAddress(), filepath.Join(t.Data, name)
+	// It signs its own certificate, and only this trial's namespace reaches it.
+	k := kubernetes{"https://" + address, rand.Text(),
+		&http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, ForceAttemptHTTP2: true}}
+	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	check(err)
+	block := &pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)}
+	check(os.WriteFile(directory+".key", pem.EncodeToMemory(block), 0o600))
+	check(os.WriteFile(directory+".tokens", []byte(k.token+",admin,1,system:masters\n"), 0o600))
+	ip, port, _ := strings.Cut(address, ":")
+	t.launchServer(apiServer, name, "--etcd-servers="+strings.Join(endpoints, ","), "--secure-port="+port, "--bind-address="+ip,
+		"--advertise-address="+ip, "--endpoint-reconciler-type=none", "--cert-dir="+directory,
+		"--token-auth-file="+directory+".tokens", "--service-cluster-ip-range=10.96.0.0/24", "--service-account-issuer=sampo",
+		"--service-account-key-file="+directory+".key", "--service-account-signing-key-file="+directory+".key",
+		"--runtime-config=api/all=false,api/v1=true,networking.k8s.io/v1=true,scheduling.k8s.io/v1=true,"+
+			"apiregistration.k8s.io/v1=true,apiextensions.k8s.io/v1=true,discovery.k8s.io/v1=true", "--enable-priority-and-fairness=false",
+		"--admission-control=AlwaysAdmit", "--feature-gates=APIServerIdentity=false", "--etcd-compaction-interval=0")
+	return func(life context.Context) (caller, error) {
+		ctx, cancel := context.WithTimeout(life, 40*time.Second)
+		defer cancel()
+		for k.send(ctx, http.MethodGet, "/readyz", "", nil) != nil && ctx.Err() == nil {
+			time.Sleep(500 * time.Millisecond)
+		}
+		return k.call, ctx.Err()
+	}
+}
+
+func (k kubernetes) call(ctx context.Context, verb, _ string, emit func(string)) error {
+	const namespaces = "/api/v1/namespaces/"
+	switch verb {
+	case "put":
+		object := fmt.Sprintf(`{"metadata":{"name":%q}}`, strings.ToLower(rand.Text()))
+		return k.send(ctx, http.MethodPost, namespaces+"kube-public/configmaps", object, nil)
+	case "get":
+		return k.send(ctx, http.MethodGet, namespaces+"default/configmaps/tick", "", nil)
+	case "watch":
+		return k.send(ctx, http.MethodGet, namespaces+"default/configmaps?watch=true&resourceVersion=0", "", emit)
+	}
+	return errors.ErrUnsupported
+}
+
+// send reads the response to its end, and emits the ticks in it if there is a receiver.
+func (k kubernetes) send(ctx context.Context, method, path, body string, emit func(string)) error {
+	request, err := http.NewRequestWithContext(ctx, method, k.url+path, strings.NewReader(body))
+	check(err)
+	request.Header = http.Header{"Authorization": {"Bearer " + k.token}, "Content-Type": {"application/json"}}
+	response, err := k.transport.RoundTrip(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	objects := json.NewDecoder(response.Body)
+	if response.StatusCode >= http.StatusMultipleChoices {
+		var status struct{ Message string }
+		_ = objects.Decode(&status) // else the code alone describes it
+		return fmt.Errorf("%s: %s", response.Status, status.Message)
+	}
+	for emit != nil {
+		var event struct {
+			Object struct{ Data map[string]string }
+		}
+		if err := objects.Decode(&event); err != nil {
+			return err
+		}
+		if tick, found := event.Object.Data[tickKey]; found {
+			emit(tick)
+		}
+	}
+	_, err = io.Copy(io.Discard, response.Body)
+	return err
+}
