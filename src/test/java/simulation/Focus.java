@@ -51,6 +51,13 @@ enum Focus {
       return new SitesSimulation(behaviors, climate, seed, messages);
     }
   },
+  /// Withdrawals and handovers, on links that stay cut or lose large messages.
+  LINKS {
+    @Override
+    Run simulation(BehaviorPool behaviors, Climate climate, long seed, boolean messages) {
+      return new LinksSimulation(behaviors, climate, seed, messages);
+    }
+  },
   /// Changes of the members, beside the clients that change keys.
   MEMBERS {
     @Override

@@ -98,6 +98,11 @@ record Mutation(String fault, Focus focus, Climate climate, List<Edit> edits) {
     return new Mutation(fault, Focus.SITES, climate, edits);
   }
 
+  /// The same bug, searched for in runs with lasting faults of links.
+  Mutation ofLinks() {
+    return new Mutation(fault, Focus.LINKS, climate, edits);
+  }
+
   /// The same bug, searched for in runs with locks.
   Mutation ofLocks() {
     return new Mutation(fault, Focus.LOCKS, climate, edits);

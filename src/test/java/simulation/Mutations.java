@@ -27,6 +27,7 @@ final class Mutations {
     all.addAll(WatchMutations.all());
     all.addAll(WriterMutations.all());
     all.addAll(SitesMutations.all());
+    all.addAll(LinksMutations.all());
     all.addAll(LifeMutations.all());
     all.add(
         Mutation.of(

@@ -2,6 +2,7 @@ package simulation;
 
 import static java.util.stream.Collectors.toMap;
 
+import actors.ElectionCause;
 import actors.Lessor;
 import actors.LessorState;
 import actors.Raft;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -59,6 +61,7 @@ final class SimulatedCluster {
   private Consumer<SimulatedMember> onElected = _ -> {};
   private Consumer<SimulatedMember> onVote = _ -> {};
   private Consumer<SimulatedMember> onCommit = _ -> {};
+  private BiConsumer<MemberId, ElectionCause> onCause = (_, _) -> {};
   private RequestLimits limits;
   private long lastCommit;
   private Membership membership;
@@ -196,6 +199,11 @@ final class SimulatedCluster {
   /// Sets the listener for leaders that have advanced the commit index.
   void onCommit(Consumer<SimulatedMember> listener) {
     onCommit = listener;
+  }
+
+  /// Sets the listener for members that cause an election.
+  void onCause(BiConsumer<MemberId, ElectionCause> listener) {
+    onCause = listener;
   }
 
   BehaviorPool behaviors() {
@@ -428,6 +436,10 @@ final class SimulatedCluster {
       tally.add("elections won");
       onElected.accept(member(member));
     }
+  }
+
+  void causesElection(MemberId member, ElectionCause cause) {
+    onCause.accept(member, cause);
   }
 
   void commits(MemberId member, long term, long commitIndex) {

@@ -425,7 +425,6 @@ final class SimulatedMember implements SimulatedActor.Pace {
                 }
               });
       status = recovering(id, membership.voters());
-      var eventQueue = cluster.eventQueue();
       var limits = cluster.limits();
       replies =
           new PendingReplies(
@@ -433,7 +432,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
               1 << 10,
               limits.requestTimeout(),
               TimeoutCause.UNKNOWN,
-              eventQueue::now);
+              cluster.eventQueue()::now);
       context = context(limits);
       raftRequests = new RaftRequests(context, replies, raft::deliver);
       kv =
@@ -630,7 +629,9 @@ final class SimulatedMember implements SimulatedActor.Pace {
     public void members(Membership now) {}
 
     @Override
-    public void causesElection(long term, ElectionCause cause) {}
+    public void causesElection(long term, ElectionCause cause) {
+      cluster.causesElection(id, cause);
+    }
 
     @Override
     public void transition(MemberId member, RoleName role, long term, String what) {

@@ -1,6 +1,7 @@
 package simulation;
 
 import actors.peers.PeerMessage;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,10 +14,16 @@ import sampo.remoting.wire.RaftSerializer;
 
 /// The links between members. Each direction of a link delays, loses, duplicates and reorders
 /// messages as the [Weather] says. A direction can be cut, which drops its messages, or held, which
-/// queues them until it is released. All links can be slowed, with a round trip and a bandwidth.
+/// queues them until it is released. All links can be slowed, with a round trip and a bandwidth. A
+/// direction can also lose only large messages, as with a wrong MTU.
 final class SimulatedNetwork {
 
   private record Link(MemberId from, MemberId to) {}
+
+  private static final int MTU = 1400;
+
+  /// The default of `sampo.raft.peer-silence-timeout`.
+  private static final long SILENCE_TIMEOUT = Duration.ofSeconds(3).toNanos();
 
   private final EventQueue eventQueue;
   private final RandomGenerator random;
@@ -34,6 +41,12 @@ final class SimulatedNetwork {
 
   /// The time until which each link is busy with bulk messages.
   private final Map<Link, Long> busyUntil = new HashMap<>();
+
+  /// The links that lose large messages, each with the listener for its lost connections.
+  private final Map<Link, Runnable> losingLarge = new HashMap<>();
+
+  /// The links whose bulk connection waits behind a lost message.
+  private final Set<Link> blocked = new HashSet<>();
 
   private long roundTrip;
   private long nanosPerByte;
@@ -63,7 +76,9 @@ final class SimulatedNetwork {
   /// arrive in order. The others pass them, as they do on a connection of their own.
   void send(PeerMessage message, Runnable arrival) {
     var link = new Link(message.body().from(), message.to());
-    if (roundTrip == 0) {
+    if (message.body() instanceof PeerMessage.Bulk && isBlocked(link, message)) {
+      tally.add("messages lost to a wrong MTU");
+    } else if (roundTrip == 0) {
       send(link.from(), link.to(), arrival);
     } else if (cuts.getOrDefault(link, 0) == 0) {
       long sent = eventQueue.now();
@@ -74,6 +89,32 @@ final class SimulatedNetwork {
       }
       eventQueue.after(sent - eventQueue.now() + roundTrip / 2, arrival);
     }
+  }
+
+  /// Lets one direction of a link lose large messages, until [#heal]. As with TCP, the bulk
+  /// messages behind such a one are lost too, until the kernel gives the connection up.
+  void loseLarge(MemberId from, MemberId to, Runnable onConnectionLost) {
+    losingLarge.put(new Link(from, to), onConnectionLost);
+  }
+
+  private boolean isBlocked(Link link, PeerMessage message) {
+    var onLost = losingLarge.get(link);
+    if (onLost != null
+        && new RaftSerializer().toBinary(message).length > MTU
+        && blocked.add(link)) {
+      eventQueue.after(
+          SILENCE_TIMEOUT,
+          () -> {
+            blocked.remove(link);
+            onLost.run();
+          });
+    }
+    return blocked.contains(link);
+  }
+
+  /// Whether neither direction of a link is cut.
+  boolean connects(MemberId one, MemberId other) {
+    return !cuts.containsKey(new Link(one, other)) && !cuts.containsKey(new Link(other, one));
   }
 
   /// Sends a message of any size.
@@ -155,6 +196,7 @@ final class SimulatedNetwork {
     duplication = 0;
     stragglers = 0;
     cuts.clear();
+    losingLarge.clear();
     for (var link : everUsed.stream().sorted(SimulatedNetwork::byMembers).toList()) {
       release(link.from(), link.to());
     }

@@ -93,7 +93,8 @@ final class SitesSimulation extends Simulation {
     return connected;
   }
 
-  private static CompletableFuture<?> write(SimulatedMember member, int bytes) {
+  /// A write of some size that changes no key.
+  static CompletableFuture<?> write(SimulatedMember member, int bytes) {
     var request = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[bytes]));
     return Objects.requireNonNull(member.kv()).deleteRange(request.build(), KeyClient.CALLER);
   }
