@@ -17,12 +17,12 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Parses certificates as the JDK does, and a [NamelessCertificate] too.
+/// Parses certificates as the JDK does, and an [AdaptedCertificate] too.
 ///
 /// A handshake parses the certificate of the other side with the first provider of the JVM, and has
 /// no other hook. So this class becomes that provider, but only in a process that needs it: one
-/// that has such a certificate in its own files, as it must to trust it, or that trusts any.
-final class CertificateParser extends CertificateFactorySpi {
+/// that has such a certificate in its own files, that trusts any, or that is only a member.
+public final class CertificateParser extends CertificateFactorySpi {
 
   private static final String TYPE = "X.509";
 
@@ -36,16 +36,21 @@ final class CertificateParser extends CertificateFactorySpi {
   static X509Certificate parse(byte[] encoded) throws CertificateException {
     var parser = new CertificateParser(CertificateFactory.getInstance(TYPE));
     var certificate = parser.engineGenerateCertificate(new ByteArrayInputStream(encoded));
-    if (certificate instanceof NamelessCertificate) {
+    if (certificate instanceof AdaptedCertificate) {
       useInHandshakes();
     }
     return (X509Certificate) certificate;
   }
 
-  /// Lets the handshakes of this JVM parse certificates without a subject. A second call has no
-  /// effect.
-  static void useInHandshakes() throws CertificateException {
-    Security.insertProviderAt(new First(CertificateFactory.getInstance(TYPE)), 1);
+  /// Lets the handshakes of this JVM parse such certificates. A second call has no effect.
+  ///
+  /// @throws InvalidTls if the JVM has no parser of its own
+  public static void useInHandshakes() {
+    try {
+      Security.insertProviderAt(new First(CertificateFactory.getInstance(TYPE)), 1);
+    } catch (CertificateException missing) {
+      throw new InvalidTls(String.valueOf(missing.getMessage()));
+    }
   }
 
   @SuppressWarnings("serial") // never serialized
@@ -74,11 +79,11 @@ final class CertificateParser extends CertificateFactorySpi {
       return jdk.generateCertificate(bytes);
     } catch (CertificateException rejected) {
       bytes.reset();
-      var nameless = NamelessCertificate.parse(bytes.readAllBytes(), jdk);
-      if (nameless == null) {
+      var adapted = AdaptedCertificate.parse(bytes.readAllBytes(), jdk);
+      if (adapted == null) {
         throw rejected;
       }
-      return nameless;
+      return adapted;
     }
   }
 

@@ -7,7 +7,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// Verifies the certificate of the other side: it must be signed by a trusted CA, not be revoked,
 /// and have an allowed name.
@@ -27,56 +30,49 @@ final class Trust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    var cas = trusted.get();
-    cas.jdk().checkClientTrusted(chain, type, engine);
-    check(cas, chain);
+    check(chain, null, (jdk, path) -> jdk.checkClientTrusted(path, type, engine));
   }
 
   /// The JDK compares no host name that has an underscore with a certificate, but refuses it.
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    var cas = trusted.get();
     String host = engine.getPeerHost();
     boolean compares = engine.getSSLParameters().getEndpointIdentificationAlgorithm() != null;
     if (compares && host != null && host.indexOf('_') >= 0) {
-      cas.jdk().checkServerTrusted(chain, type);
+      check(chain, null, (jdk, path) -> jdk.checkServerTrusted(path, type));
       // gRPC gives such a host with its port.
       new AllowedNames(List.of(), List.of(host.replaceFirst(":\\d+$", ""))).check(chain[0]);
     } else {
-      cas.jdk().checkServerTrusted(chain, type, engine);
+      String name = comparedName(engine.getSSLParameters(), host);
+      check(chain, name, (jdk, path) -> jdk.checkServerTrusted(path, type, engine));
     }
-    check(cas, chain);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    var cas = trusted.get();
-    cas.jdk().checkClientTrusted(chain, type, socket);
-    check(cas, chain);
+    check(chain, null, (jdk, path) -> jdk.checkClientTrusted(path, type, socket));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    var cas = trusted.get();
-    cas.jdk().checkServerTrusted(chain, type, socket);
-    check(cas, chain);
+    String name =
+        socket instanceof SSLSocket tls && tls.getHandshakeSession() != null
+            ? comparedName(tls.getSSLParameters(), tls.getHandshakeSession().getPeerHost())
+            : null;
+    check(chain, name, (jdk, path) -> jdk.checkServerTrusted(path, type, socket));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    var cas = trusted.get();
-    cas.jdk().checkClientTrusted(chain, type);
-    check(cas, chain);
+    check(chain, null, (jdk, path) -> jdk.checkClientTrusted(path, type));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    var cas = trusted.get();
-    cas.jdk().checkServerTrusted(chain, type);
-    check(cas, chain);
+    check(chain, null, (jdk, path) -> jdk.checkServerTrusted(path, type));
   }
 
   @Override
@@ -84,8 +80,18 @@ final class Trust extends X509ExtendedTrustManager {
     return trusted.get().jdk().getAcceptedIssuers();
   }
 
-  private void check(TrustedCas cas, X509Certificate[] chain) throws CertificateException {
-    cas.check(chain);
+  /// The DNS name that the JDK compares with the certificate of a server; null for none.
+  private static @Nullable String comparedName(SSLParameters parameters, @Nullable String host) {
+    String algorithm = parameters.getEndpointIdentificationAlgorithm();
+    boolean compares = algorithm != null && !algorithm.isEmpty();
+    return compares && host != null && !AlternativeName.Host.isAddress(host)
+        ? host.replaceFirst("\\.$", "")
+        : null;
+  }
+
+  private void check(X509Certificate[] chain, @Nullable String host, TrustedCas.JdkCheck byJdk)
+      throws CertificateException {
+    trusted.get().check(chain, host, byJdk);
     for (var certificate : chain) {
       for (var list : revoked) {
         if (list.getIssuerX500Principal().equals(certificate.getIssuerX500Principal())

@@ -6,25 +6,17 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.GeneralSubtree;
-import org.bouncycastle.asn1.x509.NameConstraintValidatorException;
-import org.bouncycastle.asn1.x509.NameConstraints;
-import org.bouncycastle.asn1.x509.PKIXNameConstraintValidator;
-import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.jspecify.annotations.Nullable;
 
 /// The CAs that one side trusts. The JDK verifies chains up to them, but takes only the name and
-/// the key of such a CA. Its validity and its name constraints count too, as in etcd.
+/// the key of such a CA. Its validity counts too, as in etcd, and the [NameRules] of all CAs of a
+/// path replace those of the JDK.
 ///
 /// @param cas empty for those of the JVM
 record TrustedCas(X509ExtendedTrustManager jdk, List<X509Certificate> cas) {
@@ -55,104 +47,72 @@ record TrustedCas(X509ExtendedTrustManager jdk, List<X509Certificate> cas) {
     }
   }
 
-  /// Checks what the JDK leaves out, for a chain that it has accepted.
+  /// The verification of a chain by the JDK, for the role and the connection of a handshake.
+  @FunctionalInterface
+  interface JdkCheck {
+    void run(X509ExtendedTrustManager jdk, X509Certificate[] chain) throws CertificateException;
+  }
+
+  /// Verifies a chain. One path must pass both the checks of the JDK and those that it leaves out.
   ///
+  /// @param host the DNS name that the certificate must be for; null for none. The JDK may find it
+  ///   in the common name, which would otherwise escape the constraints.
   /// @throws CertificateException if no CA that the chain leads to may vouch for it now
-  void check(X509Certificate[] chain) throws CertificateException {
-    if (cas.stream().allMatch(ca -> objection(ca, chain[0]) == null)) {
+  void check(X509Certificate[] chain, @Nullable String host, JdkCheck byJdk)
+      throws CertificateException {
+    if (cas.stream().allMatch(PathSearch::isValid)
+        && Stream.concat(cas.stream(), Stream.of(chain)).noneMatch(NameRules::areIn)) {
+      byJdk.run(jdk, chain);
       return;
     }
-    String why = "no trusted CA has signed it";
-    for (X509Certificate ca : signersOf(List.of(chain))) {
-      why = objection(ca, chain[0]);
-      if (why == null) {
+    CertificateException objection = null;
+    var trusted = cas.isEmpty() ? List.of(jdk.getAcceptedIssuers()) : cas;
+    for (var path : PathSearch.paths(List.of(chain), trusted)) {
+      try {
+        checkPath(path, host, byJdk);
         return;
+      } catch (CertificateException rejected) {
+        objection = rejected;
       }
     }
-    throw new CertificateException(why);
+    if (objection != null) {
+      throw objection;
+    }
+    // The failure of the JDK has a type that tells the reason.
+    byJdk.run(jdk, chain);
+    throw new CertificateException("no trusted CA has signed it");
+  }
+
+  private void checkPath(List<X509Certificate> path, @Nullable String host, JdkCheck byJdk)
+      throws CertificateException {
+    var shown = path.toArray(X509Certificate[]::new);
+    for (int i = 1; i < shown.length - 1; i++) {
+      shown[i] = AdaptedCertificate.hidingConstraints(shown[i]);
+    }
+    byJdk.run(jdk, shown);
+    X509Certificate ca = path.get(path.size() - 1);
+    if (!PathSearch.isValid(ca)) {
+      throw new CertificateException(
+          "its CA %s is valid only from %s to %s"
+              .formatted(
+                  ca.getSubjectX500Principal(),
+                  ca.getNotBefore().toInstant(),
+                  ca.getNotAfter().toInstant()));
+    }
+    for (int i = 0; i < path.size(); i++) {
+      NameRules.check(path.get(i), path.subList(0, i), host);
+    }
   }
 
   /// The time at which the last CA expires that a chain leads to. If it leads to none, the CAs are
   /// those of the other side, and all count.
   Instant expiry(List<X509Certificate> chain) {
-    var signers = signersOf(chain);
+    var signers =
+        PathSearch.paths(chain, cas).stream().map(path -> path.get(path.size() - 1)).toList();
     return (signers.isEmpty() ? cas : signers)
         .stream()
             .map(ca -> ca.getNotAfter().toInstant())
             .max(Comparator.naturalOrder())
             .orElse(Instant.MAX);
-  }
-
-  /// The trusted CAs that signatures lead to from the first certificate. The other side chooses the
-  /// rest of the chain, so a certificate there proves nothing by itself.
-  private List<X509Certificate> signersOf(List<X509Certificate> chain) {
-    var signers = new ArrayList<X509Certificate>();
-    var unused = new ArrayList<>(chain.subList(1, chain.size()));
-    unused.removeIf(
-        link -> link.getBasicConstraints() < 0 || objection(link, chain.get(0)) != null);
-    var open = new ArrayDeque<>(chain.subList(0, 1));
-    while (!open.isEmpty()) {
-      X509Certificate next = open.remove();
-      cas.stream().filter(ca -> ca.equals(next) || hasSigned(ca, next)).forEach(signers::add);
-      var issuers = unused.stream().filter(link -> hasSigned(link, next)).toList();
-      unused.removeAll(issuers);
-      open.addAll(issuers);
-    }
-    return signers;
-  }
-
-  private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
-    if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
-      return false;
-    }
-    try {
-      certificate.verify(issuer.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException otherKey) {
-      return false;
-    }
-  }
-
-  /// Why a CA cannot vouch for a certificate now; null if it can.
-  private static @Nullable String objection(X509Certificate ca, X509Certificate certificate) {
-    try {
-      ca.checkValidity();
-      checkNames(ca, certificate);
-      return null;
-    } catch (CertificateException outdated) {
-      return "its CA %s is valid only from %s to %s"
-          .formatted(
-              ca.getSubjectX500Principal(),
-              ca.getNotBefore().toInstant(),
-              ca.getNotAfter().toInstant());
-    } catch (NameConstraintValidatorException | IOException | IllegalArgumentException outside) {
-      return "it has a name outside the constraints of its CA %s: %s"
-          .formatted(ca.getSubjectX500Principal(), outside.getMessage());
-    }
-  }
-
-  private static void checkNames(X509Certificate ca, X509Certificate certificate)
-      throws NameConstraintValidatorException, IOException {
-    byte[] limits = ca.getExtensionValue(Extension.nameConstraints.getId());
-    byte[] names = certificate.getExtensionValue(Extension.subjectAlternativeName.getId());
-    if (limits == null || names == null || ca.equals(certificate)) {
-      return;
-    }
-    var constraints =
-        NameConstraints.getInstance(JcaX509ExtensionUtils.parseExtensionValue(limits));
-    var validator = new PKIXNameConstraintValidator();
-    if (constraints.getPermittedSubtrees() != null) {
-      validator.intersectPermittedSubtree(constraints.getPermittedSubtrees());
-    }
-    if (constraints.getExcludedSubtrees() != null) {
-      for (GeneralSubtree excluded : constraints.getExcludedSubtrees()) {
-        validator.addExcludedSubtree(excluded);
-      }
-    }
-    for (GeneralName name :
-        GeneralNames.getInstance(JcaX509ExtensionUtils.parseExtensionValue(names)).getNames()) {
-      validator.checkPermitted(name);
-      validator.checkExcluded(name);
-    }
   }
 }

@@ -6,9 +6,11 @@
 /// - `TlsSettings`, `CertificateSource`, `TlsProtocols`: the settings
 /// - `Contexts`, `Credentials`, `Pem`: how files become a TLS context
 /// - `Trust`, `AllowedNames`, `CommonName`: how certificates of the other side are verified
+/// - `TrustedCas`, `PathSearch`: the paths from a certificate to its CAs
+/// - `NameRules`, `Subtree`, `AlternativeName`: name constraints
 /// - `SharedSecret`, `KeyTrust`: keys that both sides derive from a secret
 /// - `SelfSigned`, `InsecureTrust`: self-signed certificates
-/// - `CertificateParser`, `NamelessCertificate`: certificates without a subject
+/// - `CertificateParser`, `AdaptedCertificate`: certificates that the JDK does not parse
 /// - `ClientContext`: TLS for clients
 /// - `HandshakeFailure`: why a handshake has failed
 @NullMarked

@@ -243,7 +243,7 @@ public final class TestCa {
     }
   }
 
-  private static KeyPair pair(String algorithm, int bits) {
+  static KeyPair pair(String algorithm, int bits) {
     try {
       var generator = KeyPairGenerator.getInstance(algorithm);
       generator.initialize(bits);
@@ -253,7 +253,7 @@ public final class TestCa {
     }
   }
 
-  private static String pem(Object object) {
+  static String pem(Object object) {
     var text = new StringWriter();
     try (var writer = new JcaPEMWriter(text)) {
       writer.writeObject(object);

@@ -30,6 +30,7 @@ import sampo.memory.IndexTooLarge;
 import sampo.node.MemberStartup;
 import sampo.node.StatefulSet;
 import sampo.node.datadir.PrivateFiles;
+import sampo.tls.CertificateParser;
 
 /// `sampo server`: runs one member until the process gets a signal to stop.
 ///
@@ -86,6 +87,7 @@ public final class Server implements Callable<Integer> {
     var etcd = new EtcdLines(configuration);
     configuration.notes().forEach(LOGGER::warn);
     MemoryLimit.check(LOGGER);
+    CertificateParser.useInHandshakes();
     SampoNode member = startMember(configuration.settings());
     Logging.writeInBackground();
     HeapReturn.start();
