@@ -1,9 +1,14 @@
 package actors.peers;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import actors.Guardian;
 import actors.PeerSystems;
 import actors.Raft;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -18,14 +23,20 @@ import org.apache.pekko.io.dns.ARecord;
 import org.apache.pekko.io.dns.CachePolicy;
 import org.apache.pekko.io.dns.DnsProtocol;
 import org.apache.pekko.io.dns.ResourceRecord;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.Tcp;
+import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import process.fixture.Member;
 import sampo.raft.MemberId;
 import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;
 
-/// The name of a peer may have addresses at which the peer does not listen.
+/// The name of a peer may have addresses at which the peer does not listen, or none.
 final class SeveralAddressesTest {
 
   private static final MemberId SENDER = new MemberId(1);
@@ -60,6 +71,36 @@ final class SeveralAddressesTest {
               peers.tell(RECEIVER, new Raft.Heartbeat(SENDER, 1, 0, 1));
               return received.isDone();
             });
+  }
+
+  /// The listener only accepts, as any process that has taken over an address may.
+  @Test
+  void theLastAddressServesUntilTheNameHasAnother() throws IOException {
+    int port = URI.create(systems.address(2)).getPort();
+    ActorSystem<Void> sender = systems.start(1, Behaviors.empty());
+    try (var listener = new ServerSocket(port, 8, InetAddress.ofLiteral("127.0.0.1"))) {
+      listener.setSoTimeout((int) Member.TIMEOUT.toMillis());
+      resolve(sender, "127.0.0.1");
+      connect(sender, listener).close();
+      resolve(sender);
+      try (var connection = connect(sender, listener)) {
+        connection.setSoTimeout((int) Member.TIMEOUT.toMillis());
+        resolve(sender, "127.0.0.2");
+        assertThat(connection.getInputStream().read()).isEqualTo(-1);
+      }
+    }
+  }
+
+  /// Opens a connection as remoting does, and returns its other end.
+  private static Socket connect(ActorSystem<?> system, ServerSocket listener) throws IOException {
+    var flow = Tcp.get(system).outgoingConnection(NAME, listener.getLocalPort());
+    Source.<ByteString>never()
+        .viaMat(flow, Keep.right())
+        .to(Sink.ignore())
+        .run(system)
+        .toCompletableFuture()
+        .join();
+    return listener.accept();
   }
 
   private Behavior<Void> receiver() {

@@ -16,7 +16,6 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -104,15 +103,17 @@ record PeerChannels(
   /// Connects to another process, at the first of its addresses that accepts. To be called on the
   /// event loop.
   ///
-  /// @param addresses those of the host in `connect`; at least one
-  CompletableFuture<Ready> connect(Tcp.Connect connect, List<InetAddress> addresses) {
-    var first = connect(connect, addresses.getFirst());
-    return addresses.size() == 1
+  /// @param addresses those of the host in `connect`
+  CompletableFuture<Ready> connect(Tcp.Connect connect, PeerNames.Addresses addresses) {
+    var first = connectToFirst(connect, addresses);
+    return addresses.all().size() == 1
         ? first
-        : first.exceptionallyCompose(_ -> connect(connect, addresses.subList(1, addresses.size())));
+        : first.exceptionallyCompose(_ -> connect(connect, addresses.withoutFirst()));
   }
 
-  private CompletableFuture<Ready> connect(Tcp.Connect connect, InetAddress address) {
+  private CompletableFuture<Ready> connectToFirst(
+      Tcp.Connect connect, PeerNames.Addresses addresses) {
+    InetAddress address = addresses.all().getFirst();
     var channel = thread.sockets().client(silenceTimeout);
     var socket = new PeerSocket(channel, () -> 0);
     var remote = new InetSocketAddress(address, connect.remoteAddress().getPort());
@@ -124,6 +125,7 @@ record PeerChannels(
     var gate = new BulkGate(() -> takesBulk.test(peer), () -> onBulkLost.accept(peer));
     channel.pipeline().addLast(gate, socket);
     return stage(thread.loop().register(channel))
+        .thenRun(() -> addresses.dialing().accept(channel, address))
         .thenCompose(
             _ ->
                 stage(

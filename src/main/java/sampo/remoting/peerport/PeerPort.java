@@ -19,6 +19,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.SupervisorStrategy;
 import org.apache.pekko.io.Dns;
@@ -28,6 +29,7 @@ import org.apache.pekko.io.dns.ARecord;
 import org.apache.pekko.io.dns.DnsProtocol;
 import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
+import sampo.remoting.SchedulerTime;
 import sampo.remoting.peerport.PeerConnection.Ready;
 import sampo.util.threads.Threads;
 
@@ -39,7 +41,7 @@ import sampo.util.threads.Threads;
 ///
 /// 1. `Bind` opens the peer port. Each connection to it waits until TLS has identified the other
 ///    side, and until remoting asks for the next one (`ResumeAccepting`).
-/// 2. `Connect` resolves the host, each time, and opens a connection to one of its addresses.
+/// 2. `Connect` resolves the host with [PeerNames], and opens a connection to one of its addresses.
 /// 3. Each connection gets a [PeerConnection], which introduces itself to remoting.
 final class PeerPort extends AbstractActor {
 
@@ -59,6 +61,7 @@ final class PeerPort extends AbstractActor {
   private final EventLoopDispatcher sockets;
   private final boolean ownsThread;
   private final PeerChannels channels;
+  private final PeerNames names;
   private final Deque<Ready> accepted = new ArrayDeque<>();
   private @Nullable Listening listening;
 
@@ -84,6 +87,8 @@ final class PeerPort extends AbstractActor {
             filter == null ? _ -> {} : filter::noteBulkConnectionLost,
             new InboundLimits(settings.config()),
             refusals);
+    var system = getContext().getSystem();
+    names = new PeerNames(host -> lookUp(system, host), SchedulerTime.of(system), sockets);
   }
 
   /// The actor that is started at a path: this one for the manager of TCP, otherwise `pekko`.
@@ -158,12 +163,15 @@ final class PeerPort extends AbstractActor {
     await(connect, opened, connection -> new Opened(connection, stream));
   }
 
-  private CompletionStage<List<InetAddress>> resolve(String host) {
+  private CompletionStage<PeerNames.Addresses> resolve(String host) {
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
-    if (literal != null) {
-      return CompletableFuture.completedFuture(List.of(literal));
-    }
-    ActorRef dns = Dns.get(getContext().getSystem()).manager();
+    return literal != null
+        ? CompletableFuture.completedFuture(PeerNames.Addresses.current(List.of(literal)))
+        : CompletableFuture.completedFuture(host).thenComposeAsync(names::resolve, sockets);
+  }
+
+  private static CompletionStage<List<InetAddress>> lookUp(ActorSystem system, String host) {
+    ActorRef dns = Dns.get(system).manager();
     return Patterns.ask(dns, DnsProtocol.resolve(host), DNS_TIMEOUT)
         .thenApply(answer -> addressesIn((DnsProtocol.Resolved) answer));
   }
