@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.raft.HistoryFence;
 import sampo.raft.MemberId;
 import sampo.raft.Quorum;
 import sampo.util.Coded;
@@ -51,7 +52,9 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
       ". If they are the same, one side is left over from before a recovery, or was restored from"
           + " another backup. Compare the sides with `sampo doctor` and all endpoints, and choose"
           + " one. Stop the members of the other side, move their data directories aside, and start"
-          + " them with --initial-cluster-state=auto. If the chosen side has no leader, they"
+          + " them with "
+          + HistoryFence.REJOIN_FLAGS
+          + ". If the chosen side has no leader, they"
           + " wait and print the next step";
 
   /// So many peers refuse this member that it can never be part of a quorum. It has no stack trace,
@@ -239,7 +242,9 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
             + " one side has gone on from empty disks, from old copies or from another restore."
             + " Save both sides with `sampo snapshot save --allow-stale`, and choose one. Stop"
             + " the members of the other side, move their data directories aside, and start"
-            + " them with --initial-cluster-state=auto. If the chosen side is no quorum,"
+            + " them with "
+            + HistoryFence.REJOIN_FLAGS
+            + ". If the chosen side is no quorum,"
             + " start all members with that state and --continue-from=NAME@%x, where NAME is a"
             + " member of that side; see docs/guides/disasters.md")
         .formatted(peers.stream().sorted().toList(), clusterId);

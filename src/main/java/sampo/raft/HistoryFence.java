@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// Only the Raft actor changes the summary. The other methods are thread-safe.
 public final class HistoryFence {
 
+  /// The advice on how to start the emptied members of the side that an operator gives up. A
+  /// founder whose `--initial-cluster` names only itself would bootstrap alone again.
+  public static final String REJOIN_FLAGS =
+      "--initial-cluster-state=auto and an --initial-cluster that names all members";
+
   /// The number of calls of [#age] after which a silent peer is forgotten.
   private static final int MAX_AGE = 10;
 

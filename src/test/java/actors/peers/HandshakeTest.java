@@ -3,7 +3,11 @@ package actors.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import actors.PeerSystems;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -15,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import sampo.raft.HistoryFence;
 import sampo.raft.MemberId;
 import sampo.remoting.peerport.InboundFilter;
 import sampo.remoting.peerport.PeerContacts;
@@ -94,7 +99,16 @@ final class HandshakeTest {
     await("its end").until(() -> wrong.end().isDone());
     assertThat(wrong.end().join())
         .isInstanceOf(Handshake.RefusedByPeers.class)
-        .hasMessageContainingAll("--initial-cluster-token", "before a recovery");
+        .hasMessageContainingAll(
+            "--initial-cluster-token", "before a recovery", "names all members");
+  }
+
+  @Test
+  void theLogAndTheManualAdviseTheSameFlagsAfterASplit() throws IOException {
+    String manual = Files.readString(Path.of("docs/guides/disasters.md"));
+    assertThat(manual.replace("`", "").replace('\n', ' ')).contains(HistoryFence.REJOIN_FLAGS);
+    assertThat(Handshake.explainDivergence(Set.of(new MemberId(2)), 7))
+        .contains(HistoryFence.REJOIN_FLAGS);
   }
 
   /// The wrong setting may be that of the peer.

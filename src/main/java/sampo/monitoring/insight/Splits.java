@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import sampo.raft.HistoryFence;
 
 /// Finds two clusters, or two histories with one cluster id, among members and endpoints.
 ///
@@ -23,8 +24,9 @@ record Splits(List<Health> members, List<Contact> contacts) {
   static final String REMEDY =
       "Each side may have writes that the other lacks, so delete nothing. Stop the clients, save a"
           + " backup of each side, and choose the one that goes on. Then stop the members of the"
-          + " other side, move their data directories aside, and start them with"
-          + " --initial-cluster-state=auto: see \"There are two histories\" in disasters.md.";
+          + " other side, move their data directories aside, and start them with "
+          + HistoryFence.REJOIN_FLAGS
+          + ": see \"There are two histories\" in disasters.md.";
 
   private static final String SAVE = "sampo snapshot save --allow-stale --endpoints=ENDPOINT FILE";
 

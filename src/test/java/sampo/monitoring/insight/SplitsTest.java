@@ -70,7 +70,8 @@ final class SplitsTest {
                 Map.of(), member(1, "1", other), member(2, "1", other), member(3, "1", FOUNDED)))
         .singleElement()
         .asString()
-        .contains(Splits.HISTORIES, "critical", "the data of m3 (timeline", "delete nothing");
+        .contains(Splits.HISTORIES, "critical", "the data of m3 (timeline", "delete nothing")
+        .contains("=auto and an --initial-cluster that names all members");
   }
 
   @Test
