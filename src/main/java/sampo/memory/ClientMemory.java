@@ -15,11 +15,12 @@ import java.util.function.LongSupplier;
 /// | connection | its start | its end | refused |
 /// | stream, wait for a lock | its start | its end | too many requests |
 /// | watcher | its creation | its end | too many requests |
+/// | large headers of HTTP/2 | their arrival | the end of their stream | the stream is reset |
 /// | other call, with its request | its start | its answer is taken | too many requests |
 /// | response | it is made | the client has taken it | all but a tiny one wait |
 /// | large request | half of its first window | its answer is taken | the client waits |
 ///
-/// The first three last as long as their clients like, so they have a part of the memory for
+/// The first four last as long as their clients like, so they have a part of the memory for
 /// themselves. When nothing of the rest is left, a connection is closed whose client holds much and
 /// has read nothing for [#STALL]. One whose client does read is closed only as a last resort: the
 /// responses to writes cannot wait, and may take the memory far above its limit.

@@ -18,6 +18,7 @@ import sampo.api.grpc.GrpcServer;
 import sampo.api.grpc.call.InFlightCalls;
 import sampo.api.grpc.port.Port;
 import sampo.api.http.HttpConnections;
+import sampo.api.http.HttpLimits;
 import sampo.api.http.HttpPorts;
 import sampo.config.HttpSettings;
 import sampo.config.HttpUrl;
@@ -129,10 +130,12 @@ final class ClientPorts implements AutoCloseable {
 
   private static Port port(MemberComponents parts, ConnectionLimit limit) {
     var connections = parts.settings().service().connections();
+    int maxMessageBytes = parts.config().limits().maxMessageBytes();
     return new Port(
         sockets(parts),
         ThreadCount.CONNECTIONS.in(parts.config().file()),
-        parts.config().limits().maxMessageBytes(),
+        maxMessageBytes,
+        HttpLimits.of(parts.config().file(), maxMessageBytes).maxHeaderListBytes(),
         (int) Math.min(connections.maxConcurrentStreams(), Integer.MAX_VALUE),
         connections.minPingInterval(),
         false,

@@ -121,6 +121,10 @@ public final class GrpcServer implements AutoCloseable {
       for (var socket : port.sockets()) {
         var sharing = sharing(socket, port, member, http).notifying(diversion::connected);
         var builder = builder(socket, port, definitions, sharing);
+        if (socket.tls() != null && http != null) {
+          // Browsers and proxies know nothing of gRPC's rules for pings, and etcd has none here.
+          builder.permitKeepAliveTime(0, TimeUnit.SECONDS).permitKeepAliveWithoutCalls(true);
+        }
         builder.bossEventLoopGroup(boss.group()).workerEventLoopGroup(workers.group());
         servers.add(builder.build().start());
       }
@@ -223,6 +227,7 @@ public final class GrpcServer implements AutoCloseable {
         .withOption(ChannelOption.SO_BACKLOG, 1024)
         .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadTurns(System::nanoTime))
         .maxInboundMessageSize(Math.multiplyExact(OVERSIZE_FACTOR, port.maxMessageBytes()))
+        .maxInboundMetadataSize(port.maxHeaderBytes())
         .permitKeepAliveTime(port.minPingInterval().toNanos(), TimeUnit.NANOSECONDS)
         .permitKeepAliveWithoutCalls(port.pingsWithoutCalls())
         .maxConcurrentCallsPerConnection(port.maxCalls())

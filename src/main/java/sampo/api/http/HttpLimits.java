@@ -17,6 +17,12 @@ public record HttpLimits(
     Duration requestTimeout,
     Duration idleTimeout) {
 
+  /// What HTTP/2 adds to the size of each header (RFC 9113, section 6.5.2).
+  public static final int FIELD_BYTES = 32;
+
+  /// The number of headers for which HTTP/2 has room beyond the limits of HTTP/1.1.
+  private static final int FIELDS = 256;
+
   /// @param config the configuration of the whole application, of which this reads `sampo.http`
   /// @param maxMessageBytes size limit of a gRPC request message
   public static HttpLimits of(Config config, int maxMessageBytes) {
@@ -39,6 +45,12 @@ public record HttpLimits(
         jsonBytes(maxMessageBytes),
         Duration.ofSeconds(10),
         Duration.ofMinutes(5));
+  }
+
+  /// The size limit of the headers of HTTP/2, which include the request line and gRPC's metadata.
+  public int maxHeaderListBytes() {
+    long bytes = (long) maxLineBytes + maxHeaderBytes + FIELDS * FIELD_BYTES;
+    return (int) Math.min(bytes, Integer.MAX_VALUE);
   }
 
   /// The size limit of a JSON body for a gRPC message of this size. Base64 needs four bytes for

@@ -44,7 +44,9 @@ final class ServiceFlags {
       paramLabel = "TIME",
       defaultValue = "5s",
       converter = GoTime.class,
-      description = "Minimum interval between pings of a client (default: ${DEFAULT-VALUE}).")
+      description =
+          "Minimum interval between pings of a client, except at a port that serves HTTPS too"
+              + " (default: ${DEFAULT-VALUE}).")
   private Duration minPingInterval = Duration.ZERO;
 
   @Option(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.netty.buffer.ByteBufUtil;
@@ -18,7 +20,9 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +33,9 @@ import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.StatusRequest;
+import sampo.etcd.etcdserverpb.WatchGrpc;
+import sampo.memory.ClientMemory;
+import sampo.memory.RequestMemory;
 
 /// Limits on HTTP/2 connections, as in etcd.
 final class Http2LimitsTest {
@@ -173,6 +180,29 @@ final class Http2LimitsTest {
       if (answer.contains("grpc-status")) {
         return answer.get("grpc-status");
       }
+    }
+  }
+
+  @Test
+  void largeMetadataAreServedWhileThereIsMemoryForThem() {
+    var memory = new ClientMemory(() -> 4 << 20, 1 << 20, RequestMemory.defaults());
+    var headers = new Metadata();
+    headers.put(Metadata.Key.of("baggage", Metadata.ASCII_STRING_MARSHALLER), "x".repeat(40_000));
+    var request = StatusRequest.getDefaultInstance();
+    try (var small = new ClientPort(memory)) {
+      var usual = MaintenanceGrpc.newBlockingStub(small.channel());
+      var large = usual.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+      assertThat(large.status(request).getVersion()).isNotEmpty();
+      var watches = new ArrayList<ClientCall<?, ?>>();
+      for (int i = 0; i < 30; i++) {
+        var watch = large.getChannel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        watch.start(new ClientCall.Listener<>() {}, new Metadata());
+        watches.add(watch);
+      }
+      assertThatThrownBy(() -> large.status(request)).hasMessageStartingWith("UNAVAILABLE");
+      assertThat(usual.status(request).getVersion()).isNotEmpty();
+      watches.forEach(watch -> watch.cancel("done", null));
+      Awaitility.await().until(() -> memory.held() <= ClientMemory.CONNECTION_BYTES);
     }
   }
 

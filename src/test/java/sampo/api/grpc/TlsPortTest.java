@@ -17,6 +17,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.handler.ssl.SslContext;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
@@ -165,6 +167,37 @@ final class TlsPortTest {
       assertThat(range.body().contains(value)).isTrue();
     }
     awaitNoMemoryHeld();
+  }
+
+  @Test
+  void http2ServesTheHeadersThatHttp1Serves() throws Exception {
+    for (var version : HttpClient.Version.values()) {
+      try (var http = HttpClient.newBuilder().sslContext(platformContext()).build()) {
+        var large = request("/version?" + "q".repeat(8000)).header("Cookie", "c".repeat(32_000));
+        var response = http.send(large.version(version).build(), BodyHandlers.discarding());
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.version()).isEqualTo(version);
+      }
+    }
+    awaitNoMemoryHeld();
+  }
+
+  @Test
+  void anIdleClientMayPing() throws Exception {
+    var sockets = platformContext().getSocketFactory();
+    try (var socket = (SSLSocket) sockets.createSocket("localhost", port.port())) {
+      var parameters = socket.getSSLParameters();
+      parameters.setApplicationProtocols(new String[] {"h2"});
+      socket.setSSLParameters(parameters);
+      var out = socket.getOutputStream();
+      out.write(ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
+      out.write(HexFormat.of().parseHex("000000040000000000"));
+      var in = new DataInputStream(socket.getInputStream());
+      for (int i = 0; i < 8; i++) {
+        out.write(HexFormat.of().parseHex("000008060000000000" + "000000000000000" + i));
+        assertThat(RawHttp2.skipTo(RawHttp2.PING, in)).endsWith(i);
+      }
+    }
   }
 
   private void awaitNoMemoryHeld() {

@@ -16,7 +16,7 @@ import sampo.util.time.Time;
 /// All frames of a connection pass this handler before gRPC sees them. Each takes its price from a
 /// budget, which time refills. Headers and the bytes of requests are free, because other limits
 /// apply to them. A connection without budget ends with ENHANCE_YOUR_CALM. gRPC itself bounds the
-/// rate of pings and of cancelled calls, and the size of headers.
+/// rate of cancelled calls, and the size of headers.
 final class ControlFrameLimit extends ChannelInboundHandlerAdapter {
 
   /// The budget of a new connection. A client that reads 100 MB/s through the smallest window of

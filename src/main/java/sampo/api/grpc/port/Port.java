@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
+import sampo.api.http.HttpLimits;
 import sampo.tls.LiveTls;
 
 /// The settings of the client port.
@@ -13,8 +14,10 @@ import sampo.tls.LiveTls;
 /// @param sockets the addresses to listen on
 /// @param workers the number of event loops, each with its thread, that serve all connections
 /// @param maxMessageBytes size limit of a request message
+/// @param maxHeaderBytes size limit of the headers of an HTTP/2 request
 /// @param maxCalls limit of concurrent calls on one connection
-/// @param minPingInterval a client that sends HTTP/2 pings more often is disconnected
+/// @param minPingInterval a client that sends HTTP/2 pings more often is disconnected, except at a
+///   socket that serves HTTP with TLS
 /// @param pingsWithoutCalls whether clients may send pings while they have no call
 /// @param pingAfter idle time of a connection after which the server sends a ping; zero for never
 /// @param pingTimeout how long the client may take to answer that ping
@@ -25,6 +28,7 @@ public record Port(
     List<Socket> sockets,
     int workers,
     int maxMessageBytes,
+    int maxHeaderBytes,
     int maxCalls,
     Duration minPingInterval,
     boolean pingsWithoutCalls,
@@ -32,6 +36,32 @@ public record Port(
     Duration pingTimeout,
     Duration firstBytesTimeout,
     ConnectionLimit connections) {
+
+  /// A port with the default limit for headers.
+  public Port(
+      List<Socket> sockets,
+      int workers,
+      int maxMessageBytes,
+      int maxCalls,
+      Duration minPingInterval,
+      boolean pingsWithoutCalls,
+      Duration pingAfter,
+      Duration pingTimeout,
+      Duration firstBytesTimeout,
+      ConnectionLimit connections) {
+    this(
+        sockets,
+        workers,
+        maxMessageBytes,
+        HttpLimits.of(maxMessageBytes).maxHeaderListBytes(),
+        maxCalls,
+        minPingInterval,
+        pingsWithoutCalls,
+        pingAfter,
+        pingTimeout,
+        firstBytesTimeout,
+        connections);
+  }
 
   /// An address to listen on.
   ///

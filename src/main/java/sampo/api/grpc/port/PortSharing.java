@@ -113,6 +113,7 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
     if (http != null) {
       http.serveBesideGrpc(grpc, connection.bodies().uploads(), connection.waits());
     }
+    LargeHeaders.install(grpc, memory);
     return Attributes.newBuilder()
         .set(EventLoopExecutor.OF_CONNECTION, new EventLoopExecutor(channel.eventLoop(), time))
         .set(GrpcConnection.OF_CALL, connection)
