@@ -119,7 +119,7 @@ record TestChain(List<X509Certificate> certificates, KeyPair keys) {
     return certificates.getFirst();
   }
 
-  /// What a handshake sends: all but the root.
+  /// The certificates that a handshake sends: all but the root.
   X509Certificate[] presented() {
     return certificates.subList(0, certificates.size() - 1).toArray(X509Certificate[]::new);
   }

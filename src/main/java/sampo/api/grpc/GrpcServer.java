@@ -121,10 +121,6 @@ public final class GrpcServer implements AutoCloseable {
       for (var socket : port.sockets()) {
         var sharing = sharing(socket, port, member, http).notifying(diversion::connected);
         var builder = builder(socket, port, definitions, sharing);
-        if (socket.tls() != null && http != null) {
-          // Browsers and proxies know nothing of gRPC's rules for pings, and etcd has none here.
-          builder.permitKeepAliveTime(0, TimeUnit.SECONDS).permitKeepAliveWithoutCalls(true);
-        }
         builder.bossEventLoopGroup(boss.group()).workerEventLoopGroup(workers.group());
         servers.add(builder.build().start());
       }
@@ -219,6 +215,8 @@ public final class GrpcServer implements AutoCloseable {
   private static NettyServerBuilder builder(
       Port.Socket socket, Port port, List<ServerServiceDefinition> services, PortSharing sharing) {
     var pingAfter = port.pingAfter().isZero() ? NEVER : port.pingAfter();
+    // Browsers and proxies know nothing of gRPC's rules for pings, and etcd has none with HTTPS.
+    var minPingInterval = sharing.servesHttps() ? Duration.ZERO : port.minPingInterval();
     return builder(socket.address())
         .protocolNegotiator(sharing)
         .directExecutor()
@@ -228,8 +226,8 @@ public final class GrpcServer implements AutoCloseable {
         .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadTurns(System::nanoTime))
         .maxInboundMessageSize(Math.multiplyExact(OVERSIZE_FACTOR, port.maxMessageBytes()))
         .maxInboundMetadataSize(port.maxHeaderBytes())
-        .permitKeepAliveTime(port.minPingInterval().toNanos(), TimeUnit.NANOSECONDS)
-        .permitKeepAliveWithoutCalls(port.pingsWithoutCalls())
+        .permitKeepAliveTime(minPingInterval.toNanos(), TimeUnit.NANOSECONDS)
+        .permitKeepAliveWithoutCalls(sharing.servesHttps() || port.pingsWithoutCalls())
         .maxConcurrentCallsPerConnection(port.maxCalls())
         .maxRstFramesPerWindow(MAX_CANCELS, CANCEL_SECONDS)
         .decompressorRegistry(UNCOMPRESSED)

@@ -17,7 +17,7 @@ public record HttpLimits(
     Duration requestTimeout,
     Duration idleTimeout) {
 
-  /// What HTTP/2 adds to the size of each header (RFC 9113, section 6.5.2).
+  /// The bytes that HTTP/2 adds to the size of each header (RFC 9113, section 6.5.2).
   public static final int FIELD_BYTES = 32;
 
   /// The number of headers for which HTTP/2 has room beyond the limits of HTTP/1.1.

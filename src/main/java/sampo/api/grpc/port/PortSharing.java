@@ -72,6 +72,11 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
     return this;
   }
 
+  /// Whether the socket serves HTTP with TLS besides gRPC.
+  public boolean servesHttps() {
+    return tls != null && http != null;
+  }
+
   @Override
   public AsciiString scheme() {
     return tls == null ? plain.scheme() : HttpScheme.HTTPS.name();
