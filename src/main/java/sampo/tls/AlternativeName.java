@@ -60,10 +60,11 @@ sealed interface AlternativeName {
 
     private static final Pattern LABELS = Pattern.compile("[!-~&&[^.]]++(?:\\.[!-~&&[^.]]++)*+");
 
+    /// The host may be empty only before a port.
     private static final Pattern URI =
         Pattern.compile(
             "(?:[a-zA-Z][a-zA-Z0-9+.-]*:)?//(?:[\\w.~!$&'()*+,;=:%@-]*@)?"
-                + "(?<host>[\\w.~!$&'()*+,;=<>\"-]++)(?::\\d*)?(?:[/?#][ -~]*)?");
+                + "(?=[^/?#])(?<host>[\\w.~!$&'()*+,;=<>\"-]*+)(?::\\d*)?(?:[/?#][ -~]*)?");
 
     private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(?:\\." + OCTET + "){3}");

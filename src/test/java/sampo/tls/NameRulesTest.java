@@ -27,6 +27,8 @@ final class NameRulesTest {
     "-dns:shop.test, dns:shop.test., false",
     "+uri:shop.test, uri:spiffe://u@eu.shop.test:1/a, true",
     "-uri:shop.test, uri:spiffe://eu.shop.test/a, false",
+    "+dns:test, uri:https://:1/a, true",
+    "+dns:test, uri:https:///a, false",
     "+dns:test, uri:urn:a:b, false",
     "-uri: -mail:, dns:a.test, true",
     "-uri: -mail:, mail:a@b.test, false",
