@@ -1,5 +1,6 @@
 package sampo.api.grpc;
 
+import java.util.Optional;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
@@ -109,9 +110,7 @@ public final class GrpcServer implements AutoCloseable {
             member, services, metrics, port.maxMessageBytes(), leaderLoss, diversion, inFlight);
     var health = health(member);
     var rows = new ArrayList<>(Rpcs.all());
-    if (reports != null) {
-      rows.add(Rpcs.report(reports));
-    }
+    Optional.ofNullable(reports).map(Rpcs::report).ifPresent(rows::add);
     var definitions = new ArrayList<>(GrpcServices.of(rows, context));
     definitions.add(HealthService.create(health));
     var boss = eventLoops(1, "client-port");

@@ -25,7 +25,7 @@ import sampo.service.request.MemberContext;
 ///    ([sampo.raft.impairment.DivertedCalls]).
 /// 4. It ends the endless calls that wait in vain, if their library opens them again.
 ///
-/// What it has learned about a connection is dropped with the withdrawal. Thread-safe.
+/// Its knowledge of a connection ends with the withdrawal. Thread-safe.
 public final class Diversion {
 
   /// The only error after which etcd's Go client retries a write.
