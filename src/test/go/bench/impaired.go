@@ -70,7 +70,7 @@ func parseImpaired(arguments []string) (o impairedOptions) {
 	listFlag(flags, &o.passes, "passes", "the settings of the clusters, by default the first and the last",
 		"plain", "password", "priorities", "password+priorities")
 	o.passes = []string{"plain", "password+priorities"}
-	flags.DurationVar(&o.Duration, "duration", 12*time.Second, "how long a fault lasts, unless it is a short one; at least 12s")
+	flags.DurationVar(&o.Duration, "duration", 25*time.Second, "how long a fault lasts, unless it is a short one; at least 12s")
 	flags.IntVar(&o.Rate, "rate", 1, "the requests a second of each client; Go and jetcd with all endpoints make three times as many")
 	flags.IntVar(&o.runs, "runs", 1, "how often each pass runs, for the spread")
 	flags.BoolVar(&o.together, "together", false, "run the stores side by side, in a third of the time")

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import sampo.raft.MemberId;
@@ -115,7 +114,9 @@ final class SimulatedMonitor {
     var silent = new TreeSet<>(status.voters());
     silent.remove(id());
     silent.removeAll(heardAt.keySet());
-    return new Observation(now(), id(), vitals(), status.voters(), reports, silent, Set.of());
+    var down = new TreeSet<>(status.voters());
+    down.removeIf(peer -> cluster.member(peer).isUp());
+    return new Observation(now(), id(), vitals(), status.voters(), reports, silent, down);
   }
 
   private Vitals vitals() {
@@ -125,7 +126,7 @@ final class SimulatedMonitor {
         status.commitIndex(),
         status.lastApplied(),
         status.diskStalls(),
-        isWithdrawn || read == ReadProbe.Result.STUCK,
+        isWithdrawn || read.isStuck(),
         writtenAt.size() < MEASURED_WRITES ? 0 : WRITE_MICROS,
         priority,
         candidacy.offersToLead(now()),
@@ -133,6 +134,9 @@ final class SimulatedMonitor {
   }
 
   private void respond(SimulatedMonitor to, long asked) {
+    if (member.status() == null) {
+      return;
+    }
     var report = new Vitals.Report(vitals(), asked);
     send(to, () -> to.reports.put(id(), report));
   }
@@ -143,7 +147,7 @@ final class SimulatedMonitor {
           to.heardAt.put(id(), now());
           arrival.run();
         };
-    cluster.network().send(id(), to.id(), heard);
+    cluster.network().send(id(), to.id(), () -> to.member.whenAwake(heard));
   }
 
   private long now() {

@@ -2,7 +2,6 @@ package simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import actors.Raft;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,24 +10,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.raft.MemberId;
-import sampo.raft.impairment.Observation;
-import sampo.raft.impairment.ReadProbe;
-import sampo.raft.impairment.Vitals;
 import sampo.raft.impairment.Withdrawal;
-import sampo.raft.impairment.WithdrawalStatus;
 
 /// [Withdrawal] beside the real Raft roles, with its reports on the simulated network. Whatever
 /// elections a fault causes, only the member that is cut off withdraws, and it does so in time.
 final class WithdrawalSimulationTest {
 
   private static final int SEEDS = Integer.getInteger("withdrawal.seeds", 4);
-  private static final long TICK = Duration.ofMillis(300).toNanos();
-  private static final long SILENCE = Duration.ofMillis(2300).toNanos();
 
   /// The faults of a member. Only the last ones impair it.
   private enum Event {
@@ -59,7 +50,7 @@ final class WithdrawalSimulationTest {
 
   private static final class Run {
     final SimulatedCluster cluster;
-    final Map<MemberId, Monitor> monitors = new HashMap<>();
+    final Map<MemberId, SimulatedMonitor> monitors = new HashMap<>();
     final Set<MemberId> withdrawn = new HashSet<>();
 
     Run(SimulatedCluster cluster) {
@@ -89,7 +80,7 @@ final class WithdrawalSimulationTest {
       cluster.heal();
       during(10);
       assertThat(withdrawn).as("%s: %s at %s", seed, event, victim).isEqualTo(expected);
-      assertThat(monitors.values()).noneMatch(monitor -> monitor.status.isWithdrawn());
+      assertThat(monitors.values()).noneMatch(SimulatedMonitor::isWithdrawn);
       withdrawn.clear();
     }
 
@@ -106,92 +97,20 @@ final class WithdrawalSimulationTest {
 
     private void during(int seconds) {
       for (long end = now() + Duration.ofSeconds(seconds).toNanos(); now() < end; ) {
-        cluster.runFor(TICK);
+        cluster.runFor(SimulatedMonitor.TICK);
         for (var member : cluster.members()) {
           if (!member.isUp()) {
             monitors.remove(member.id());
-          } else if (!member.isPaused()) {
-            monitors.computeIfAbsent(member.id(), _ -> new Monitor(member)).tick();
+          } else if (!member.isPaused() && member.status() != null) {
+            var monitor =
+                monitors.computeIfAbsent(
+                    member.id(), _ -> new SimulatedMonitor(cluster, member, 1));
+            var _ = monitor.tick(monitors.values());
+            if (monitor.isWithdrawn()) {
+              withdrawn.add(member.id());
+            }
           }
         }
-      }
-    }
-
-    /// The part of a member that observes, as `ImpairmentChecks` does in a process.
-    private final class Monitor {
-      final SimulatedMember member;
-      final Withdrawal withdrawal = new Withdrawal(Duration.ofSeconds(1), now());
-      final WithdrawalStatus status = new WithdrawalStatus();
-      final Map<MemberId, Vitals.Report> reports = new HashMap<>();
-      final Map<MemberId, Long> heard = new HashMap<>();
-      final ReadProbe probe;
-      ReadProbe.Result read = ReadProbe.Result.WAITING;
-
-      Monitor(SimulatedMember member) {
-        this.probe =
-            new ReadProbe(
-                Duration.ofSeconds(1), batch -> member.tellRaft(new Raft.Read(() -> batch)));
-        this.member = member;
-      }
-
-      @Nullable Vitals vitals() {
-        var raft = member.status();
-        return raft == null
-            ? null
-            : new Vitals(
-                raft.leader(),
-                raft.commitIndex(),
-                raft.lastApplied(),
-                raft.diskStalls(),
-                status.isWithdrawn() || read == ReadProbe.Result.STUCK,
-                0,
-                Vitals.DEFAULT_PRIORITY);
-      }
-
-      void tick() {
-        var own = vitals();
-        if (own == null) {
-          return;
-        }
-        var voters = cluster.membership().voters();
-        var silent =
-            voters.stream()
-                .filter(peer -> now() - heard.getOrDefault(peer, 0L) > SILENCE)
-                .collect(Collectors.toSet());
-        var down =
-            voters.stream()
-                .filter(peer -> !cluster.member(peer).isUp())
-                .collect(Collectors.toSet());
-        read = probe.observe(now(), own, Objects.requireNonNull(member.status()).lastIndex());
-        status.set(
-            withdrawal.observe(
-                new Observation(now(), member.id(), own, voters, reports, silent, down), read));
-        if (status.isWithdrawn()) {
-          withdrawn.add(member.id());
-        }
-        for (var peer : List.copyOf(monitors.values())) {
-          if (peer != this) {
-            send(peer, () -> peer.heard.put(member.id(), now()));
-            ask(peer, now());
-          }
-        }
-      }
-
-      private void ask(Monitor peer, long asked) {
-        if (withdrawal.needsReports()) {
-          send(peer, () -> peer.respond(this, asked));
-        }
-      }
-
-      private void respond(Monitor to, long asked) {
-        var own = vitals();
-        if (own != null) {
-          send(to, () -> to.reports.put(member.id(), new Vitals.Report(own, asked)));
-        }
-      }
-
-      private void send(Monitor to, Runnable arrival) {
-        cluster.network().send(member.id(), to.member.id(), () -> to.member.whenAwake(arrival));
       }
     }
   }

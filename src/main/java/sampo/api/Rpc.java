@@ -83,7 +83,7 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
   private List<String> paths = List.of();
   private Predicate<Q> byLearners = _ -> false;
   private Predicate<Q> whenWithdrawn = _ -> false;
-  private boolean needsNoDisk;
+  private boolean isRenewal;
   private Function<Q, @Nullable AuditedRequest> audit = _ -> null;
 
   private Rpc(MethodDescriptor<Q, R> method, Kind kind) {
@@ -113,9 +113,9 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
     return this;
   }
 
-  /// Marks a method that only asks the leader, so that a member with a stalled disk serves it.
-  Rpc<Q, R> servedWithoutDisk() {
-    needsNoDisk = true;
+  /// Marks the renewal of leases, which only asks the leader, and needs no disk and no entries.
+  Rpc<Q, R> asRenewal() {
+    isRenewal = true;
     return this;
   }
 
@@ -172,8 +172,8 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
     return whenWithdrawn.test(request);
   }
 
-  public boolean needsNoDisk() {
-    return needsNoDisk;
+  public boolean isRenewal() {
+    return isRenewal;
   }
 
   /// The part of a request for the audit log; null if it is not recorded.

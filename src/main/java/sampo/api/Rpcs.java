@@ -99,7 +99,7 @@ public final class Rpcs {
         .audited(r -> about(hex(r.getID())));
     stream(LeaseGrpc.getLeaseKeepAliveMethod(), ENDLESS, s -> s.leases()::keepAlive)
         .at("lease/keepalive")
-        .servedWithoutDisk();
+        .asRenewal();
     unary(LeaseGrpc.getLeaseTimeToLiveMethod(), s -> s.leases()::timeToLive)
         .at("lease/timetolive", "kv/lease/timetolive");
     unary(LeaseGrpc.getLeaseLeasesMethod(), s -> s.leases()::leases)

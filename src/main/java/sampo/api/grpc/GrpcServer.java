@@ -1,6 +1,5 @@
 package sampo.api.grpc;
 
-import java.util.Optional;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
@@ -26,6 +25,7 @@ import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.api.EventLoops;
@@ -141,7 +141,8 @@ public final class GrpcServer implements AutoCloseable {
             health.setStatus(
                 HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
                 switch (member.withdrawal().cause()) {
-                  case NO_LEADER, NO_PROGRESS, STALLED_DISK -> ServingStatus.NOT_SERVING;
+                  case NO_LEADER, NO_READ_INDEX, NO_ENTRIES, STALLED_DISK ->
+                      ServingStatus.NOT_SERVING;
                   case ISOLATED -> ServingStatus.SERVING;
                   case null -> ServingStatus.SERVING;
                 });

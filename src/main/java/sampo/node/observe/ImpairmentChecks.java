@@ -146,7 +146,7 @@ public final class ImpairmentChecks {
         parts.status().status().lastIndex() + PeerTraffic.of(actors.system()).largeMessages();
     var result =
         isAlone ? ReadProbe.Result.SERVED : probe.observe(now.nanos(), now.own(), received);
-    isStuck = result == ReadProbe.Result.STUCK;
+    isStuck = result.isStuck();
     return result;
   }
 

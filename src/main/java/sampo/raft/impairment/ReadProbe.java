@@ -17,8 +17,14 @@ public final class ReadProbe {
     SERVED,
     /// It is new, or the member has no leader, or is catching up.
     WAITING,
-    /// For an election timeout, the leader has sent no read index, or none of the missing entries.
-    STUCK
+    /// For an election timeout, the leader has sent no read index.
+    LACKS_INDEX,
+    /// For an election timeout, none of the entries up to the read index has arrived.
+    LACKS_ENTRIES;
+
+    public boolean isStuck() {
+      return this == LACKS_INDEX || this == LACKS_ENTRIES;
+    }
   }
 
   /// The election timeouts after which a read is submitted again, as a client would do.
@@ -64,7 +70,7 @@ public final class ReadProbe {
     leader = own.leader();
     Read latest = read;
     if (latest == null || latest.isServed) {
-      if (latest == null || nanos - submitted >= electionTimeout) {
+      if (latest == null || !isLeaderSteady || nanos - submitted >= electionTimeout) {
         submit(new Read(), nanos);
       }
       progressed = nanos;
@@ -75,7 +81,10 @@ public final class ReadProbe {
     } else if (nanos - submitted >= RETRY_AFTER * electionTimeout) {
       submit(latest, nanos);
     }
-    return nanos - progressed < electionTimeout ? Result.WAITING : Result.STUCK;
+    if (nanos - progressed < electionTimeout) {
+      return Result.WAITING;
+    }
+    return latest.hasIndex ? Result.LACKS_ENTRIES : Result.LACKS_INDEX;
   }
 
   private void submit(Read next, long nanos) {

@@ -30,7 +30,8 @@ public final class Withdrawal {
     NONE,
     NO_LEADER,
     STALLED_DISK,
-    NO_PROGRESS
+    NO_READ_INDEX,
+    NO_ENTRIES
   }
 
   /// A stall has lasted for `sampo.journal.stall-after` when it is reported.
@@ -120,8 +121,10 @@ public final class Withdrawal {
     } else if (own.diskStalls()) {
       return Symptom.STALLED_DISK;
     }
-    boolean isStuck = read == ReadProbe.Result.STUCK && !now.self().equals(own.leader());
-    return isStuck ? Symptom.NO_PROGRESS : Symptom.NONE;
+    if (!read.isStuck() || now.self().equals(own.leader())) {
+      return Symptom.NONE;
+    }
+    return read == ReadProbe.Result.LACKS_INDEX ? Symptom.NO_READ_INDEX : Symptom.NO_ENTRIES;
   }
 
   /// The time for which the symptom must have lasted.
@@ -129,9 +132,10 @@ public final class Withdrawal {
     return switch (symptom) {
       case NONE -> 0;
       case STALLED_DISK -> STALL_SETTLES;
+      case NO_ENTRIES -> electionTimeout / 2 + (hasServed ? 0 : STARTUP);
       case NO_LEADER -> electionTimeout + (hasHadLeader ? 0 : STARTUP);
       // The probes of two members may be an election timeout apart.
-      case NO_PROGRESS -> electionTimeout * 3 / 2 + (hasServed ? 0 : STARTUP);
+      case NO_READ_INDEX -> electionTimeout * 3 / 2 + (hasServed ? 0 : STARTUP);
     };
   }
 
@@ -143,9 +147,10 @@ public final class Withdrawal {
     return switch (symptom) {
       // A withdrawn member that is catching up.
       case NONE -> state != null && now.areQuorum(serving(now, Set.of())) ? state : null;
-      case NO_PROGRESS -> withoutProgress(now);
+      case NO_READ_INDEX -> withoutReadIndex(now);
       case NO_LEADER -> withoutLeader(now);
-      case STALLED_DISK -> withStalledDisk(now);
+      case STALLED_DISK -> isBehindQuorum(now) ? Impairment.STALLED_DISK : null;
+      case NO_ENTRIES -> isBehindQuorum(now) ? Impairment.NO_ENTRIES : null;
     };
   }
 
@@ -158,7 +163,7 @@ public final class Withdrawal {
 
   /// Over a link that works in one direction, a peer is heard but does not respond. The leader
   /// still has a quorum then, or it would have stepped down.
-  private @Nullable Impairment withoutProgress(Observation now) {
+  private @Nullable Impairment withoutReadIndex(Observation now) {
     var unreached = new HashSet<>(now.voters());
     now.reports()
         .forEach(
@@ -167,7 +172,7 @@ public final class Withdrawal {
                 unreached.remove(peer);
               }
             });
-    return now.areQuorum(serving(now, unreached)) ? Impairment.NO_PROGRESS : null;
+    return now.areQuorum(serving(now, unreached)) ? Impairment.NO_READ_INDEX : null;
   }
 
   /// The members that serve. So does the leader that one of them follows, unless it reports
@@ -189,7 +194,7 @@ public final class Withdrawal {
     return serving;
   }
 
-  private @Nullable Impairment withStalledDisk(Observation now) {
+  private boolean isBehindQuorum(Observation now) {
     var ahead = new HashSet<MemberId>();
     for (var peer : reports(now)) {
       Vitals vitals = peer.getValue().vitals();
@@ -197,7 +202,7 @@ public final class Withdrawal {
         ahead.add(peer.getKey());
       }
     }
-    return now.areQuorum(ahead) ? Impairment.STALLED_DISK : null;
+    return now.areQuorum(ahead);
   }
 
   /// The reports that count.

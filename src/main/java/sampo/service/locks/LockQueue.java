@@ -57,7 +57,9 @@ public final class LockQueue {
 
   private final Context context;
   private final OpenCalls open = new OpenCalls();
-  private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
+
+  /// For each waiting call, the step that fails it.
+  private final Set<Runnable> timeouts = ConcurrentHashMap.newKeySet();
 
   LockQueue(Context context) {
     this.context = context;
@@ -72,11 +74,11 @@ public final class LockQueue {
     }
     var member = context.member;
     long withdrawal = member.withdrawal().count();
-    var calls = List.copyOf(waiting);
+    var calls = List.copyOf(timeouts);
     Runnable timeOut =
         () -> {
           if (member.withdrawal().lasts(withdrawal)) {
-            calls.forEach(call -> call.completeExceptionally(EtcdError.TIMEOUT.exception()));
+            calls.forEach(Runnable::run);
           }
         };
     var _ = member.time().schedule(member.limits().requestTimeout(), Runnable::run, timeOut);
@@ -103,8 +105,9 @@ public final class LockQueue {
       Caller caller,
       Function<QueueCall.Turn, R> response) {
     var answer = new CompletableFuture<R>();
-    waiting.add(answer);
-    var _ = answer.whenComplete((_, _) -> waiting.remove(answer));
+    Runnable timeOut = () -> answer.completeExceptionally(EtcdError.TIMEOUT.exception());
+    timeouts.add(timeOut);
+    var _ = answer.whenComplete((_, _) -> timeouts.remove(timeOut));
     var _ =
         session(lease, caller)
             .thenAccept(

@@ -45,7 +45,8 @@ public record MemberContext(
 
   /// Whether this member knows a leader, and has not withdrawn because only heartbeats arrive.
   public boolean reachesLeader() {
-    return hasLeader() && withdrawal.cause() != Impairment.NO_PROGRESS;
+    Impairment cause = withdrawal.cause();
+    return hasLeader() && cause != Impairment.NO_READ_INDEX && cause != Impairment.NO_ENTRIES;
   }
 
   /// Whether this member is the leader.

@@ -34,6 +34,8 @@ import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.KVGrpc;
@@ -256,7 +258,7 @@ final class DiversionTest {
   @Test
   void aWatchThatRequiresALeaderEndsIfOnlyHeartbeatsArrive() {
     var watch = new Open<>(with(here, "hasleader", "true"), WatchGrpc.getWatchMethod(), WATCH);
-    withdraw(Impairment.NO_PROGRESS);
+    withdraw(Impairment.NO_READ_INDEX);
     assertThat(awaitEnd(watch).getDescription()).isEqualTo(EtcdError.NO_LEADER.text());
   }
 
@@ -276,14 +278,17 @@ final class DiversionTest {
         .getID();
   }
 
-  @Test
-  void renewalsEndOnlyWhenTheyFail() {
+  @ParameterizedTest
+  @EnumSource(names = {"STALLED_DISK", "NO_ENTRIES"})
+  void renewalsEndOnlyWhenTheyFail(Impairment cause) {
     var renewal = LeaseKeepAliveRequest.newBuilder().setID(grant()).build();
     as(
         GO,
         go -> {
-          var older = new Open<>(go, LeaseGrpc.getLeaseKeepAliveMethod(), renewal);
-          withdraw(Impairment.STALLED_DISK);
+          var older =
+              new Open<>(
+                  with(go, "hasleader", "true"), LeaseGrpc.getLeaseKeepAliveMethod(), renewal);
+          withdraw(cause);
           var younger = new Open<>(go, LeaseGrpc.getLeaseKeepAliveMethod(), renewal);
           time.advance(Duration.ofSeconds(5));
           older.call.sendMessage(renewal);

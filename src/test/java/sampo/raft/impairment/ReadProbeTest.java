@@ -40,7 +40,7 @@ final class ReadProbeTest {
 
   @Test
   void entriesDoNotMakeUpForAMissingReadIndex() {
-    assertThat(after(2, () -> received++)).isEqualTo(Result.STUCK);
+    assertThat(after(2, () -> received++)).isEqualTo(Result.LACKS_INDEX);
   }
 
   @Test
@@ -48,7 +48,7 @@ final class ReadProbeTest {
     after(1, () -> reads.forEach(ReadBatch::indexed));
     assertThat(after(30, () -> received++)).isEqualTo(Result.WAITING);
     assertThat(after(30, () -> commitIndex = 11)).isEqualTo(Result.WAITING);
-    assertThat(after(1, () -> commitIndex = 10)).isEqualTo(Result.STUCK);
+    assertThat(after(1, () -> commitIndex = 10)).isEqualTo(Result.LACKS_ENTRIES);
   }
 
   @Test

@@ -213,15 +213,25 @@ final class WithdrawalTest {
       assertThat(during(1)).containsExactly(SERVES);
       responding.clear();
       responding.putAll(peers);
-      read = ReadProbe.Result.STUCK;
-      assertThat(during(2.4)).containsExactly(SERVES, Impairment.NO_PROGRESS);
+      read = ReadProbe.Result.LACKS_INDEX;
+      assertThat(during(2.4)).containsExactly(SERVES, Impairment.NO_READ_INDEX);
     }
+  }
+
+  @Test
+  void aMemberWithoutEntriesWithdrawsOnlyIfAQuorumHasThem() {
+    during(1);
+    read = ReadProbe.Result.LACKS_ENTRIES;
+    responding.putAll(Map.of(B, vitals(B, 11), C, own));
+    assertThat(during(2)).containsExactly(SERVES);
+    responding.put(C, vitals(B, 11));
+    assertThat(during(1)).endsWith(Impairment.NO_ENTRIES);
   }
 
   @Test
   void nobodyWithdrawsIfAllFollowersAreStuck() {
     during(1);
-    read = ReadProbe.Result.STUCK;
+    read = ReadProbe.Result.LACKS_INDEX;
     responding.putAll(Map.of(B, own, C, own));
     assertThat(during(1.2)).as("C has not noticed it yet").containsExactly(SERVES);
     responding.put(C, new Vitals(B, 10, 10, false, true, 0, 1));

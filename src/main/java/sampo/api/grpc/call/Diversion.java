@@ -86,7 +86,7 @@ public final class Diversion {
     Impairment cause = member.withdrawal().cause();
     if (cause == null
         || rpc.isServedWhenWithdrawn(request)
-        || (cause == Impairment.STALLED_DISK && rpc.needsNoDisk())) {
+        || (cause.renewsLeases() && rpc.isRenewal())) {
       return false;
     }
     return switch (ClientLibrary.of(call.headers())) {
@@ -94,11 +94,13 @@ public final class Diversion {
       case SAMPO -> reject(call, GrpcStatus.of(EtcdError.NO_LEADER));
       case JAVA -> refuse(call, request, diverted(connection));
       // The Go client does not retry a call with one request and a stream of responses.
-      case GO ->
-          rpc instanceof Rpc.Unary || rpc.takesStream()
-              ? diverted(connection).sendsAway(call, request, Retries.MANY)
-                  && reject(call, GO_RETRIES)
-              : refuse(call, request, diverted(connection));
+      case GO -> {
+        var at = diverted(connection);
+        if (rpc instanceof Rpc.Streaming && !rpc.takesStream()) {
+          yield refuse(call, request, at);
+        }
+        yield at.sendsAway(call, request, Retries.MANY) && reject(call, GO_RETRIES);
+      }
     };
   }
 
@@ -138,7 +140,7 @@ public final class Diversion {
         (call, before) -> {
           var connection = call.connection();
           // Younger calls were sent away in vain. Renewals end whenever they fail.
-          if (connection != null && (before < withdrawal || call.rpc().needsNoDisk())) {
+          if (connection != null && (before < withdrawal || call.rpc().isRenewal())) {
             connection.context().executor().execute(() -> endIfItGains(call, connection));
           }
         });

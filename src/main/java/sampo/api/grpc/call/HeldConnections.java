@@ -6,6 +6,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import sampo.raft.impairment.WithdrawalStatus;
@@ -77,7 +78,8 @@ final class HeldConnections {
         String host = host(context.channel());
         isExpected =
             handler.connection().local().maxActiveStreams() == 0
-                && expected.stream().anyMatch(one -> one.host.equals(host) && expected.remove(one));
+                && List.copyOf(expected).stream()
+                    .anyMatch(one -> one.host.equals(host) && expected.remove(one));
         if (!isExpected) {
           release(context);
         }

@@ -168,7 +168,11 @@ final class StreamCall<Q extends Message, R extends Message>
   }
 
   private void onLeaderLost() {
-    rejectOnEventLoop(EtcdError.NO_LEADER);
+    var cause = method.member().withdrawal().cause();
+    boolean works = method.rpc().isRenewal() && cause != null && cause.renewsLeases();
+    if (!works) {
+      rejectOnEventLoop(EtcdError.NO_LEADER);
+    }
   }
 
   private void onStopped() {
