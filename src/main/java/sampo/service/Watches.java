@@ -171,7 +171,7 @@ public final class Watches implements AutoCloseable {
 
     @Override
     public boolean gainsFromReopening() {
-      return stream.isResumable();
+      return !(member.hasLeader() && member.withdrawal().appliesEntries()) && stream.isResumable();
     }
 
     private void pullIfReady() {

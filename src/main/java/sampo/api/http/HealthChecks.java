@@ -129,7 +129,14 @@ final class HealthChecks {
 
   private static CompletionStage<@Nullable String> withdrawal(MemberHealth health) {
     var cause = health.withdrawal().cause();
-    return now(cause == null ? null : "the member has withdrawn: " + cause.text());
+    if (cause == null) {
+      return now(null);
+    }
+    // The fault may be ending, and a load balancer may have no other backend.
+    return health
+        .readSoon()
+        .handle(
+            (_, failure) -> failure == null ? null : "the member has withdrawn: " + cause.text());
   }
 
   private static CompletionStage<@Nullable String> disk(MemberHealth health) {

@@ -55,6 +55,11 @@ public final class MemberHealth {
     return Stream.concat(raised, ofDisk).toList();
   }
 
+  /// A linearizable [#read] that fails after an election timeout.
+  CompletableFuture<?> readSoon() {
+    return member.time().orTimeout(read(false).copy(), member.limits().electionTimeout());
+  }
+
   /// Reads one key, and fails as a client's read would.
   CompletableFuture<?> read(boolean serializable) {
     if (!serializable && !member.permissions().servesClients()) {

@@ -147,6 +147,7 @@ public final class ImpairmentChecks {
     var result =
         isAlone ? ReadProbe.Result.SERVED : probe.observe(now.nanos(), now.own(), received);
     isStuck = result.isStuck();
+    parts.withdrawal().setAppliesEntries(probe.appliesEntries(now.nanos()));
     return result;
   }
 

@@ -52,6 +52,8 @@ public final class ReadProbe {
   private long submitted;
   private long progressed;
   private long position;
+  private long appliedIndex;
+  private long appliedAt;
 
   /// @param raft submits a read to the Raft actor
   public ReadProbe(Duration electionTimeout, Consumer<ReadBatch> raft) {
@@ -67,6 +69,8 @@ public final class ReadProbe {
         position != received + own.appliedIndex() || own.appliedIndex() < own.commitIndex();
     boolean isLeaderSteady = leader != null && Objects.equals(leader, own.leader());
     position = received + own.appliedIndex();
+    appliedAt = own.appliedIndex() == appliedIndex ? appliedAt : nanos;
+    appliedIndex = own.appliedIndex();
     leader = own.leader();
     Read latest = read;
     if (latest == null || latest.isServed) {
@@ -85,6 +89,11 @@ public final class ReadProbe {
       return Result.WAITING;
     }
     return latest.hasIndex ? Result.LACKS_ENTRIES : Result.LACKS_INDEX;
+  }
+
+  /// Whether the member has applied an entry in the last two election timeouts.
+  public boolean appliesEntries(long nanos) {
+    return appliedIndex > 0 && nanos - appliedAt < 2 * electionTimeout;
   }
 
   private void submit(Read next, long nanos) {

@@ -13,6 +13,7 @@ public final class WithdrawalStatus {
   private final List<Runnable> causeListeners = new CopyOnWriteArrayList<>();
   private final AtomicLong count = new AtomicLong();
   private volatile @Nullable Impairment cause;
+  private volatile boolean appliesEntries;
 
   /// The cause of the withdrawal; null while the member serves.
   public @Nullable Impairment cause() {
@@ -31,6 +32,17 @@ public final class WithdrawalStatus {
   /// Whether the withdrawal with this [#count] still lasts.
   public boolean lasts(long withdrawal) {
     return isWithdrawn() && count() == withdrawal;
+  }
+
+  /// Whether watches get events in spite of a withdrawal, as over a link that works in one
+  /// direction.
+  public boolean appliesEntries() {
+    return appliesEntries;
+  }
+
+  /// Publishes [ReadProbe#appliesEntries].
+  public void setAppliesEntries(boolean now) {
+    appliesEntries = now;
   }
 
   /// Adds a listener, which gets true at each withdrawal and false at its end. It must not block.

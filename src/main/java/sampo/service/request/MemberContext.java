@@ -46,7 +46,8 @@ public record MemberContext(
   /// Whether this member knows a leader, and has not withdrawn because only heartbeats arrive.
   public boolean reachesLeader() {
     Impairment cause = withdrawal.cause();
-    return hasLeader() && cause != Impairment.NO_READ_INDEX && cause != Impairment.NO_ENTRIES;
+    boolean isStuck = cause == Impairment.NO_READ_INDEX || cause == Impairment.NO_ENTRIES;
+    return hasLeader() && (!isStuck || withdrawal.appliesEntries());
   }
 
   /// Whether this member is the leader.

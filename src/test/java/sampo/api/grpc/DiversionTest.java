@@ -262,6 +262,22 @@ final class DiversionTest {
     assertThat(awaitEnd(watch).getDescription()).isEqualTo(EtcdError.NO_LEADER.text());
   }
 
+  @Test
+  void aWatchStaysForAsLongAsEntriesArrive() {
+    as(
+        GO,
+        go -> {
+          var watch = new Open<>(with(go, "hasleader", "true"), WatchGrpc.getWatchMethod(), WATCH);
+          withdrawn.member().context().withdrawal().setAppliesEntries(true);
+          withdraw(Impairment.NO_READ_INDEX);
+          time.advance(Duration.ofSeconds(10));
+          assertThat(put(here).isOk()).isTrue();
+          watch.awaitResponses(2);
+          withdrawn.member().context().withdrawal().setAppliesEntries(false);
+          assertThat(awaitEnd(watch).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        });
+  }
+
   private Status awaitEnd(Open<?, ?> stream) {
     await()
         .until(

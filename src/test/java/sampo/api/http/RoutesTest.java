@@ -88,9 +88,11 @@ final class RoutesTest {
   }
 
   @Test
-  void aWithdrawnMemberIsReadyForSerializableReads() throws Exception {
+  void aWithdrawnMemberIsReadyForWhatItServes() throws Exception {
     port.member().context().withdrawal().set(Impairment.ISOLATED);
-    assertThat(http.get("/readyz").statusCode()).isEqualTo(503);
+    assertThat(http.get("/readyz").statusCode()).as("it serves again").isEqualTo(200);
+    port.member().raftRequests().stop();
+    assertThat(http.get("/readyz").body()).contains("[-]withdrawal failed");
     assertThat(http.get("/readyz?exclude=linearizable_read").statusCode()).isEqualTo(200);
   }
 
