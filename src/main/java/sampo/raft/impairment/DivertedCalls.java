@@ -2,8 +2,10 @@ package sampo.raft.impairment;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
+import java.util.function.BooleanSupplier;
 
 /// Decides which calls of one connection a withdrawn member sends away, so that none uses up the
 /// retries of its library. A retry cannot be told from an equal request, so in doubt a call is
@@ -79,9 +81,9 @@ public final class DivertedCalls {
     return true;
   }
 
-  /// Whether a request was sent away lately, and none like it had to be served since.
-  public boolean hasStayedAway(int request) {
-    Attempts equal = recent.get(request);
-    return equal != null && !equal.wasServed;
+  /// For a request that has just been sent away: tells later whether it has stayed away.
+  public BooleanSupplier staysAway(int request) {
+    Attempts equal = Objects.requireNonNull(recent.get(request));
+    return () -> !equal.wasServed && equal.rejections <= 1;
   }
 }

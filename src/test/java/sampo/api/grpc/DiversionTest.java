@@ -278,6 +278,24 @@ final class DiversionTest {
         });
   }
 
+  @Test
+  void aWatchOfTheGoClientWithAPasswordEndsOnlyOnceItsCallsStayAway() {
+    as(
+        GO,
+        go -> {
+          var watch = new Open<>(with(go, "token", "any.1"), WatchGrpc.getWatchMethod(), WATCH);
+          withdraw(Impairment.STALLED_DISK);
+          while (!put(go).isOk()) {}
+          time.advance(Duration.ofSeconds(10));
+          assertThat(put(here).isOk()).isTrue();
+          watch.awaitResponses(3);
+          withdraw(null);
+          withdraw(Impairment.STALLED_DISK);
+          assertThat(put(go).isOk()).isFalse();
+          assertThat(awaitEnd(watch).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        });
+  }
+
   private Status awaitEnd(Open<?, ?> stream) {
     await()
         .until(

@@ -76,10 +76,11 @@ final class DivertedCallsTest {
   @EnumSource
   void aCallThatCameBackSaysNothingAboutOtherOrLaterCalls(Retries retries) {
     var calls = new DivertedCalls();
-    while (calls.sendsAway(7, retries, OptionalLong.empty(), 0)) {
-      assertThat(calls.hasStayedAway(7)).isTrue();
-    }
-    assertThat(calls.hasStayedAway(7)).isFalse();
+    assertThat(calls.sendsAway(7, retries, OptionalLong.empty(), 0)).isTrue();
+    var staysAway = calls.staysAway(7);
+    assertThat(staysAway.getAsBoolean()).isTrue();
+    while (calls.sendsAway(7, retries, OptionalLong.empty(), 0)) {}
+    assertThat(staysAway.getAsBoolean()).isFalse();
     assertThat(calls.sendsAway(8, retries, OptionalLong.empty(), 1)).isTrue();
     assertThat(calls.sendsAway(7, retries, OptionalLong.empty(), 7000 * MILLI)).isTrue();
   }

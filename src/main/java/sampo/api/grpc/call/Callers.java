@@ -28,6 +28,10 @@ public final class Callers {
 
   private Callers() {}
 
+  static boolean hasToken(Metadata headers) {
+    return headers.containsKey(TOKEN);
+  }
+
   /// For a call whose response needs no memory after it was handed to gRPC.
   public static Caller of(ServerCall<?, ?> call, Metadata headers, Executor thread) {
     return of(call, headers, thread, Caller.Completion.IMMEDIATE);

@@ -124,7 +124,7 @@ public final class Diversion {
         || !at.sendsAway(call, request, Retries.ONCE)) {
       return false;
     }
-    at.refuse(call, request.hashCode());
+    at.refuse(call);
     return true;
   }
 
@@ -146,16 +146,26 @@ public final class Diversion {
         });
   }
 
+  /// The Go client logs in before each stream, which this member cannot serve. It then gives a
+  /// watch up, and sends no renewals that might have succeeded.
+  private boolean dependsOnLogin(DivertibleCall call) {
+    Impairment cause = member.withdrawal().cause();
+    return call.rpc().takesStream()
+        && Callers.hasToken(call.headers())
+        && (!call.rpc().isRenewal() || cause == null || cause.renewsLeases());
+  }
+
   private void endIfItGains(DivertibleCall call, GrpcConnection connection) {
     var library = ClientLibrary.of(call.headers());
-    // jetcd tells its application of each end, which one that requires a leader expects.
+    boolean hasOthers =
+        WhenWithdrawn.LEAVE.isIn(call.headers()) || diverted(connection).hasOtherEndpoints();
     boolean reopens =
         switch (library) {
-          case GO, SAMPO -> true;
+          case SAMPO -> true;
+          case GO -> hasOthers || !dependsOnLogin(call);
+          // jetcd tells its application of each end, which one that requires a leader expects.
           case JAVA ->
-              (call.rpc().takesStream() && CallChecks.requiresLeader(call.headers()))
-                  || WhenWithdrawn.LEAVE.isIn(call.headers())
-                  || diverted(connection).hasOtherEndpoints();
+              hasOthers || (call.rpc().takesStream() && CallChecks.requiresLeader(call.headers()));
           case OTHER -> false;
         };
     if (reopens && call.gainsFromReopening()) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import sampo.api.Rpc;
+import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.net.WhenWithdrawn;
 import sampo.raft.impairment.DivertedCalls;
 import sampo.service.request.MemberContext;
@@ -21,7 +22,9 @@ import sampo.service.request.MemberContext;
 final class DivertedConnection {
 
   /// A retry that takes longer is still served, but may wait for the end of the withdrawal.
-  private static final Duration COMES_BACK_WITHIN = Duration.ofMillis(150);
+  private static final Duration JAVA_COMES_BACK = Duration.ofMillis(150);
+
+  private static final Duration GO_COMES_BACK = Duration.ofSeconds(1);
 
   private static final AttributeKey<Boolean> READS_LOCALLY = AttributeKey.valueOf("reads-locally");
 
@@ -30,7 +33,7 @@ final class DivertedConnection {
   private final HeldConnections held;
   private final DivertedCalls calls = new DivertedCalls();
 
-  /// The refused calls that have stayed away, less those that have come back.
+  /// The calls that have stayed away, less those that have come back.
   private int balance;
 
   private boolean isClosing;
@@ -52,30 +55,40 @@ final class DivertedConnection {
 
   /// See [DivertedCalls#sendsAway].
   boolean sendsAway(DivertibleCall call, Message request, DivertedCalls.Retries retries) {
+    boolean isJava = ClientLibrary.of(call.headers()) == ClientLibrary.JAVA;
+    if (WhenWithdrawn.LEAVE.isIn(call.headers())) {
+      if (isJava) {
+        goAway();
+      }
+      return true;
+    }
+    // The Go client logs in with equal requests, once for each stream that this member has ended.
+    if (!isJava && request instanceof AuthenticateRequest && hasOtherEndpoints()) {
+      return true;
+    }
     var timeout = CallChecks.timeout(call.headers());
-    return WhenWithdrawn.LEAVE.isIn(call.headers())
-        || calls.sendsAway(request.hashCode(), retries, timeout, member.time().nanoTime());
+    if (!calls.sendsAway(request.hashCode(), retries, timeout, member.time().nanoTime())) {
+      return false;
+    }
+    Duration wait = isJava ? JAVA_COMES_BACK : GO_COMES_BACK;
+    if (call.rpc() instanceof Rpc.Unary && timeout.orElse(Long.MAX_VALUE) > wait.toNanos() / 2) {
+      var staysAway = calls.staysAway(request.hashCode());
+      Runnable count = () -> count(staysAway.getAsBoolean(), isJava);
+      var _ = member.time().schedule(wait, connection.context().executor(), count);
+    }
+    return true;
   }
 
   /// Ends a call with REFUSED_STREAM, which tells gRPC that it had no effect
   /// (https://www.rfc-editor.org/rfc/rfc9113#section-8.7).
-  ///
-  /// @param request the hash of its request
-  void refuse(DivertibleCall call, int request) {
-    var eventLoop = connection.context().executor();
-    if (WhenWithdrawn.LEAVE.isIn(call.headers())) {
-      goAway();
-    } else if (ClientLibrary.of(call.headers()) == ClientLibrary.JAVA
-        && call.rpc() instanceof Rpc.Unary) {
-      var _ = member.time().schedule(COMES_BACK_WITHIN, eventLoop, () -> count(request));
-    }
+  void refuse(DivertibleCall call) {
     int streamId = Objects.requireNonNull(call.stream()).id();
-    eventLoop.execute(() -> reset(streamId));
+    connection.context().executor().execute(() -> reset(streamId));
   }
 
-  private void count(int request) {
-    balance += calls.hasStayedAway(request) ? 1 : -1;
-    if (balance > 0 && !connection.context().channel().hasAttr(READS_LOCALLY)) {
+  private void count(boolean hasStayedAway, boolean isJava) {
+    balance += hasStayedAway ? 1 : -1;
+    if (isJava && balance > 0 && !connection.context().channel().hasAttr(READS_LOCALLY)) {
       goAway();
     }
   }
