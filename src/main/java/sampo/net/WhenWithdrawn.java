@@ -17,7 +17,7 @@ public enum WhenWithdrawn {
       Metadata.Key.of("sampo-when-withdrawn", Metadata.ASCII_STRING_MARSHALLER);
 
   public boolean isIn(Metadata headers) {
-    return name().equals(headers.get(HEADER));
+    return name().equalsIgnoreCase(headers.get(HEADER));
   }
 
   public void addTo(Metadata headers) {

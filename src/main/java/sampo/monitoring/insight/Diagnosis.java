@@ -70,13 +70,15 @@ public final class Diagnosis {
   }
 
   /// The member has withdrawn. That needs no action, unlike its cause, which has its own finding.
+  /// But no other check sees a link that loses only large packets.
   public void withdrawn(Impairment cause) {
-    add(
-        "withdrawn",
-        info,
-        "It has withdrawn, and sends its clients to other members: %s. It returns automatically."
-            .formatted(cause.text()),
-        "");
+    String text = "It has withdrawn, and sends its clients to other members: " + cause.text();
+    if (cause == Impairment.NO_ENTRIES) {
+      String remedy = ". Check that packets of the full MTU pass between it and its peers.";
+      add("withdrawn", warning, text + remedy, "");
+    } else {
+      add("withdrawn", info, text + ". It returns automatically.", "");
+    }
   }
 
   /// The member has lost its data, and may not vote yet.

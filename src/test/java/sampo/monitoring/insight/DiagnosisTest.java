@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sampo.monitoring.insight.ClusterDiagnosis.Answer;
 import sampo.monitoring.insight.Finding.Severity;
+import sampo.raft.impairment.Impairment;
 
 /// A member, and all members together, say what is wrong or will be.
 final class DiagnosisTest {
@@ -28,6 +29,12 @@ final class DiagnosisTest {
     assertThat(found.findings().getFirst().text())
         .startsWith("10.0.0.1:5 has waited 2,000 ms for the log")
         .contains(text);
+  }
+
+  @Test
+  void aWrongMtuNeedsAction() {
+    found.withdrawn(Impairment.NO_ENTRIES);
+    assertThat(found.findings().getFirst().severity()).isEqualTo(Severity.warning);
   }
 
   @Test

@@ -17,6 +17,7 @@ final class ClientLibraryTest {
     "OTHER, user-agent=grpc-python/1.76.0 grpc-c/51.0.0&hasleader=true&grpc-timeout=5S",
     "OTHER, user-agent=tonic/0.14.2&client-api-version=3.7",
     "OTHER, user-agent=grpc-node-js/1.14.0",
+    "SAMPO, user-agent=tonic/0.14.2&sampo-when-withdrawn=reject",
     "OTHER, te=trailers"
   })
   void onlyTestedLibrariesAreKnown(ClientLibrary expected, String sent) {
