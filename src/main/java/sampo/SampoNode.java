@@ -120,11 +120,17 @@ public final class SampoNode implements AutoCloseable {
     // Pekko keeps the actor system reachable from each thread that has resolved an actor reference.
     // The thread of an application would keep the whole member after its end.
     var start = new FutureTask<>(() -> startOnThisThread(settings));
-    Threads.named("member-start").newThread(start).start();
+    var thread = Threads.named("member-start").newThread(start);
+    thread.start();
     try {
       return start.get();
     } catch (InterruptedException givenUp) {
-      start.cancel(true);
+      // The startup may be past its last wait, and nobody else could close that member.
+      thread.interrupt();
+      thread.join();
+      if (start.state() == FutureTask.State.SUCCESS) {
+        start.resultNow().close();
+      }
       throw givenUp;
     } catch (ExecutionException failed) {
       throw Libraries.explain(Objects.requireNonNullElse(failed.getCause(), failed));

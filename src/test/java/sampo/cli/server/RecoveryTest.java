@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -19,6 +21,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -319,6 +323,30 @@ final class RecoveryTest {
     common = List.of("--backup-dir=" + directory.resolve("empty"), "--auto-restore");
     start("0");
     allHave("kept");
+  }
+
+  /// The line is the last step of a startup, after which nothing notices an interrupt.
+  @Test
+  void aStartupThatIsInterruptedAtItsEndLeavesNoMember() throws Exception {
+    var isAtEnd = new AtomicBoolean();
+    appender.addFilter(
+        new Filter<>() {
+          @Override
+          public FilterReply decide(ILoggingEvent event) {
+            if (event.getFormattedMessage().contains("runs Sampo") && !isAtEnd.getAndSet(true)) {
+              while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+              }
+            }
+            return FilterReply.NEUTRAL;
+          }
+        });
+    cluster("a");
+    start("a");
+    await("the end of the startup", isAtEnd::get);
+    stop("a");
+    start("a");
+    assertThat(node("a").status().self()).isNotNull();
   }
 
   @Test
