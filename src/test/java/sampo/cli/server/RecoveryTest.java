@@ -360,11 +360,13 @@ final class RecoveryTest {
     start("a", "c");
     String advised = "--continue-from=c@%x".formatted(lost);
     awaitLine(advised);
+    var _ = node("c");
 
     stop("c");
     common = List.of("--continue-from=c@%x".formatted(lost ^ 1));
     start("c");
     awaitLine("cluster is %x. If the cluster has continued, remove".formatted(lost));
+    assertThat(node("c").status().voters()).as("it starts unchanged").hasSize(3);
 
     stop("c");
     common = List.of(advised);
