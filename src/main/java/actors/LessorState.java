@@ -152,7 +152,8 @@ public final class LessorState {
   }
 
   /// Removes the state of a leader if this member is no longer the leader in the same term. Refuses
-  /// the questions of other members then, which ask the new leader.
+  /// the questions of other members then, which ask the new leader. No question waits for the round
+  /// of a former leader, which does not end while its disk stalls.
   private void observe(RaftStatus status) {
     if (leading != null && !(leads(status) && leading.term() == status.term())) {
       leading = null;
@@ -161,6 +162,7 @@ public final class LessorState {
       leading.deadlines().advance(now());
     }
     if (!leads(status)) {
+      releaseRound(status);
       remote.forEach(questions -> refuse(status, questions));
       remote.clear();
       remoteCount = 0;
@@ -169,7 +171,7 @@ public final class LessorState {
 
   /// Begins a round, or sends the waiting questions to the leader, if there is a reason to.
   private void act(RaftStatus status) {
-    if (pausing || inRound) {
+    if (pausing || (inRound && leads(status))) {
       return;
     }
     MemberId leader = status.leader();
@@ -211,24 +213,28 @@ public final class LessorState {
       return;
     }
     inRound = false;
-    List<Lessor.Questions> others = remoteInRound;
-    remoteInRound = List.of();
     if (!ended.confirmed() || !leads(status) || status.term() != ended.term()) {
-      own.failRound();
-      others.forEach(questions -> refuse(status, questions));
+      releaseRound(status);
       pausing = true;
       return;
     }
     Deadlines deadlines = lead(ended.term());
     own.endRound(deadlines::answer);
-    for (Lessor.Questions questions : others) {
+    for (Lessor.Questions questions : remoteInRound) {
       var answers = questions.questions().stream().map(deadlines::answer).toList();
       context
           .peers()
           .tell(questions.from(), new Lessor.Answers(status.self(), questions.askId(), answers));
     }
+    remoteInRound = List.of();
     expire(ended.term(), deadlines);
     checkpoint(ended.term(), deadlines, 1);
+  }
+
+  private void releaseRound(RaftStatus status) {
+    own.failRound();
+    remoteInRound.forEach(questions -> refuse(status, questions));
+    remoteInRound = List.of();
   }
 
   /// The deadlines of all leases, which start again when this member becomes the leader.

@@ -52,6 +52,19 @@ final class LessorStateTest extends LeaseSteps {
     assertThat(sent).extracting(Sent::to).contains(OTHER);
   }
 
+  /// The round needs entries to be applied, so it does not end while the disk stalls.
+  @Test
+  void aFormerLeaderForwardsRenewalsWithoutWaitingForItsRound() {
+    lead(1);
+    grant(5, 10);
+    confirm();
+    var renewal = renew(5);
+    follow(OTHER, 2);
+    assertThat(sent).extracting(Sent::to).containsExactly(OTHER);
+    answer(new LeaseAnswer.Alive(10, 10));
+    assertThat(renewal).isCompletedWithValue(new LeaseAnswer.Alive(10, 10));
+  }
+
   /// This member was the leader before and is the leader again, but another one may have been the
   /// leader in between.
   @Test
