@@ -72,7 +72,7 @@ public final class Core {
   ///
   /// @throws InvalidSettings if the data folder or another setting cannot be used
   public static Core start(Settings settings) {
-    return start(settings, Time.SYSTEM, true);
+    return Threads.uninterrupted("member-start", () -> start(settings, Time.SYSTEM, true));
   }
 
   /// As [#start], at another port than the peer port, so that no peer changes the log.
@@ -317,6 +317,16 @@ public final class Core {
   ///
   /// @param timeout how long to wait for the actors; the store stays open if they take longer
   public void close(Duration timeout) {
+    var _ =
+        Threads.uninterrupted(
+            "member-stop",
+            () -> {
+              closeOnThisThread(timeout);
+              return true;
+            });
+  }
+
+  private void closeOnThisThread(Duration timeout) {
     background.close();
     actors.system().tell(Guardian.Message.STOP);
     try {
@@ -336,14 +346,12 @@ public final class Core {
         folder.acceptReceived(store.appliedIndex());
       }
       folder.close();
-    } catch (ExecutionException | TimeoutException stuck) {
+    } catch (ExecutionException | TimeoutException | InterruptedException stuck) {
       LOGGER.warn(
           "{} did not stop in {} s and is left as it is; its next start repairs the store: {}",
           parts.settings().name(),
           timeout.toSeconds(),
           stuck.toString());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -1,9 +1,14 @@
 package sampo.util.threads;
 
+import com.google.common.base.Throwables;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +34,18 @@ public final class Threads {
   /// A fixed number of threads, with an unbounded queue.
   public static ExecutorService pool(String name, int threads) {
     return Executors.newFixedThreadPool(threads, numbered(name));
+  }
+
+  /// Runs a task to its end on a thread of its own, which no interrupt reaches. An interrupt would
+  /// close the task's files, or end a library's wait with resources half open. The caller keeps its
+  /// interrupt status, and gets the task's failure.
+  public static <T> T uninterrupted(String name, Supplier<T> task) {
+    try {
+      return CompletableFuture.supplyAsync(task, run -> thread(name, run).start()).join();
+    } catch (CompletionException failed) {
+      Throwables.throwIfUnchecked(Objects.requireNonNullElse(failed.getCause(), failed));
+      throw failed;
+    }
   }
 
   private static Thread thread(String name, Runnable task) {

@@ -24,12 +24,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import process.fixture.AgeKey;
@@ -349,6 +352,41 @@ final class RecoveryTest {
     assertThat(node("a").status().self()).isNotNull();
   }
 
+  /// @param step a class that the startup runs when it is interrupted
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"DataDirectory", "ArteryTcpTransport", "Cluster", "Frontend", "ClientPorts"})
+  void anInterruptedStartupLeavesNothingOpen(String step) throws Exception {
+    cluster("a");
+    start("a");
+    while (!isRunByAStartup(step) && !started.get("a").node().isDone()) {
+      Thread.yield();
+    }
+    stop("a");
+    start("a");
+    assertThat(node("a").status().self()).isNotNull();
+  }
+
+  private static boolean isRunByAStartup(String step) {
+    return Thread.getAllStackTraces().entrySet().stream()
+        .filter(thread -> thread.getKey().getName().equals("member-start"))
+        .flatMap(thread -> Stream.of(thread.getValue()))
+        .anyMatch(frame -> frame.getClassName().endsWith("." + step));
+  }
+
+  @Test
+  void anInterruptedThreadClosesAMemberCompletely() throws Exception {
+    cluster("a");
+    start("a");
+    put("a", "kept");
+    var node = node("a");
+    Thread.currentThread().interrupt();
+    node.close();
+    assertThat(Thread.interrupted()).isTrue();
+    start("a");
+    allHave("kept");
+  }
+
   @Test
   void aClusterContinuesFromItsSurvivorOnce() throws Exception {
     cluster("a", "b", "c");
@@ -360,7 +398,6 @@ final class RecoveryTest {
     start("a", "c");
     String advised = "--continue-from=c@%x".formatted(lost);
     awaitLine(advised);
-    var _ = node("c");
 
     stop("c");
     common = List.of("--continue-from=c@%x".formatted(lost ^ 1));
