@@ -22,10 +22,18 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -58,6 +66,10 @@ import sampo.raft.impairment.Impairment;
 final class DiversionTest {
 
   private static final String GO = "grpc-go/1.83.2";
+
+  /// The length, type and flags of that frame.
+  private static final String RST_STREAM = "0000040300";
+
   private static final ByteSequence KEY = ByteSequence.from("k", UTF_8);
   private static final PutRequest PUT =
       PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
@@ -149,10 +161,10 @@ final class DiversionTest {
         IntStream.range(0, 10).forEach(_ -> putNewValue(client));
         assertThat(revision(withdrawn)).isEqualTo(before);
 
-        time.advance(Duration.ofMillis(200));
         await("GOAWAY")
             .until(
                 () -> {
+                  time.advance(Duration.ofMillis(200));
                   long served = revision(withdrawn);
                   IntStream.range(0, 5).forEach(_ -> putEqualValuesAtOnce(client));
                   return revision(withdrawn) == served;
@@ -184,6 +196,49 @@ final class DiversionTest {
       client.getKVClient().put(KEY, ByteSequence.from(new byte[1_200_000])).join();
       await().until(() -> events.get() == 1 + 3 * 51 + 1);
       assertThat(errors).isEmpty();
+    }
+  }
+
+  /// The client gets the refusal only after 3 s, as on a slow link or in a long collection.
+  @Test
+  void aLateRetryIsNoEvidenceOfOtherEndpoints() throws Exception {
+    var isSlow = new AtomicBoolean();
+    var isRefused = new CompletableFuture<Boolean>();
+    var arrives = new CompletableFuture<Boolean>();
+    var delay =
+        new ChannelInboundHandlerAdapter() {
+          @Override
+          public void channelRead(ChannelHandlerContext context, Object bytes) {
+            if (isSlow.get() && ByteBufUtil.hexDump((ByteBuf) bytes).contains(RST_STREAM)) {
+              isRefused.complete(true);
+              arrives.join();
+            }
+            context.fireChannelRead(bytes);
+          }
+        };
+    var loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    var slow =
+        NettyChannelBuilder.forAddress("127.0.0.1", withdrawn.port())
+            .usePlaintext()
+            .eventLoopGroup(loop)
+            .channelFactory(() -> new NioSocketChannel().pipeline().addFirst(delay).channel())
+            .build();
+    try {
+      var watch = new Open<>(slow, WatchGrpc.getWatchMethod(), WATCH);
+      withdraw(Impairment.STALLED_DISK);
+      isSlow.set(true);
+      var retried = KVGrpc.newFutureStub(slow).put(PUT);
+      isRefused.join();
+      time.advance(Duration.ofSeconds(3));
+      arrives.complete(true);
+      assertThat(retried.get()).isNotNull();
+      time.advance(Duration.ofSeconds(3));
+      assertThat(put(slow).isOk()).isTrue();
+      watch.awaitResponses(3);
+    } finally {
+      arrives.complete(true);
+      slow.shutdownNow();
+      var _ = loop.shutdownGracefully();
     }
   }
 

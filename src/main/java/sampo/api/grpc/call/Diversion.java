@@ -2,7 +2,6 @@ package sampo.api.grpc.call;
 
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.channel.Channel;
 import java.util.Map;
@@ -27,10 +26,6 @@ import sampo.service.request.MemberContext;
 ///
 /// Its knowledge of a connection ends with the withdrawal. Thread-safe.
 public final class Diversion {
-
-  /// The only error after which etcd's Go client retries a write.
-  private static final Status GO_RETRIES =
-      Status.UNAVAILABLE.withDescription("there is no connection available");
 
   /// gRPC keeps a request for its retry only up to 256 kB in Go, and 1 MB in Java.
   private static final int MAX_RETRIED_BYTES = 250_000;
@@ -91,16 +86,16 @@ public final class Diversion {
     }
     return switch (ClientLibrary.of(call.headers())) {
       case OTHER -> false;
-      case SAMPO -> reject(call, GrpcStatus.of(EtcdError.NO_LEADER));
+      case SAMPO -> {
+        call.reject(GrpcStatus.of(EtcdError.NO_LEADER));
+        yield true;
+      }
       case JAVA -> refuse(call, request, diverted(connection));
       // The Go client does not retry a call with one request and a stream of responses.
-      case GO -> {
-        var at = diverted(connection);
-        if (rpc instanceof Rpc.Streaming && !rpc.takesStream()) {
-          yield refuse(call, request, at);
-        }
-        yield at.sendsAway(call, request, Retries.MANY) && reject(call, GO_RETRIES);
-      }
+      case GO ->
+          (rpc instanceof Rpc.Streaming && !rpc.takesStream())
+              ? refuse(call, request, diverted(connection))
+              : diverted(connection).sendsAway(call, request, Retries.MANY);
     };
   }
 
@@ -114,18 +109,9 @@ public final class Diversion {
         connection, _ -> new DivertedConnection(connection, member, held));
   }
 
-  private static boolean reject(DivertibleCall call, Status status) {
-    call.reject(status);
-    return true;
-  }
-
   private static boolean refuse(DivertibleCall call, Message request, DivertedConnection at) {
-    if (request.getSerializedSize() > MAX_RETRIED_BYTES
-        || !at.sendsAway(call, request, Retries.ONCE)) {
-      return false;
-    }
-    at.refuse(call);
-    return true;
+    return request.getSerializedSize() <= MAX_RETRIED_BYTES
+        && at.sendsAway(call, request, Retries.ONCE);
   }
 
   /// Runs once in each election timeout of a withdrawal.
@@ -169,7 +155,10 @@ public final class Diversion {
           case OTHER -> false;
         };
     if (reopens && call.gainsFromReopening()) {
-      call.reject(library == ClientLibrary.GO ? GO_RETRIES : GrpcStatus.of(EtcdError.STOPPED));
+      call.reject(
+          library == ClientLibrary.GO
+              ? DivertedConnection.GO_RETRIES
+              : GrpcStatus.of(EtcdError.STOPPED));
     }
   }
 }

@@ -1,6 +1,7 @@
 package sampo.api.grpc.call;
 
 import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.grpc.netty.InternalGracefulServerCloseCommand;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -12,6 +13,7 @@ import sampo.api.Rpc;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.net.WhenWithdrawn;
 import sampo.raft.impairment.DivertedCalls;
+import sampo.raft.impairment.DivertedCalls.Retries;
 import sampo.service.request.MemberContext;
 
 /// A connection during one withdrawal. Used on its event loop only.
@@ -21,7 +23,12 @@ import sampo.service.request.MemberContext;
 /// or behind a load balancer, might not get another connection.
 final class DivertedConnection {
 
-  /// A retry that takes longer is still served, but may wait for the end of the withdrawal.
+  /// The only error after which etcd's Go client retries a write.
+  static final Status GO_RETRIES =
+      Status.UNAVAILABLE.withDescription("there is no connection available");
+
+  /// The time that a client gets to send a retry, beside that of the network. A later one is still
+  /// served, but may wait for the end of the withdrawal.
   private static final Duration JAVA_COMES_BACK = Duration.ofMillis(150);
 
   private static final Duration GO_COMES_BACK = Duration.ofSeconds(1);
@@ -53,37 +60,50 @@ final class DivertedConnection {
     return isClosing || balance > 0;
   }
 
-  /// See [DivertedCalls#sendsAway].
-  boolean sendsAway(DivertibleCall call, Message request, DivertedCalls.Retries retries) {
+  /// Sends a call away, unless it may be out of retries ([DivertedCalls#sendsAway]).
+  boolean sendsAway(DivertibleCall call, Message request, Retries retries) {
     boolean isJava = ClientLibrary.of(call.headers()) == ClientLibrary.JAVA;
-    if (WhenWithdrawn.LEAVE.isIn(call.headers())) {
+    // The Go client logs in with equal requests, once for each stream that this member has ended.
+    if (WhenWithdrawn.LEAVE.isIn(call.headers())
+        || (!isJava && request instanceof AuthenticateRequest && hasOtherEndpoints())) {
       if (isJava) {
         goAway();
       }
-      return true;
-    }
-    // The Go client logs in with equal requests, once for each stream that this member has ended.
-    if (!isJava && request instanceof AuthenticateRequest && hasOtherEndpoints()) {
+      reject(call, retries);
       return true;
     }
     var timeout = CallChecks.timeout(call.headers());
     if (!calls.sendsAway(request.hashCode(), retries, timeout, member.time().nanoTime())) {
       return false;
     }
+    reject(call, retries);
     Duration wait = isJava ? JAVA_COMES_BACK : GO_COMES_BACK;
     if (call.rpc() instanceof Rpc.Unary && timeout.orElse(Long.MAX_VALUE) > wait.toNanos() / 2) {
       var staysAway = calls.staysAway(request.hashCode());
-      Runnable count = () -> count(staysAway.getAsBoolean(), isJava);
-      var _ = member.time().schedule(wait, connection.context().executor(), count);
+      afterClientHad(wait, () -> count(staysAway.getAsBoolean(), isJava));
     }
     return true;
   }
 
-  /// Ends a call with REFUSED_STREAM, which tells gRPC that it had no effect
+  /// gRPC itself retries after REFUSED_STREAM, which says that the call had no effect
   /// (https://www.rfc-editor.org/rfc/rfc9113#section-8.7).
-  void refuse(DivertibleCall call) {
-    int streamId = Objects.requireNonNull(call.stream()).id();
-    connection.context().executor().execute(() -> reset(streamId));
+  private void reject(DivertibleCall call, Retries retries) {
+    switch (retries) {
+      case MANY -> call.reject(GO_RETRIES);
+      case ONCE -> {
+        int streamId = Objects.requireNonNull(call.stream()).id();
+        connection.context().executor().execute(() -> reset(streamId));
+      }
+    }
+  }
+
+  /// Silence is evidence only between two round trips: the first shows that the client has the
+  /// rejection, and the second that no retry is on its way. So a slow link decides nothing.
+  private void afterClientHad(Duration wait, Runnable task) {
+    var loop = connection.context().executor();
+    Runnable second = () -> Pings.of(connection).afterRoundTrip(task);
+    Runnable pause = () -> member.time().schedule(wait, loop, second);
+    loop.execute(() -> Pings.of(connection).afterRoundTrip(pause));
   }
 
   private void count(boolean hasStayedAway, boolean isJava) {

@@ -91,7 +91,7 @@ final class UnaryCall<Q extends Message, R extends Message>
     return stream;
   }
 
-  /// A `Lock` or `Campaign` keeps its place in the queue at another member, by its lease.
+  /// A `Lock` or `Campaign` continues at another member, at its place if its key still exists.
   @Override
   public boolean gainsFromReopening() {
     return true;
