@@ -123,6 +123,9 @@ public final class Applier extends ExtensibleBehavior<Message> {
   private final Listeners listeners;
   private final Answers answers;
 
+  /// The growth of [#waitingReads] after which the expired ones are dropped.
+  private static final int EXPIRY_CHECK_EVERY = 64;
+
   /// The reads whose index is not applied yet, the lowest index first.
   private final PriorityQueue<ReadAt> waitingReads =
       new PriorityQueue<>((a, b) -> Long.compare(a.index(), b.index()));
@@ -337,6 +340,9 @@ public final class Applier extends ExtensibleBehavior<Message> {
       call(read::serve);
     } else {
       waitingReads.add(read);
+      if (waitingReads.size() % EXPIRY_CHECK_EVERY == 0) {
+        waitingReads.removeIf(old -> old.reads().stream().allMatch(ReadBatch::isExpired));
+      }
     }
   }
 

@@ -44,6 +44,9 @@ final class FollowerReads {
     }
     ReadBatch reads = read.source().get();
     if (!reads.isEmpty()) {
+      while (!pending.isEmpty() && pending.getFirst().reads().isExpired()) {
+        pending.removeFirst();
+      }
       pending.add(new Pending(state.freshId(), reads));
       isResponseNear = true;
       ask(leader, MAX_WAIT);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
@@ -23,8 +24,10 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
+import sampo.raft.proposal.DeferredRead;
 import sampo.raft.proposal.PendingReplies;
 import sampo.raft.proposal.ReadBatch;
+import sampo.raft.proposal.ReadQueue;
 import sampo.raft.proposal.RequestIds;
 import sampo.raft.proposal.TimeoutCause;
 import sampo.raft.proposal.wire.Proposal;
@@ -149,6 +152,22 @@ final class ApplierTest implements Applier.Listener {
         .isInstanceOf(BackendException.class);
     assertThat(refused).isEmpty();
     assertThat(reply).isNotDone();
+  }
+
+  /// The queue is not swept here, so that each read that the applier has kept is served.
+  @Test
+  void forgetsReadsThatHaveTimedOutWhileNoEntryArrives() {
+    var nanos = new AtomicLong();
+    var queue = new ReadQueue(10_000, Duration.ofSeconds(7), nanos::get, () -> {});
+    var served = new ArrayList<Integer>();
+    for (int second = 0; second < 5000; second++) {
+      int number = second;
+      nanos.set(Duration.ofSeconds(second).toNanos());
+      queue.submit(new DeferredRead<>(() -> served.add(number), Runnable::run));
+      applier.run(new Applier.ReadAt(1, List.of(queue.take())));
+    }
+    apply(put("k").build().toByteString());
+    assertThat(served).contains(4993, 4999).hasSizeLessThan(100);
   }
 
   @Test

@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import actors.Raft.FollowerTimer;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import sampo.raft.EntryId;
 import sampo.raft.MemberId;
+import sampo.raft.proposal.DeferredRead;
+import sampo.raft.proposal.ReadQueue;
 
 /// The requests of a follower's clients, which it forwards to the leader.
 final class FollowerClientsTest {
@@ -122,6 +126,22 @@ final class FollowerClientsTest {
 
     assertThat(member.applier()).containsExactly(TestReads.servedAt(8, "x"));
     assertThat(member.timers()).doesNotContainKey(FollowerTimer.READ_RETRY_TIMEOUT);
+  }
+
+  @Test
+  void forgetsReadsThatHaveTimedOutWithoutAReadIndex() {
+    hearLeader(B, 1);
+    var nanos = new AtomicLong();
+    var queue = new ReadQueue(4, Duration.ofSeconds(7), nanos::get, () -> {});
+    queue.submit(new DeferredRead<>(() -> 1, Runnable::run));
+    member.tell(new Raft.Read(queue::take));
+    var _ = question();
+    member.fire(FollowerTimer.READ_RETRY_TIMEOUT);
+    nanos.set(Duration.ofSeconds(8).toNanos());
+    member.tell(TestReads.read("y"));
+    member.tell(new Raft.ReadIndexReply(B, 1, question().readId(), 8));
+
+    assertThat(member.applier()).containsExactly(TestReads.servedAt(8, "y"));
   }
 
   @Test

@@ -33,6 +33,12 @@ public final class ReadProbe {
   private static final class Read implements ReadBatch {
     volatile boolean hasIndex;
     volatile boolean isServed;
+    volatile boolean isReplaced;
+
+    @Override
+    public boolean isExpired() {
+      return isReplaced;
+    }
 
     @Override
     public void indexed() {
@@ -83,7 +89,10 @@ public final class ReadProbe {
     if (!isLeaderSteady || (latest.hasIndex && isCatchingUp)) {
       progressed = nanos;
     } else if (nanos - submitted >= RETRY_AFTER * electionTimeout) {
-      submit(latest, nanos);
+      var again = new Read();
+      again.hasIndex = latest.hasIndex;
+      latest.isReplaced = true;
+      submit(again, nanos);
     }
     if (nanos - progressed < electionTimeout) {
       return Result.WAITING;

@@ -10,6 +10,12 @@ public interface ReadBatch {
   /// Called by the Raft actor once it has the read index. Must not block.
   default void indexed() {}
 
+  /// Whether all its reads have timed out. An actor then drops the batch, or its memory would grow
+  /// for as long as a fault lasts.
+  default boolean isExpired() {
+    return false;
+  }
+
   /// Whether there is nothing to serve, so that no read index is needed.
   default boolean isEmpty() {
     return false;

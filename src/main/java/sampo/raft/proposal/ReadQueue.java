@@ -114,6 +114,11 @@ public final class ReadQueue {
       return reads.isEmpty();
     }
 
+    @Override
+    public boolean isExpired() {
+      return reads.isEmpty() || nanoTime.getAsLong() - reads.getLast().takenNanos() > timeoutNanos;
+    }
+
     /// Reads that have timed out are left out.
     @Override
     public void serve() {

@@ -52,6 +52,13 @@ final class ReadProbeTest {
   }
 
   @Test
+  void aLongFaultLeavesOneRead() {
+    assertThat(after(600, () -> {})).isEqualTo(Result.LACKS_INDEX);
+    assertThat(reads).filteredOn(read -> !read.isExpired()).hasSize(1);
+    assertThat(after(1, () -> reads.getLast().serve())).isEqualTo(Result.SERVED);
+  }
+
+  @Test
   void oneReadWaitsForALeader() {
     assertThat(after(600, () -> leader = null)).isEqualTo(Result.WAITING);
     assertThat(reads).hasSize(1);
