@@ -123,8 +123,11 @@ public final class Applier extends ExtensibleBehavior<Message> {
   private final Listeners listeners;
   private final Answers answers;
 
-  /// The growth of [#waitingReads] after which the expired ones are dropped.
-  private static final int EXPIRY_CHECK_EVERY = 64;
+  private static final int MIN_READS_BETWEEN_SCANS = 64;
+
+  /// The reads that may still be added before the expired ones are dropped. It grows with
+  /// [#waitingReads], so the scans cost each read a constant time.
+  private int readsUntilScan = MIN_READS_BETWEEN_SCANS;
 
   /// The reads whose index is not applied yet, the lowest index first.
   private final PriorityQueue<ReadAt> waitingReads =
@@ -340,8 +343,9 @@ public final class Applier extends ExtensibleBehavior<Message> {
       call(read::serve);
     } else {
       waitingReads.add(read);
-      if (waitingReads.size() % EXPIRY_CHECK_EVERY == 0) {
+      if (--readsUntilScan == 0) {
         waitingReads.removeIf(old -> old.reads().stream().allMatch(ReadBatch::isExpired));
+        readsUntilScan = Math.max(MIN_READS_BETWEEN_SCANS, waitingReads.size());
       }
     }
   }
