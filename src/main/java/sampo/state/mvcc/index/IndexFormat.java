@@ -33,7 +33,7 @@ public final class IndexFormat {
         writeArray(leaf.packedKeys(), out);
         writeArray(leaf.shortHistories(), out);
         for (int i = 0; i < leaf.size; i++) {
-          PackedHistory history = leaf.longHistory(i);
+          LongHistory history = leaf.longHistory(i);
           if (history != null) {
             writeHistory(history, out);
           }
@@ -42,7 +42,7 @@ public final class IndexFormat {
     }
   }
 
-  private static void writeHistory(PackedHistory history, DataOutput out) throws IOException {
+  private static void writeHistory(LongHistory history, DataOutput out) throws IOException {
     out.writeInt(history.size());
     for (int i = 0; i < history.size(); i++) {
       writeArray(ShortHistory.encode(history.get(i)), out);
@@ -61,7 +61,7 @@ public final class IndexFormat {
     while (in.readBoolean()) {
       byte[] keys = readArray(in);
       byte[] shortHistories = readArray(in);
-      List<PackedHistory> longHistories = new ArrayList<>();
+      List<LongHistory> longHistories = new ArrayList<>();
       for (int i = PackedKeys.size(keys) - 1; i >= 0; i--) {
         if (PackedBytes.length(shortHistories, i) == 0) {
           longHistories.add(readHistory(in));
@@ -80,9 +80,9 @@ public final class IndexFormat {
     return nodes.getFirst();
   }
 
-  private static PackedHistory readHistory(DataInput in) throws IOException {
+  private static LongHistory readHistory(DataInput in) throws IOException {
     int size = in.readInt();
-    var history = PackedHistory.of(readRevision(in), readRevision(in), size);
+    LongHistory history = PackedHistory.of(readRevision(in), readRevision(in), size);
     for (int i = 2; i < size; i++) {
       history = history.append(readRevision(in));
     }

@@ -31,7 +31,7 @@ public final class IndexLeaf extends IndexNode {
   private byte[] shortHistories = PackedBytes.EMPTY;
 
   /// The other histories, by slot; null if there are none.
-  private @Nullable PackedHistory @Nullable [] longHistories;
+  private @Nullable LongHistory @Nullable [] longHistories;
 
   IndexLeaf(Object owner) {
     super(owner);
@@ -40,7 +40,7 @@ public final class IndexLeaf extends IndexNode {
 
   /// @param keys sorted [PackedKeys]
   /// @param histories those of the keys without a short history, in key order
-  IndexLeaf(Object owner, byte[] keys, byte[] shortHistories, List<PackedHistory> histories) {
+  IndexLeaf(Object owner, byte[] keys, byte[] shortHistories, List<LongHistory> histories) {
     super(owner);
     this.keys = keys;
     this.shortHistories = shortHistories;
@@ -78,7 +78,7 @@ public final class IndexLeaf extends IndexNode {
             PackedBytes.start(shortHistories, slot + 1));
   }
 
-  @Nullable PackedHistory longHistory(int slot) {
+  @Nullable LongHistory longHistory(int slot) {
     return longHistories == null ? null : longHistories[slot];
   }
 
@@ -129,7 +129,7 @@ public final class IndexLeaf extends IndexNode {
   /// Moves a cursor to a slot, and returns whether its key existed at a store revision.
   private boolean load(int slot, long revision, ShortHistory reader, KeyCursor cursor) {
     cursor.moveTo(this, slot);
-    PackedHistory history = longHistory(slot);
+    LongHistory history = longHistory(slot);
     if (history == null) {
       int from = PackedBytes.start(shortHistories, slot);
       int to = PackedBytes.start(shortHistories, slot + 1);
@@ -206,11 +206,11 @@ public final class IndexLeaf extends IndexNode {
     } else {
       KeyHistory before = history(slot);
       count(before, -1);
-      if (!(before instanceof PackedHistory && history instanceof PackedHistory)) {
+      if (!(before instanceof LongHistory && history instanceof LongHistory)) {
         replaceShort(slot, slot + 1, history);
       }
     }
-    setLong(slot, history instanceof PackedHistory packed ? packed : null);
+    setLong(slot, history instanceof LongHistory packed ? packed : null);
     count(history, 1);
     memory += arrayBytes();
   }
@@ -220,13 +220,13 @@ public final class IndexLeaf extends IndexNode {
         PackedBytes.replace(shortHistories, from, to, List.of(ShortHistory.encode(history)));
   }
 
-  private void setLong(int slot, @Nullable PackedHistory history) {
+  private void setLong(int slot, @Nullable LongHistory history) {
     if (history != null) {
-      longHistories = longHistories == null ? new PackedHistory[SLOTS] : longHistories;
+      longHistories = longHistories == null ? new LongHistory[SLOTS] : longHistories;
       longHistories[slot] = history;
     } else if (longHistories != null) {
       longHistories[slot] = null;
-      for (PackedHistory other : longHistories) {
+      for (LongHistory other : longHistories) {
         if (other != null) {
           return;
         }
@@ -268,7 +268,7 @@ public final class IndexLeaf extends IndexNode {
       live += sign;
       memory += (long) sign * DELETION_BYTES;
     }
-    if (history instanceof PackedHistory packed) {
+    if (history instanceof LongHistory packed) {
       memory += sign * packed.memory();
     }
     revisions += (long) sign * history.size();
@@ -300,13 +300,13 @@ public final class IndexLeaf extends IndexNode {
   private static final class Slots {
     private final List<byte[]> keys = new ArrayList<>();
     private final List<byte[]> shortHistories = new ArrayList<>();
-    private final List<PackedHistory> longHistories = new ArrayList<>();
+    private final List<LongHistory> longHistories = new ArrayList<>();
 
     void add(IndexLeaf leaf, int from, int to) {
       for (int i = from; i < to; i++) {
         keys.add(leaf.key(i));
         shortHistories.add(PackedBytes.get(leaf.shortHistories, i));
-        PackedHistory history = leaf.longHistory(i);
+        LongHistory history = leaf.longHistory(i);
         if (history != null) {
           longHistories.add(history);
         }

@@ -4,11 +4,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The history of a key with more than one revision, stored in arrays of numbers to save memory.
+/// It is also a chunk of a [ChunkedHistory], and may then have only one.
 ///
 /// A history shares its arrays with those that were made from it by [#append] and [#dropOldest].
 /// Each uses only the slots from `from` up to `to`. So appending takes constant time on average,
 /// even for a key that is written very often. The slots before `from` stay as they are.
-final class PackedHistory implements KeyHistory {
+final class PackedHistory implements LongHistory {
+
+  /// The most revisions.
+  static final int MAX_SIZE = 1024;
 
   /// The numbers of one revision.
   private static final int FIELDS = 5;
@@ -26,6 +30,9 @@ final class PackedHistory implements KeyHistory {
 
   /// The age of a revision whose key was created before the first slot.
   private static final int OLDER = -2;
+
+  /// Fewer slots are not worth a copy, unless they are a large share of a history.
+  private static final int MIN_STEP = 8;
 
   private static final int FIRST_CAPACITY = 3;
   private static final long[] NO_LEASES = {};
@@ -70,12 +77,35 @@ final class PackedHistory implements KeyHistory {
     return of(first, second, FIRST_CAPACITY);
   }
 
-  /// @param capacity the number of revisions to have room for, at least 2
+  /// @param capacity the number of revisions that are expected, at least 2
   static PackedHistory of(KeyRevision first, KeyRevision second, int capacity) {
-    int[] revisions = new int[capacity * FIELDS];
+    return beginWith(first, capacity).with(second);
+  }
+
+  private static PackedHistory beginWith(KeyRevision first, int capacity) {
+    int[] revisions = new int[Math.min(capacity, MAX_SIZE) * FIELDS];
     return new PackedHistory(revisions, NO_LEASES, 0, 0, first.create(), first.version(), 0)
-        .append(first)
-        .append(second);
+        .with(first);
+  }
+
+  /// The chunk after this one.
+  ///
+  /// @param size the number of revisions in all chunks so far
+  PackedHistory nextChunk(KeyRevision next, int size) {
+    if (next.version() > 1 && !next.follows(revisionAt(to - 1))) {
+      throw contradiction(next);
+    }
+    return beginWith(next, step(size));
+  }
+
+  private static IllegalArgumentException contradiction(KeyRevision next) {
+    return new IllegalArgumentException(next + " contradicts the revisions before it");
+  }
+
+  /// The number of slots by which a history grows or shrinks: an eighth, unless it is short. Keys
+  /// that are written in turn all take their step at the same time.
+  private static int step(int size) {
+    return Math.min(size / 2 + 1, Math.max(MIN_STEP, size / 8));
   }
 
   private int field(int i, int field) {
@@ -143,8 +173,12 @@ final class PackedHistory implements KeyHistory {
     return weight;
   }
 
-  /// The approximate memory of this history, in bytes.
-  long memory() {
+  long oldestMain() {
+    return main(from);
+  }
+
+  @Override
+  public long memory() {
     return OBJECT_BYTES
         + (long) Integer.BYTES * revisions.length
         + (long) Long.BYTES * leases.length;
@@ -179,9 +213,14 @@ final class PackedHistory implements KeyHistory {
   }
 
   @Override
-  public PackedHistory append(KeyRevision next) {
+  public LongHistory append(KeyRevision next) {
+    return size() < MAX_SIZE ? with(next) : ChunkedHistory.of(this, next);
+  }
+
+  /// As [#append], for a history with fewer than [#MAX_SIZE] revisions.
+  PackedHistory with(KeyRevision next) {
     if (to == capacity()) {
-      return copy(size() + size() / 2 + 1).append(next);
+      return copy(Math.min(MAX_SIZE, size() + step(size()))).with(next);
     }
     int at = to * FIELDS;
     revisions[at + MAIN_HIGH] = (int) (next.main() >>> 32);
@@ -190,7 +229,7 @@ final class PackedHistory implements KeyHistory {
     revisions[at + BYTES] = next.bytes();
     revisions[at + AGE] = ageOf(next);
     if (version(to) != next.version() || create(to) != next.create()) {
-      throw new IllegalArgumentException(next + " contradicts the revisions before it");
+      throw contradiction(next);
     }
     long[] withLease = leases;
     if (withLease == NO_LEASES && next.lease() != 0) {
@@ -242,16 +281,20 @@ final class PackedHistory implements KeyHistory {
     if (left == 0) {
       return null;
     }
+    return left == 1 ? revisionAt(to - 1) : withoutOldest(count);
+  }
+
+  /// As [#dropOldest], if at least one revision is left.
+  PackedHistory withoutOldest(int count) {
+    int left = size() - count;
     int rest = from + count;
-    if (left == 1) {
-      return revisionAt(rest);
-    }
     long weightLeft = weight;
     for (int i = from; i < rest; i++) {
       weightLeft -= field(i, BYTES);
     }
     var kept =
         new PackedHistory(revisions, leases, rest, to, firstCreate, firstVersion, weightLeft);
-    return left < capacity() / 2 ? kept.copy(left + left / 4 + 1) : kept;
+    boolean isSparse = left < capacity() / 2 || rest > Math.max(MIN_STEP, step(left));
+    return isSparse ? kept.copy(left + Math.min(left / 4 + 1, MIN_STEP)) : kept;
   }
 }

@@ -6,7 +6,7 @@ import java.util.Arrays;
 /// 48 of an object. An instance is a position in such bytes.
 final class ShortHistory {
 
-  /// The encoding of a [PackedHistory], which stays an object.
+  /// The encoding of a [LongHistory], which stays an object.
   private static final byte[] NONE = {};
 
   private static final int MAX_BYTES = 9 * 10;
@@ -21,7 +21,7 @@ final class ShortHistory {
 
   static byte[] encode(KeyHistory history) {
     return switch (history) {
-      case PackedHistory _ -> NONE;
+      case LongHistory _ -> NONE;
       case KeyRevision only -> beginWith(only).written();
       case DeletedKey(var only, long main, int sub, int row) ->
           beginWith(only).write(main - only.main()).write(sub).write(row).written();
