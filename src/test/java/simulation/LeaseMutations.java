@@ -36,10 +36,10 @@ final class LeaseMutations {
         Mutation.of(
             "an expired lease is renewed instead of revoked",
             "sampo.state.lease.Deadlines",
-            "    if (lease.deadline > now()) {\n      lease.endSlot",
+            "    if (lease.deadline > now()) {\n      planEnd",
             "    if (lease.deadline > now() || !lease.expiring) {\n"
                 + "      lease.deadline = Math.max(lease.deadline, now() + 100);\n"
-                + "      lease.endSlot"));
+                + "      planEnd"));
   }
 
   private static List<Mutation> ofLeaders() {
@@ -84,13 +84,12 @@ final class LeaseMutations {
         Mutation.of(
             "the end of a lease leaves a key undeleted",
             "sampo.state.lease.LeaseTable",
-            "keys(lease.id()).stream().sorted(",
-            "keys(lease.id()).stream().skip(1).sorted("),
+            "deleteKeys(keys(lease.id()))",
+            "deleteKeys(keys(lease.id()).stream().skip(1).toList())"),
         Mutation.of(
             "the keys of a lease are deleted in several revisions",
             "sampo.state.lease.LeaseTable",
-            "    batch.deleteKeys("
-                + "keys(lease.id()).stream().sorted(LeaseTable::compare).toList());",
+            "    batch.deleteKeys(keys(lease.id()));",
             "    List.copyOf(keys(lease.id())).forEach(key -> batch.deleteKeys(List.of(key)));"),
         Mutation.of(
             "a key that moved to another lease stays at the first too",

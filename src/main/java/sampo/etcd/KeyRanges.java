@@ -39,8 +39,13 @@ public final class KeyRanges {
   }
 
   public boolean contains(ByteString key) {
+    return intervalOf(key) != null;
+  }
+
+  /// The interval that contains a key; null if there is none.
+  public KeyRange.@Nullable Span intervalOf(ByteString key) {
     var near = intervals.floorEntry(key);
-    return near != null && endsAfter(near.getValue(), key);
+    return near != null && endsAfter(near.getValue(), key) ? near.getValue() : null;
   }
 
   /// Whether at least one of some keys is in the set.

@@ -125,7 +125,7 @@ public final class Leases {
         ? raftRequests.read(
             new DeferredRead<>(
                 () -> {
-                  var keys = List.copyOf(context.table.keys(request.getID()));
+                  var keys = context.table.keys(request.getID());
                   return member
                       .permissions()
                       .read(
@@ -194,7 +194,8 @@ public final class Leases {
   /// depends on the keys of the lease, it is checked again at a read index: this member may lag
   /// behind a key that was attached, or a permission that was revoked.
   private CompletableFuture<LeaseAnswer> renew(long id, Caller caller) {
-    Consumer<AccessCheck> rule = check -> RequestRules.checkLease(check, context.table.keys(id));
+    Consumer<AccessCheck> rule =
+        check -> RequestRules.checkLease(check, context.table.sortedKeys(id));
     var question = new LeaseQuestion(LeaseQuestion.Kind.RENEW, id);
     return raftRequests.admit(
         caller,

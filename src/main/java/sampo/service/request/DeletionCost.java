@@ -6,15 +6,13 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.raft.proposal.wire.ProposalOrBuilder;
+import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.View;
 
 /// The heap that the deletions of a request need while it is applied. Within its limit, the index
 /// leaves room for the deletion of all keys. A larger one, as after a restore, may not, and a log
 /// entry that exhausts the heap would do so again at each startup.
 public final class DeletionCost {
-
-  /// The change, and the key's part of the new leaf.
-  private static final long KEY_BYTES = 72;
 
   private DeletionCost() {}
 
@@ -29,7 +27,7 @@ public final class DeletionCost {
   private static long of(View view, DeleteRangeRequest deletion) {
     var keys = RangeRequest.newBuilder().setKey(deletion.getKey());
     keys.setRangeEnd(deletion.getRangeEnd()).setCountOnly(true);
-    return KEY_BYTES * view.range(keys.build()).getCount();
+    return Batch.DELETION_BYTES * view.range(keys.build()).getCount();
   }
 
   private static long of(View view, TxnRequest txn) {

@@ -161,23 +161,18 @@ public final class AuthMachine {
     batch.putRow(TABLE, ENABLED, ByteString.copyFrom(new byte[] {on}));
     var revision = ByteBuffer.allocate(Long.BYTES).putLong(after.revision()).flip();
     batch.putRow(TABLE, REVISION, ByteString.copyFrom(revision));
-    write(batch, USERS, before.users(), after.users());
-    write(batch, ROLES, before.roles(), after.roles());
+    write(batch, USERS, after.usersChangedSince(before), after.users());
+    write(batch, ROLES, after.rolesChangedSince(before), after.roles());
   }
 
   private static void write(
-      Batch batch,
-      String table,
-      Map<String, ? extends MessageLite> before,
-      Map<String, ? extends MessageLite> after) {
-    for (var row : after.entrySet()) {
-      if (before.get(row.getKey()) != row.getValue()) {
-        batch.putRow(table, ByteString.copyFromUtf8(row.getKey()), row.getValue().toByteString());
-      }
-    }
-    for (String name : before.keySet()) {
-      if (!after.containsKey(name)) {
+      Batch batch, String table, List<String> changed, Map<String, ? extends MessageLite> rows) {
+    for (String name : changed) {
+      MessageLite row = rows.get(name);
+      if (row == null) {
         batch.deleteRow(table, ByteString.copyFromUtf8(name));
+      } else {
+        batch.putRow(table, ByteString.copyFromUtf8(name), row.toByteString());
       }
     }
   }

@@ -58,7 +58,7 @@ public final class StateMachine {
   /// @param batch receives the changes of the store
   /// @return the response to the client
   public Message apply(Batch batch, Proposal proposal) {
-    auth.checkPermission(proposal, leases::keys);
+    auth.checkPermission(proposal, leases::sortedKeys);
     alarms.check(proposal);
     long before = batch.revision();
     try {

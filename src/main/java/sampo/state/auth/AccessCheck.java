@@ -88,6 +88,12 @@ public record AccessCheck(AuthState state, Principal principal) {
     refuseUnless(permissions(true).mayWrite(key, rangeEnd));
   }
 
+  /// Requires permission to write some keys. The cost depends on the permissions that they need,
+  /// not on their number.
+  void requireWriteAll(SortedKeys keys) {
+    refuseUnless(permissions(true).mayWriteAll(keys));
+  }
+
   /// Whether the principal has the role root.
   public boolean isRoot() {
     return permissions(false, EtcdError.USER_NOT_FOUND).isRoot();

@@ -1,10 +1,9 @@
 package sampo.state.auth;
 
-import java.util.Collections;
+import com.google.protobuf.MessageLite;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.authpb.Role;
@@ -17,7 +16,7 @@ public final class AuthState {
   public static final String ROOT = "root";
 
   /// The state of a new cluster: auth is off, and there are no users or roles.
-  public static final AuthState FRESH = new AuthState(false, 1, new TreeMap<>(), new TreeMap<>());
+  public static final AuthState FRESH = of(false, 1, List.of(), List.of());
 
   /// The approximate memory of a user, a role, a permission, or the role of a user, beside its
   /// bytes.
@@ -25,18 +24,17 @@ public final class AuthState {
 
   private final boolean enabled;
   private final long revision;
-  private final NavigableMap<String, User> users;
-  private final NavigableMap<String, Role> roles;
+  private final NamedRows<User> users;
+  private final NamedRows<Role> roles;
 
   /// The permissions of users, computed when they are needed first.
   private final Map<String, UserPermissions> permissions = new ConcurrentHashMap<>();
 
-  private AuthState(
-      boolean enabled, long revision, TreeMap<String, User> users, TreeMap<String, Role> roles) {
+  private AuthState(boolean enabled, long revision, NamedRows<User> users, NamedRows<Role> roles) {
     this.enabled = enabled;
     this.revision = revision;
-    this.users = Collections.unmodifiableNavigableMap(users);
-    this.roles = Collections.unmodifiableNavigableMap(roles);
+    this.users = users;
+    this.roles = roles;
   }
 
   /// Restores a state from the store.
@@ -44,11 +42,13 @@ public final class AuthState {
   /// @param revision the auth revision, at least 1
   public static AuthState of(
       boolean enabled, long revision, Iterable<User> users, Iterable<Role> roles) {
-    var usersByName = new TreeMap<String, User>();
-    users.forEach(user -> usersByName.put(user.getName(), user));
-    var rolesByName = new TreeMap<String, Role>();
-    roles.forEach(role -> rolesByName.put(role.getName(), role));
-    return new AuthState(enabled, revision, usersByName, rolesByName);
+    return new AuthState(
+        enabled,
+        revision,
+        NamedRows.<User>empty(User::getName, user -> memory(user, user.getRolesCount()))
+            .with(users),
+        NamedRows.<Role>empty(Role::getName, role -> memory(role, role.getKeyPermissionCount()))
+            .with(roles));
   }
 
   /// Whether auth is on.
@@ -62,29 +62,39 @@ public final class AuthState {
     return revision;
   }
 
-  public NavigableMap<String, User> users() {
-    return users;
+  /// The users, in the order of their names.
+  public Map<String, User> users() {
+    return users.asMap();
   }
 
-  public NavigableMap<String, Role> roles() {
-    return roles;
+  /// The roles, in the order of their names.
+  public Map<String, Role> roles() {
+    return roles.asMap();
   }
 
-  /// The approximate memory of all users and roles, in bytes.
+  /// The names of the users that another state does not share with this one.
+  public List<String> usersChangedSince(AuthState other) {
+    return users.changedSince(other.users);
+  }
+
+  /// The same for roles.
+  public List<String> rolesChangedSince(AuthState other) {
+    return roles.changedSince(other.roles);
+  }
+
+  /// The approximate memory of all users and roles, in bytes. It decides whether a change is
+  /// applied, so all releases must compute the same number.
   public long memory() {
-    long bytes = 0;
-    for (User user : users.values()) {
-      bytes += user.getSerializedSize() + OBJECT_BYTES * (1L + user.getRolesCount());
-    }
-    for (Role role : roles.values()) {
-      bytes += role.getSerializedSize() + OBJECT_BYTES * (1L + role.getKeyPermissionCount());
-    }
-    return bytes;
+    return users.memory() + roles.memory();
+  }
+
+  private static long memory(MessageLite row, int items) {
+    return row.getSerializedSize() + OBJECT_BYTES * (1L + items);
   }
 
   /// Whether the user exists and has the role.
   public boolean hasRole(String user, String role) {
-    User found = users.get(user);
+    User found = users().get(user);
     return found != null && found.getRolesList().contains(role);
   }
 
@@ -94,7 +104,7 @@ public final class AuthState {
     if (known != null) {
       return known;
     }
-    User found = users.get(user);
+    User found = users().get(user);
     if (found == null) {
       return null;
     }
@@ -102,43 +112,38 @@ public final class AuthState {
         found.getRolesList().contains(ROOT)
             ? UserPermissions.ALL
             : UserPermissions.of(
-                found.getRolesList().stream().map(roles::get).filter(Objects::nonNull).toList());
+                found.getRolesList().stream().map(roles()::get).filter(Objects::nonNull).toList());
     permissions.put(user, gathered);
     return gathered;
   }
 
   AuthState turnedOn() {
-    return new AuthState(true, revision, new TreeMap<>(users), new TreeMap<>(roles));
+    return new AuthState(true, revision, users, roles);
   }
 
   AuthState turnedOff() {
-    return new AuthState(false, revision + 1, new TreeMap<>(users), new TreeMap<>(roles));
+    return new AuthState(false, revision + 1, users, roles);
   }
 
   AuthState with(User user) {
-    var changed = new TreeMap<>(users);
-    changed.put(user.getName(), user);
-    return new AuthState(enabled, revision + 1, changed, new TreeMap<>(roles));
+    return new AuthState(enabled, revision + 1, users.with(List.of(user)), roles);
   }
 
   AuthState with(Role role) {
-    var changed = new TreeMap<>(roles);
-    changed.put(role.getName(), role);
-    return new AuthState(enabled, revision + 1, new TreeMap<>(users), changed);
+    return new AuthState(enabled, revision + 1, users, roles.with(List.of(role)));
   }
 
   AuthState withoutUser(String name) {
-    var changed = new TreeMap<>(users);
-    changed.remove(name);
-    return new AuthState(enabled, revision + 1, changed, new TreeMap<>(roles));
+    return new AuthState(enabled, revision + 1, users.without(name), roles);
   }
 
   /// Deletes a role, and revokes it from all users.
   AuthState withoutRole(String name) {
-    var changed = new TreeMap<>(roles);
-    changed.remove(name);
-    var remaining = new TreeMap<>(users);
-    remaining.replaceAll((_, user) -> AuthChanges.without(user, name));
-    return new AuthState(enabled, revision + 1, remaining, changed);
+    List<User> revoked =
+        users().values().stream()
+            .filter(user -> user.getRolesList().contains(name))
+            .map(user -> AuthChanges.without(user, name))
+            .toList();
+    return new AuthState(enabled, revision + 1, users.with(revoked), roles.without(name));
   }
 }

@@ -80,14 +80,12 @@ public final class AuthStore {
       tokens.clear();
       return;
     }
-    before
-        .users()
-        .forEach(
-            (name, user) -> {
-              var now = next.users().get(name);
-              if (user != now && (now == null || !now.getPassword().equals(user.getPassword()))) {
-                tokens.forget(name);
-              }
-            });
+    for (String name : next.usersChangedSince(before)) {
+      var user = before.users().get(name);
+      var now = next.users().get(name);
+      if (user != null && (now == null || !now.getPassword().equals(user.getPassword()))) {
+        tokens.forget(name);
+      }
+    }
   }
 }

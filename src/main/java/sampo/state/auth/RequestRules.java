@@ -41,14 +41,9 @@ public final class RequestRules {
 
   /// Checks the permission to revoke, renew or use a lease, which requires permission to write all
   /// its keys.
-  public static void checkLease(AccessCheck check, Iterable<ByteString> keys) {
+  public static void checkLease(AccessCheck check, SortedKeys keys) {
     check.requireUser();
-    if (check.isUnlimited()) {
-      return;
-    }
-    for (ByteString key : keys) {
-      check.requireWrite(key, ByteString.EMPTY);
-    }
+    check.requireWriteAll(keys);
   }
 
   /// Checks the permission to see the keys of a lease, which requires permission to read all of
@@ -100,7 +95,7 @@ public final class RequestRules {
   /// to many keys, and the lease may have many keys already.
   private static LeaseKeys eachOnce(LeaseKeys leases) {
     var seen = new HashSet<Long>();
-    return lease -> seen.add(lease) ? leases.of(lease) : List.of();
+    return lease -> seen.add(lease) ? leases.of(lease) : SortedKeys.NONE;
   }
 
   private static void check(AccessCheck check, AlarmRequest alarm) {

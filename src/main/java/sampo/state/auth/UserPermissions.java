@@ -76,4 +76,17 @@ final class UserPermissions {
   boolean mayWrite(ByteString key, ByteString rangeEnd) {
     return all || writes.containsAll(KeyRange.of(key, rangeEnd));
   }
+
+  boolean mayWriteAll(SortedKeys keys) {
+    ByteString key = all ? null : keys.ceiling(ByteString.EMPTY);
+    while (key != null) {
+      KeyRange.Span permitted = writes.intervalOf(key);
+      if (permitted == null) {
+        return false;
+      }
+      ByteString end = permitted.to();
+      key = end == null ? null : keys.ceiling(end);
+    }
+    return true;
+  }
 }

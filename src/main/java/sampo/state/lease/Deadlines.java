@@ -7,6 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.proposal.wire.LeaseCheckpoint;
@@ -34,21 +36,32 @@ public final class Deadlines {
   private static final long MILLIS = 1000;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  /// The most keys of the leases that end at the same time, unless one lease has more. They may all
+  /// be deleted in one batch, which needs memory for each.
+  static final int MAX_EXPIRING_KEYS = 10_000;
+
   private final LeaseTable table;
   private final LeaseTimes times;
   private final LeaseListener leaseListener;
-  private final Map<Long, LeaseTimer> tracked = new HashMap<>();
-  private final TimerSlots<LeaseTimer> ends = new TimerSlots<>();
-  private final TimerSlots<LeaseTimer> checkpoints = new TimerSlots<>();
+  private final Map<Long, LeaseTimer> tracked = new TreeMap<>();
+  private final TimerSlots ends = new TimerSlots(timer -> timer.endAt);
+  private final TimerSlots checkpoints = new TimerSlots(timer -> timer.checkpointAt);
 
-  /// The leases whose deadline has passed and whose end is to be proposed, oldest first.
-  private final SequencedSet<LeaseTimer> due = new LinkedHashSet<>();
+  /// The leases whose deadline has passed and whose end is to be proposed: retries first, and then
+  /// the oldest.
+  private final SequencedSet<LeaseTimer> due =
+      new TreeSet<>(
+          Comparator.<LeaseTimer, Boolean>comparing(timer -> !timer.expiring)
+              .thenComparingLong(timer -> timer.endAt)
+              .thenComparingLong(timer -> timer.id));
 
   /// The leases whose checkpoint is to be reset.
   private final SequencedSet<LeaseTimer> resets = new LinkedHashSet<>();
 
-  /// The number of leases whose end is proposed but not yet applied.
-  private int expiring;
+  /// The leases whose end is proposed but not yet applied, with the number of their keys.
+  private final Map<LeaseTimer, Integer> expiring = new HashMap<>();
+
+  private long expiringKeys;
 
   private long observedNanos;
   private long passedNanos;
@@ -93,12 +106,16 @@ public final class Deadlines {
   /// is probably lost and is made again.
   private void onTimer(LeaseTimer lease) {
     if (lease.deadline > now()) {
-      lease.endSlot = ends.add(lease, lease.deadline);
-    } else if (lease.expiring) {
-      due.addFirst(lease);
+      planEnd(lease);
     } else {
-      due.addLast(lease);
+      due.add(lease);
     }
+  }
+
+  /// @param timer must be neither in `ends` nor in `due`, which are ordered by `endAt`
+  private void planEnd(LeaseTimer timer) {
+    timer.endAt = timer.deadline;
+    ends.add(timer);
   }
 
   /// To be called when a lease has changed in the table.
@@ -135,7 +152,7 @@ public final class Deadlines {
     }
     timer.deadline = endOf(lease);
     if (due.remove(timer)) {
-      timer.endSlot = ends.add(timer, timer.deadline);
+      planEnd(timer);
     }
     planCheckpoint(timer);
     leaseListener.renewed();
@@ -187,7 +204,7 @@ public final class Deadlines {
       if (!hasRoomFor(lease)) {
         break;
       }
-      if (lease.expiring || !renewing.test(lease.lease.id())) {
+      if (lease.expiring || !renewing.test(lease.id)) {
         candidates.remove();
         end(lease);
         ended.add(grantId(lease));
@@ -198,16 +215,21 @@ public final class Deadlines {
 
   /// A lease whose end was already proposed is already counted in `expiring`.
   private boolean hasRoomFor(LeaseTimer lease) {
-    return lease.expiring || expiring < times.maxExpiring();
+    return lease.expiring
+        || expiring.isEmpty()
+        || (expiring.size() < times.maxExpiring()
+            && expiringKeys + table.keyCount(lease.id) <= MAX_EXPIRING_KEYS);
   }
 
   private void end(LeaseTimer lease) {
     if (!lease.expiring) {
       lease.expiring = true;
-      expiring++;
+      int keys = table.keyCount(lease.id);
+      expiring.put(lease, keys);
+      expiringKeys += keys;
     }
     lease.deadline = now() + proposalTimeout();
-    lease.endSlot = ends.add(lease, lease.deadline);
+    planEnd(lease);
   }
 
   // -- checkpoints
@@ -241,14 +263,15 @@ public final class Deadlines {
   }
 
   private static LeaseGrantId grantId(LeaseTimer timer) {
-    return LeaseGrantId.newBuilder().setId(timer.lease.id()).setGrant(timer.lease.grant()).build();
+    return LeaseGrantId.newBuilder().setId(timer.id).setGrant(timer.grant).build();
   }
 
   private void planCheckpoint(LeaseTimer timer) {
     long interval = times.checkpointInterval().toMillis();
     if (times.checkpoints() && !timer.awaitsCheckpoint && timer.deadline - now() > interval) {
       timer.awaitsCheckpoint = true;
-      timer.checkpointSlot = checkpoints.add(timer, now() + interval);
+      timer.checkpointAt = now() + interval;
+      checkpoints.add(timer);
     }
   }
 
@@ -258,7 +281,7 @@ public final class Deadlines {
   public List<Long> byEnd() {
     return tracked.values().stream()
         .sorted(Comparator.comparingLong(timer -> timer.deadline))
-        .map(timer -> timer.lease.id())
+        .map(timer -> timer.id)
         .toList();
   }
 
@@ -279,7 +302,7 @@ public final class Deadlines {
   private LeaseTimer track(Lease lease, long deadline) {
     var timer = new LeaseTimer(lease);
     timer.deadline = deadline;
-    timer.endSlot = ends.add(timer, deadline);
+    planEnd(timer);
     tracked.put(lease.id(), timer);
     planCheckpoint(timer);
     return timer;
@@ -289,13 +312,14 @@ public final class Deadlines {
     if (timer == null) {
       return;
     }
-    tracked.remove(timer.lease.id());
-    ends.remove(timer, timer.endSlot);
-    checkpoints.remove(timer, timer.checkpointSlot);
+    tracked.remove(timer.id);
+    ends.remove(timer);
+    checkpoints.remove(timer);
     due.remove(timer);
     resets.remove(timer);
-    if (timer.expiring) {
-      expiring--;
+    Integer keys = expiring.remove(timer);
+    if (keys != null) {
+      expiringKeys -= keys;
       leaseListener.expired();
     }
   }

@@ -7,15 +7,22 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
+import sampo.memory.HeapNeed;
+import sampo.memory.IndexTooLarge;
 import sampo.raft.proposal.wire.LeaseCheckpoint;
 import sampo.raft.proposal.wire.LeaseGrantId;
+import sampo.state.auth.SortedKeys;
 import sampo.state.mvcc.Batch;
+import sampo.state.mvcc.KeysByLease;
 import sampo.state.mvcc.LeaseCheck;
 import sampo.state.mvcc.Store;
+import sampo.state.mvcc.View;
+import sampo.storage.Backend;
 
 /// All leases with their keys, as the proposals applied so far have left them. Every member has the
 /// same table.
@@ -28,19 +35,21 @@ public final class LeaseTable implements LeaseCheck {
   /// The table of the store with the leases.
   public static final String TABLE = "leases";
 
-  /// The approximate memory of a lease with its deadline and the set of its keys.
+  /// The bytes that a lease counts towards the limit of the index: its objects, and a reserve for
+  /// its end and for a list of all leases.
   public static final int LEASE_BYTES = 400;
 
-  /// The approximate memory of a key of a lease, beside its bytes.
-  private static final int KEY_BYTES = 80;
+  /// The objects of a lease on a leader, with both of its timers. Any member may become the leader.
+  static final int RETAINED_BYTES = 270;
+
+  private static final int ROWS_PER_SLICE = 10_000;
 
   private final LeaseListener leaseListener;
-  private final Map<Long, Lease> leases = new ConcurrentHashMap<>();
-  private final Map<Long, Set<ByteString>> keys = new ConcurrentHashMap<>();
 
-  /// The approximate memory of the keys of all leases, in bytes. Only the applying thread writes
-  /// it.
-  private volatile long keyBytes;
+  /// Unlike a hash table, a skip list neither doubles nor keeps the size that it once had.
+  private final Map<Long, Lease> leases = new ConcurrentSkipListMap<>();
+
+  private final KeysByLease keys = new KeysByLease();
 
   /// The ids of the leases that have changed since the last commit.
   private Set<Long> changed = new HashSet<>();
@@ -54,14 +63,55 @@ public final class LeaseTable implements LeaseCheck {
 
   /// Loads the leases from the store. To be called once, before any proposal is applied. Scans the
   /// index of keys if there are leases.
+  ///
+  /// @throws IndexTooLarge if the heap cannot hold them beside the index, or could not end the
+  ///   largest one
   public void restore(Store store) {
-    for (Store.Row row : store.rows(TABLE)) {
-      Lease lease = Lease.of(row.key(), row.value());
-      leases.put(lease.id(), lease);
+    if (load(store) == 0) {
+      return;
     }
+    // Compacted revisions may take the room, as after a restore.
+    while (store.compactSlice(ROWS_PER_SLICE)) {}
+    long needed = load(store);
+    if (needed > 0) {
+      throw new IndexTooLarge(new HeapNeed(store.view().indexBytes() + needed));
+    }
+  }
+
+  /// Loads leases and their keys while there is room, and counts all. May be called again.
+  ///
+  /// @return 0 if all fit; otherwise their [#memory]
+  private long load(Store store) {
+    long room = store.spareIndexBytes();
+    var all = new LongAdder();
+    store.visitRows(
+        TABLE,
+        row -> {
+          all.add(LEASE_BYTES);
+          if (retainedMemory() <= room) {
+            Lease lease = Lease.of(row.key(), row.value());
+            leases.put(lease.id(), lease);
+          }
+        });
+    View.LeasedKeys attach =
+        (key, lease) -> {
+          all.add(KeysByLease.memoryOf(key.length));
+          if (retainedMemory() <= room) {
+            keys.add(lease, UnsafeByteOperations.unsafeWrap(key));
+          }
+        };
     if (!leases.isEmpty()) {
-      store.view().leasedKeys((key, lease) -> attach(UnsafeByteOperations.unsafeWrap(key), lease));
+      store.view().leasedKeys(attach);
     }
+    long largest = leases.keySet().stream().mapToLong(keys::count).max().orElse(0);
+    return retainedMemory() + largest * Batch.DELETION_BYTES <= room ? 0 : all.sum();
+  }
+
+  @Override
+  public long storedMemory(Backend backend) {
+    var all = new LongAdder();
+    Store.visitRows(backend, TABLE, _ -> all.add(LEASE_BYTES));
+    return all.sum();
   }
 
   /// Sets the listener for the ids of leases that were granted, changed or ended. It is called
@@ -142,21 +192,12 @@ public final class LeaseTable implements LeaseCheck {
   }
 
   private void end(Batch batch, Lease lease) {
-    batch.deleteKeys(keys(lease.id()).stream().sorted(LeaseTable::compare).toList());
+    batch.deleteKeys(keys(lease.id()));
     batch.deleteRow(TABLE, lease.rowKey());
     restoreIfAbandoned(batch, lease.id());
     leases.remove(lease.id());
     changed.add(lease.id());
     leaseListener.revoked();
-  }
-
-  /// Compares keys byte by byte, which is much faster than protobuf's comparator for many long
-  /// keys.
-  private static int compare(ByteString one, ByteString other) {
-    int at = one.asReadOnlyByteBuffer().mismatch(other.asReadOnlyByteBuffer());
-    return at < 0 || at >= Math.min(one.size(), other.size())
-        ? Integer.compare(one.size(), other.size())
-        : Byte.compareUnsigned(one.byteAt(at), other.byteAt(at));
   }
 
   private void restoreIfAbandoned(Batch batch, long id) {
@@ -182,27 +223,10 @@ public final class LeaseTable implements LeaseCheck {
   @Override
   public void moved(ByteString key, long from, long to) {
     if (from != 0) {
-      detach(key, from);
+      keys.remove(from, key);
     }
     if (to != 0) {
-      attach(key, to);
-    }
-  }
-
-  private void attach(ByteString key, long lease) {
-    // The initial capacity is small because most leases have few keys.
-    if (keys.computeIfAbsent(lease, _ -> ConcurrentHashMap.newKeySet(1)).add(key)) {
-      keyBytes = keyBytes + KEY_BYTES + key.size();
-    }
-  }
-
-  private void detach(ByteString key, long lease) {
-    Set<ByteString> attached = keys.get(lease);
-    if (attached != null && attached.remove(key)) {
-      keyBytes = keyBytes - KEY_BYTES - key.size();
-      if (attached.isEmpty()) {
-        keys.remove(lease);
-      }
+      keys.add(to, key);
     }
   }
 
@@ -215,12 +239,17 @@ public final class LeaseTable implements LeaseCheck {
 
   /// The approximate memory that a key takes in its lease, in bytes.
   public static long memoryOf(ByteString key) {
-    return (long) KEY_BYTES + key.size();
+    return KeysByLease.memoryOf(key.size());
   }
 
   /// The approximate memory of all leases and the names of their keys, in bytes.
   public long memory() {
-    return (long) leases.size() * LEASE_BYTES + keyBytes;
+    return (long) leases.size() * LEASE_BYTES + keys.memory();
+  }
+
+  /// The bytes that the objects of leases and their keys take on a leader, without reserves.
+  long retainedMemory() {
+    return (long) leases.size() * RETAINED_BYTES + keys.retainedMemory();
   }
 
   /// All leases, in no particular order. Concurrent changes may or may not be visible.
@@ -228,8 +257,17 @@ public final class LeaseTable implements LeaseCheck {
     return leases.values();
   }
 
-  /// The keys of a lease, in no particular order. Concurrent changes may or may not be visible.
+  /// The keys that a lease has now, in key order.
   public Set<ByteString> keys(long id) {
-    return keys.getOrDefault(id, Set.of());
+    return keys.of(id);
+  }
+
+  int keyCount(long id) {
+    return keys.count(id);
+  }
+
+  /// The keys of a lease for a permission check. Concurrent changes may or may not be visible.
+  public SortedKeys sortedKeys(long id) {
+    return from -> keys.ceiling(id, from);
   }
 }

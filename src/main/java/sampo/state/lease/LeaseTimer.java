@@ -5,16 +5,19 @@ import org.jspecify.annotations.Nullable;
 /// The deadline of a lease and its timers, which [Deadlines] maintains. Equality is identity.
 final class LeaseTimer {
 
-  final Lease lease;
+  final long id;
+
+  /// As [Lease#grant].
+  final long grant;
 
   /// The time at which the lease ends, in milliseconds of lease time.
   long deadline;
 
-  /// The slot of its timer for the deadline ([TimerSlots]).
-  long endSlot;
+  /// The time of its timer for the deadline ([TimerSlots]).
+  long endAt;
 
-  /// The slot of its timer for the next checkpoint.
-  long checkpointSlot;
+  /// The time of its timer for the next checkpoint.
+  long checkpointAt;
 
   /// Whether it has a timer for the next checkpoint.
   boolean awaitsCheckpoint;
@@ -33,11 +36,12 @@ final class LeaseTimer {
   long resetAt;
 
   LeaseTimer(Lease lease) {
-    this.lease = lease;
+    this.id = lease.id();
+    this.grant = lease.grant();
   }
 
   /// Whether another lease comes from the same grant.
   boolean isOf(Lease other) {
-    return lease.grant() == other.grant();
+    return grant == other.grant();
   }
 }

@@ -3,6 +3,7 @@ package sampo.state.mvcc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,13 @@ import sampo.storage.BackendException;
 /// limits, duplicate keys and sort options. The result of an unchecked request is undefined, but it
 /// is the same on every member.
 public final class Batch {
+
+  /// The heap that the deletion of one of many keys needs until its batch is committed: the change,
+  /// and the key's share of the new leaf.
+  public static final long DELETION_BYTES = 72;
+
+  /// The approximate memory of a change with its event, beside its key and its value.
+  private static final long CHANGE_BYTES = 400;
 
   private final Store store;
   private final CommittedState base;
@@ -124,6 +132,12 @@ public final class Batch {
     return responseBytes;
   }
 
+  /// The approximate memory of the responses and the changes so far, without their proposals. A
+  /// small proposal can delete many keys.
+  public long heldBytes() {
+    return responseBytes + CHANGE_BYTES * writer.changes().size();
+  }
+
   /// Adds a step that takes back a change of the state outside of the store. To be called before
   /// the change.
   public void onAbandon(Runnable step) {
@@ -166,10 +180,10 @@ public final class Batch {
 
   /// Deletes existing keys in one revision, in the given order. If there are none, there is no new
   /// revision.
-  public void deleteKeys(List<ByteString> keys) {
+  public void deleteKeys(Collection<ByteString> keys) {
     writer.propose(
         () -> {
-          keys.forEach(writer::delete);
+          writer.delete(keys);
           return keys;
         });
   }

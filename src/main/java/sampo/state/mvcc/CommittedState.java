@@ -49,4 +49,13 @@ final class CommittedState implements ReadState {
     }
     throw store.damaged("revision " + keyRevision.main() + " has lost its row");
   }
+
+  /// Raised when a compaction has deleted rows that a read on an older view still needed.
+  static final class CompactedDuringRead extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    CompactedDuringRead() {
+      super("overtaken by a compaction", null, false, false);
+    }
+  }
 }

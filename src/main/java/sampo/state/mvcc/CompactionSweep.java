@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import sampo.state.mvcc.index.IndexEdit;
 import sampo.state.mvcc.index.IndexNode;
 import sampo.state.mvcc.index.KeyHistory;
+import sampo.storage.Backend;
 
 /// Finds the revisions that a compaction made unreadable, one slice of keys at a time, so that
 /// their rows can be deleted in the background.
@@ -36,6 +38,18 @@ final class CompactionSweep {
     boolean endsWithinKey() {
       return !trims.isEmpty() && Arrays.equals(trims.getLast().key(), next);
     }
+
+    void trim(IndexEdit index) {
+      trims.forEach(trim -> index.set(trim.key(), trim.history().dropOldest(trim.count())));
+    }
+
+    void deleteRows(Backend.Sink sink) {
+      for (Trim trim : trims) {
+        for (int i = 0; i < trim.count(); i++) {
+          sink.delete(RowKey.of(trim.history().get(i)));
+        }
+      }
+    }
   }
 
   /// Removes the `count` oldest revisions of a key.
@@ -43,12 +57,12 @@ final class CompactionSweep {
 
   /// Finds up to about `maxRows` revisions to remove. Returns the same slice again until [#done] is
   /// called.
-  Slice next(CommittedState state, int maxRows) {
-    if (state.compactRevision() > target) {
-      target = state.compactRevision();
+  Slice next(IndexNode index, long compactRevision, int maxRows) {
+    if (compactRevision > target) {
+      target = compactRevision;
       cursor = new byte[0];
     }
-    return cursor == null ? new Slice(List.of(), null) : new Search(cursor, maxRows).in(state);
+    return cursor == null ? new Slice(List.of(), null) : new Search(cursor, maxRows).in(index);
   }
 
   /// Notes that a slice has been removed; returns whether there may be more to remove.
@@ -70,8 +84,8 @@ final class CompactionSweep {
       this.visits = (long) maxRows * VISITS_PER_ROW;
     }
 
-    Slice in(CommittedState state) {
-      state.index().ascendCompactable(from, this);
+    Slice in(IndexNode index) {
+      index.ascendCompactable(from, this);
       return new Slice(trims, next);
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.function.BiPredicate;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +144,10 @@ public final class IndexCheckpoint {
 
   /// The content of the file; null if it is missing, corrupt or of another format, or if its index
   /// takes more than `maxBytes` of memory.
-  @Nullable Content read(long maxBytes) {
+  ///
+  /// @param fits whether a checkpoint with a revision and a compact revision is of use; if not, the
+  ///   result is null too
+  @Nullable Content read(long maxBytes, BiPredicate<Long, Long> fits) {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       if (!isIntact(channel)) {
         return null;
@@ -151,6 +155,9 @@ public final class IndexCheckpoint {
       var in = from(channel, Integer.BYTES);
       long revision = in.readLong();
       long compactRevision = in.readLong();
+      if (!fits.test(revision, compactRevision)) {
+        return null;
+      }
       var need = new HeapNeed(in.readLong());
       if (in.readLong() > maxBytes) {
         // The rows decide, which takes long: a compaction may have removed many of them since.

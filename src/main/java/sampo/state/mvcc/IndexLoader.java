@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,8 +21,9 @@ import sampo.storage.Backend;
 ///
 /// It also verifies that no row is missing, for example after a crash of the machine: each revision
 /// that cannot have been removed by a compaction must have its first row, and no revision may be
-/// above that of the store. If the index outgrows the heap, it fails with [IndexTooLarge], which
-/// names the memory that all rows need.
+/// above that of the store. If the index outgrows the heap, the revisions that are compacted
+/// already are removed. If that does not help, it fails with [IndexTooLarge], which names the
+/// memory that all rows need.
 final class IndexLoader implements Backend.Visitor {
 
   private static final int KEY = tag(KeyValue.KEY_FIELD_NUMBER, true);
@@ -31,63 +33,125 @@ final class IndexLoader implements Backend.Visitor {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
+  private static final int ROWS_PER_SLICE = 10_000;
+
+  /// A sweep visits the whole index, so it counts only if it frees this share of it.
+  private static final double WORTH_A_SWEEP = 0.02;
+
+  /// @param maxBytes the most memory of the index
+  /// @param leaseBytes computes the memory of the leases without their keys, for a rejection
+  record Room(long maxBytes, LongSupplier leaseBytes) {}
+
+  private final Backend backend;
   private final StoreHead head;
+  private final StoreHead durable;
+  private final Room room;
 
   /// All keys read so far.
-  private final IndexEdit index;
+  private IndexEdit index = new IndexEdit(IndexNode.empty());
 
   /// The newest revision read so far. At first, the last revision whose rows may be missing.
   private long newest;
 
   private @Nullable Damaged damage;
 
-  private final long maxBytes;
+  /// The row at which the next scan begins; null if none is needed.
+  private byte @Nullable [] nextRow = RowKey.FIRST_REVISION;
 
-  /// The rows that were read after the index had reached [#maxBytes]; null until then.
+  /// The rows that were read after the index had filled its room; null until then.
   private @Nullable IndexEstimate excess;
 
-  private IndexLoader(StoreHead head, IndexNode known, long newest, long maxBytes) {
-    this.maxBytes = maxBytes;
-    this.head = head;
-    this.index = new IndexEdit(known);
-    this.newest = newest;
-  }
+  /// The memory in their leases of the keys that these rows create.
+  private long excessLeased;
 
   /// @param head the head that the rows must lead to
   /// @param durable the head of the last synced write; the rows of later compactions are not
   ///   deleted yet
-  /// @throws Damaged if rows are missing or unreadable
-  static IndexNode load(Backend backend, StoreHead head, StoreHead durable, long maxBytes)
-      throws Damaged {
-    return new IndexLoader(
-            head, IndexNode.empty(), Math.max(1, durable.compactRevision()), maxBytes)
-        .load(backend, RowKey.FIRST_REVISION);
+  IndexLoader(Backend backend, StoreHead head, StoreHead durable, Room room) {
+    this.backend = backend;
+    this.head = head;
+    this.durable = durable;
+    this.room = room;
+    this.newest = Math.max(1, durable.compactRevision());
   }
 
-  /// Builds the index from a checkpoint and the rows after it.
-  ///
-  /// @param checkpoint a checkpoint of these rows: not newer than them, and with the same compact
-  ///   revision
-  /// @throws Damaged if rows are missing or unreadable
-  static IndexNode load(
-      Backend backend, StoreHead head, IndexCheckpoint.Content checkpoint, long maxBytes)
-      throws Damaged {
-    return new IndexLoader(head, checkpoint.index(), checkpoint.revision(), maxBytes)
-        .load(backend, RowKey.of(checkpoint.revision() + 1));
+  /// Begins with a checkpoint, if it can be used. No other reference to its index remains, because
+  /// the heap may have no room for two.
+  IndexLoader from(@Nullable IndexCheckpoint checkpoint) {
+    var content = checkpoint == null ? null : checkpoint.read(room.maxBytes(), this::fits);
+    if (content != null) {
+      index = new IndexEdit(content.index());
+      newest = content.revision();
+      nextRow = RowKey.of(newest + 1);
+    }
+    return this;
   }
 
-  private IndexNode load(Backend backend, byte[] firstRow) throws Damaged {
-    backend.scan(firstRow, this);
-    if (damage != null) {
-      throw damage;
+  /// Whether a checkpoint can be used. After a later compaction it may contain deleted rows. And if
+  /// it is newer than the last synced batch, rows that it contains may have been lost in a crash,
+  /// which only a full read can detect.
+  private boolean fits(long revision, long compactRevision) {
+    return revision <= durable.revision() && compactRevision == head.compactRevision();
+  }
+
+  /// @throws Damaged if rows are missing or unreadable
+  IndexNode load() throws Damaged {
+    for (byte[] from = nextRow; from != null; from = nextRow) {
+      nextRow = null;
+      backend.scan(from, this);
+      if (damage != null) {
+        throw damage;
+      }
+      if (isFull()) {
+        makeRoom();
+      }
     }
     if (newest != head.revision()) {
       throw damaged("revision " + (newest + 1) + " is missing");
     }
     if (excess != null) {
-      throw new IndexTooLarge(new HeapNeed(index.root().memory + excess.bytes()));
+      throw new IndexTooLarge(new HeapNeed(index.root().memory + excess.bytes() + leaseBytes()));
     }
     return index.root();
+  }
+
+  private boolean isFull() {
+    return excess == null && index.root().retainedMemory() > room.maxBytes();
+  }
+
+  /// Removes now what the member would remove after its startup. The rows that are not read yet are
+  /// newer, so they cannot make a compacted revision visible.
+  private void makeRoom() {
+    var sweep = new CompactionSweep();
+    CompactionSweep.Slice slice;
+    do {
+      slice = sweep.next(index.root(), durable.compactRevision(), ROWS_PER_SLICE);
+      if (!slice.trims().isEmpty()) {
+        // Synced, because later slices may remove newer revisions of the same keys.
+        backend.write(slice::deleteRows, true);
+        slice.trim(index);
+      }
+    } while (sweep.done(slice));
+    if (index.root().retainedMemory() > room.maxBytes() * (1 - WORTH_A_SWEEP)) {
+      excess = new IndexEstimate();
+      LOGGER.warn(
+          "the heap is full at revision {} of {}; the other rows are read to find out how much"
+              + " memory the index needs",
+          newest,
+          head.revision());
+    }
+  }
+
+  /// An estimate of the memory of the leases and their keys.
+  private long leaseBytes() {
+    long[] bytes = {room.leaseBytes().getAsLong() + excessLeased};
+    IndexNode.CursorVisitor count =
+        at -> {
+          bytes[0] += at.lease() == 0 ? 0 : KeysByLease.memoryOf(at.key().length);
+          return true;
+        };
+    index.root().scan(null, null, Long.MAX_VALUE, false, count);
+    return bytes[0];
   }
 
   /// Compactions remove the oldest revisions of a key first, so there is no gap between those left.
@@ -102,6 +166,10 @@ final class IndexLoader implements Backend.Visitor {
   @Override
   public boolean visit(byte[] row, byte[] value) {
     if (!RowKey.isRevision(row)) {
+      return false;
+    }
+    if (isFull()) {
+      nextRow = row;
       return false;
     }
     try {
@@ -169,18 +237,12 @@ final class IndexLoader implements Backend.Visitor {
   private void add(byte[] key, KeyRevision next) throws Damaged {
     if (excess != null) {
       excess.add(key);
+      excessLeased +=
+          next.lease() != 0 && next.version() == 1 ? KeysByLease.memoryOf(key.length) : 0;
       return;
     }
     KeyHistory known = index.get(key);
     index.put(key, known == null ? next : append(known, next));
-    if (index.root().retainedMemory() > maxBytes) {
-      excess = new IndexEstimate();
-      LOGGER.warn(
-          "the heap is full at revision {} of {}; the other rows are read to find out how much"
-              + " memory the index needs",
-          newest,
-          head.revision());
-    }
   }
 
   private static Damaged damaged(String what) {

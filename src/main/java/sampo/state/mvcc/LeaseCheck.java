@@ -1,6 +1,7 @@
 package sampo.state.mvcc;
 
 import com.google.protobuf.ByteString;
+import sampo.storage.Backend;
 
 /// The store's access to leases, which another package keeps. It is called on the thread that
 /// applies proposals, in their order.
@@ -17,4 +18,10 @@ public interface LeaseCheck {
   /// @param from the previous lease of the key; 0 for none
   /// @param to the new lease of the key; 0 for none, or if the key was deleted
   default void moved(ByteString key, long from, long to) {}
+
+  /// The memory that the leases in a store need without their keys, in bytes. Called if the store
+  /// is too large to be opened.
+  default long storedMemory(Backend backend) {
+    return 0;
+  }
 }

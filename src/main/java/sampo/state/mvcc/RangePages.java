@@ -60,7 +60,7 @@ public final class RangePages {
       return request.getCountOnly()
           ? last(RangeResponse.newBuilder(), false)
           : page(maxKeys, maxBytes);
-    } catch (CompactedDuringRead _) {
+    } catch (CommittedState.CompactedDuringRead _) {
       throw EtcdError.COMPACTED.exception();
     }
   }

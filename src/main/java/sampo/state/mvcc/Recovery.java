@@ -24,36 +24,25 @@ record Recovery(IndexNode index, StoreHead head, StoreHead durable) {
   private static final int ROWS_PER_WRITE = 10_000;
 
   /// @param checkpoint the checkpoint of the index; null if there is none
-  /// @param maxBytes the most memory of the index
-  /// @throws sampo.memory.IndexTooLarge if the index needs more
+  /// @throws sampo.memory.IndexTooLarge if the index needs more than its room
   /// @throws BackendException if rows of the last synced batch are missing
-  static Recovery of(Backend backend, IndexCheckpoint.@Nullable Content checkpoint, long maxBytes) {
+  static Recovery of(Backend backend, @Nullable IndexCheckpoint checkpoint, IndexLoader.Room room) {
     StoreHead durable = readHead(backend, RowKey.DURABLE);
     StoreHead last = readHead(backend, RowKey.HEAD);
     try {
-      if (checkpoint != null && fits(checkpoint, durable, last)) {
-        return new Recovery(IndexLoader.load(backend, last, checkpoint, maxBytes), last, durable);
-      }
-      return new Recovery(IndexLoader.load(backend, last, durable, maxBytes), last, durable);
+      var index = new IndexLoader(backend, last, durable, room).from(checkpoint).load();
+      return new Recovery(index, last, durable);
     } catch (IndexLoader.Damaged _) {
-      return rolledBack(backend, durable, maxBytes);
+      return rolledBack(backend, durable, room);
     }
   }
 
-  /// Whether a checkpoint can be used. After a later compaction it may contain deleted rows. And if
-  /// it is newer than the last synced batch, rows that it contains may have been lost in a crash,
-  /// which only a full read can detect.
-  private static boolean fits(
-      IndexCheckpoint.Content checkpoint, StoreHead durable, StoreHead last) {
-    return checkpoint.revision() <= durable.revision()
-        && checkpoint.compactRevision() == last.compactRevision();
-  }
-
-  private static Recovery rolledBack(Backend backend, StoreHead durable, long maxBytes) {
+  private static Recovery rolledBack(Backend backend, StoreHead durable, IndexLoader.Room room) {
     while (removeAfter(backend, durable.revision()) == ROWS_PER_WRITE) {}
     backend.write(sink -> sink.put(RowKey.HEAD, durable.toBytes()), true);
     try {
-      return new Recovery(IndexLoader.load(backend, durable, durable, maxBytes), durable, durable);
+      return new Recovery(
+          new IndexLoader(backend, durable, durable, room).load(), durable, durable);
     } catch (IndexLoader.Damaged e) {
       throw new BackendException(String.valueOf(e.getMessage()), IoFailure.DAMAGED);
     }

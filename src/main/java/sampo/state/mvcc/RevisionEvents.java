@@ -16,7 +16,7 @@ import sampo.etcd.mvccpb.KeyValue;
 public record RevisionEvents(long revision, List<Event> events, long bytes) {
 
   /// Above this number the events of a revision are created each time they are read.
-  private static final int MANY = 1000;
+  static final int MANY = 1000;
 
   /// The approximate memory of an event without its key and value.
   private static final long OVERHEAD_BYTES = 200;

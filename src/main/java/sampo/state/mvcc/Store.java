@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.history.OpenMark;
 import sampo.raft.Lineage;
@@ -34,6 +35,7 @@ public final class Store implements AutoCloseable {
   private final EventLog events;
   private final RevisionTimes times;
   private final StoreTail tail;
+  private final long maxIndexBytes;
 
   /// The head of the last synced write. After a crash of the machine the store recovers to this
   /// head or to a later one.
@@ -51,12 +53,14 @@ public final class Store implements AutoCloseable {
       Backend backend,
       StoreLimits limits,
       LeaseCheck leases,
-      IndexCheckpoint.@Nullable Content checkpoint) {
+      @Nullable IndexCheckpoint checkpoint) {
     this.backend = backend;
     this.values = new ValueCache(backend, limits.valueCacheBytes());
     this.pins = new RowPins(backend);
     this.leases = leases;
-    Recovery recovery = Recovery.of(backend, checkpoint, limits.indexBytes());
+    this.maxIndexBytes = limits.indexBytes();
+    var room = new IndexLoader.Room(maxIndexBytes, () -> leases.storedMemory(backend));
+    Recovery recovery = Recovery.of(backend, checkpoint, room);
     this.durable = recovery.durable();
     this.view = new View(this, new CommittedState(this, recovery.index(), recovery.head()));
     this.events = new EventLog(limits.eventLogBytes(), view.revision());
@@ -85,7 +89,7 @@ public final class Store implements AutoCloseable {
   /// @throws BackendException if the rows are damaged or of another version
   public static Store open(
       Backend backend, StoreLimits limits, LeaseCheck leases, IndexCheckpoint checkpoint) {
-    return new Store(backend, limits, leases, checkpoint.read(limits.indexBytes()));
+    return new Store(backend, limits, leases, checkpoint);
   }
 
   /// The index of the last Raft entry that is applied to the store; 0 in a new store.
@@ -122,6 +126,11 @@ public final class Store implements AutoCloseable {
   /// The state after the last commit. Never blocks.
   public View view() {
     return view;
+  }
+
+  /// The bytes that the index leaves of [StoreLimits#indexBytes].
+  public long spareIndexBytes() {
+    return maxIndexBytes - view.retainedIndexBytes();
   }
 
   ValueCache values() {
@@ -265,8 +274,19 @@ public final class Store implements AutoCloseable {
 
   /// The rows of a table, without the cost of opening the store.
   public static List<Row> rows(Backend backend, String table) {
-    byte[] prefix = RowKey.table(table);
     List<Row> rows = new ArrayList<>();
+    visitRows(backend, table, rows::add);
+    return rows;
+  }
+
+  /// As [#rows(String)], for a table that may be too large for a list.
+  public void visitRows(String table, Consumer<Row> visitor) {
+    visitRows(backend, table, visitor);
+  }
+
+  /// The same without the cost of opening the store.
+  public static void visitRows(Backend backend, String table, Consumer<Row> visitor) {
+    byte[] prefix = RowKey.table(table);
     backend.scan(
         prefix,
         (key, value) -> {
@@ -275,11 +295,10 @@ public final class Store implements AutoCloseable {
                   && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
           if (inTable) {
             ByteString name = ByteString.copyFrom(key, prefix.length, key.length - prefix.length);
-            rows.add(new Row(name, ByteString.copyFrom(value)));
+            visitor.accept(new Row(name, ByteString.copyFrom(value)));
           }
           return inTable;
         });
-    return rows;
   }
 
   /// Removes up to about `maxRows` compacted revisions from the index and the disk. To be called
@@ -293,18 +312,16 @@ public final class Store implements AutoCloseable {
       // deleted.
       sync();
     }
-    CompactionSweep.Slice slice = sweep.next(before, maxRows);
+    CompactionSweep.Slice slice = sweep.next(before.index(), before.compactRevision(), maxRows);
     int removed = slice.trims().stream().mapToInt(CompactionSweep.Trim::count).sum();
     removedRevisions.addAndGet(removed);
     if (!slice.trims().isEmpty()) {
       pins.beforeDeletion(before.compactRevision());
       IndexEdit index = new IndexEdit(before.index());
-      for (CompactionSweep.Trim trim : slice.trims()) {
-        index.set(trim.key(), trim.history().dropOldest(trim.count()));
-      }
+      slice.trim(index);
       CommittedState next = new CommittedState(this, index.root(), before.head());
       removedBytes.addAndGet(before.index().weight - next.index().weight);
-      commit(before, next, sink -> delete(slice, sink), times.newest(), slice.endsWithinKey());
+      commit(before, next, slice::deleteRows, times.newest(), slice.endsWithinKey());
     }
     return sweep.done(slice);
   }
@@ -317,14 +334,6 @@ public final class Store implements AutoCloseable {
   /// The bytes of these revisions. Thread-safe.
   public long removedBytes() {
     return removedBytes.get();
-  }
-
-  private static void delete(CompactionSweep.Slice slice, Backend.Sink sink) {
-    for (CompactionSweep.Trim trim : slice.trims()) {
-      for (int i = 0; i < trim.count(); i++) {
-        sink.delete(RowKey.of(trim.history().get(i)));
-      }
-    }
   }
 
   /// A cursor over a consistent state of all rows. Thread-safe.

@@ -272,7 +272,7 @@ public final class View {
     try (var rows = store.cursor()) {
       if (store.view().compactRevision() > committed.compactRevision()) {
         // Rows may have been deleted before the cursor was opened.
-        throw new CompactedDuringRead();
+        throw new CommittedState.CompactedDuringRead();
       }
       return KeyHash.of(committed, revision, rows, throttle);
     }
@@ -304,7 +304,7 @@ public final class View {
     while (true) {
       try {
         return read.apply(committed);
-      } catch (CompactedDuringRead _) {
+      } catch (CommittedState.CompactedDuringRead _) {
         if (fixed) {
           throw EtcdError.COMPACTED.exception();
         }

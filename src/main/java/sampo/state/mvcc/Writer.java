@@ -3,6 +3,8 @@ package sampo.state.mvcc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -137,7 +139,6 @@ final class Writer implements ReadState {
     long version = previous == null ? 1 : previous.version() + 1;
     KeyValue pair =
         KeyValue.newBuilder()
-            // The lease of the key and its event share one copy of the key.
             .setKey(UnsafeByteOperations.unsafeWrap(bytes))
             .setCreateRevision(create)
             .setModRevision(main)
@@ -150,8 +151,23 @@ final class Writer implements ReadState {
     change(bytes, new Change.Put(pair, keyRevision, before));
   }
 
+  /// Deletes existing keys in the given order. Many are deleted as ranges, whose changes hold no
+  /// copies of keys or histories.
+  void delete(Collection<ByteString> keys) {
+    if (keys.size() <= RevisionEvents.MANY) {
+      keys.forEach(this::delete);
+      return;
+    }
+    IndexNode before = index.freeze();
+    for (ByteString key : keys) {
+      byte[] from = key.toByteArray();
+      byte[] to = Arrays.copyOf(from, from.length + 1);
+      before.scan(from, to, revision(), false, at -> delete(at.leaf(), at.slot()));
+    }
+  }
+
   /// Deletes an existing key.
-  void delete(ByteString key) {
+  private void delete(ByteString key) {
     byte[] bytes = key.toByteArray();
     KeyHistory before = index.get(bytes);
     change(bytes, new Change.KeyDeletion(key, revisionBefore + 1, nextSub(), before));

@@ -25,7 +25,8 @@
 ///   sends a store to another member, which reads it with [sampo.state.mvcc.BackupStream].
 ///   [sampo.state.mvcc.Backup] reads the same format from a file. `BackupFormat` describes it.
 /// - Comparing members: [sampo.state.mvcc.KeyHash].
-/// - Leases: [sampo.state.mvcc.LeaseCheck] is the store's access to them.
+/// - Leases: [sampo.state.mvcc.LeaseCheck] is the store's access to them, and
+///   [sampo.state.mvcc.KeysByLease] has their keys.
 ///
 /// The package uses neither Pekko nor gRPC. Requests and responses are the generated messages of
 /// `etcdserverpb`; of a response header only `revision` is set here.

@@ -42,7 +42,7 @@ final class RequestRulesTest {
         Proposal.newBuilder().setTxn(txn).build(),
         lease -> {
           asked.add(lease);
-          return List.of(KEY);
+          return from -> from.isEmpty() ? KEY : null;
         });
     assertThat(asked).containsExactly(1L, 2L);
   }

@@ -89,7 +89,7 @@ class IndexCheckpointTest {
     write(300);
     checkpoint();
     write(200);
-    assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE)).isNotNull();
+    assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE, (_, _) -> true)).isNotNull();
     assertSameAsFromRows(reopened());
   }
 
@@ -153,10 +153,12 @@ class IndexCheckpointTest {
       byte[] damaged = bytes.clone();
       damaged[at] ^= 0x10;
       Files.write(file, damaged);
-      assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE)).as("byte %d", at).isNull();
+      assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE, (_, _) -> true))
+          .as("byte %d", at)
+          .isNull();
     }
     Files.write(file, Arrays.copyOf(bytes, bytes.length / 2));
-    assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE)).isNull();
+    assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE, (_, _) -> true)).isNull();
     assertSameAsFromRows(reopened());
   }
 
@@ -169,7 +171,7 @@ class IndexCheckpointTest {
     int lengthOfFirstKey = Integer.BYTES + 4 * Long.BYTES + 1;
     ByteBuffer.wrap(bytes).putInt(lengthOfFirstKey, Integer.MAX_VALUE);
     Files.write(file, bytes);
-    assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE)).isNull();
+    assertThat(new IndexCheckpoint(file, 1).read(Long.MAX_VALUE, (_, _) -> true)).isNull();
   }
 
   /// The file has the key "old" in the format of release 0.2.0.

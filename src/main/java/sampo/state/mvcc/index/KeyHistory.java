@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /// deletion is a revision too, called a tombstone. Immutable.
 ///
 /// There are three forms: [KeyRevision], if the key has only one revision, [DeletedKey], if it had
-/// only one before it was deleted, and [LongHistory]. etcd calls this a key index, which has a
-/// list of generations, one for each life of the key between creation and deletion. Here a
-/// generation is a run of revisions whose versions count up from 1.
+/// only one before it was deleted, and [LongHistory]. etcd calls this a key index, which has a list
+/// of generations, one for each life of the key between creation and deletion. Here a generation is
+/// a run of revisions whose versions count up from 1.
 public sealed interface KeyHistory permits KeyRevision, DeletedKey, LongHistory {
 
   /// The revision of the key that was current at a store revision; null if the key did not exist

@@ -3,8 +3,8 @@ package sampo.state.mvcc.index;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The history of a key with more than one revision, stored in arrays of numbers to save memory.
-/// It is also a chunk of a [ChunkedHistory], and may then have only one.
+/// The history of a key with more than one revision, stored in arrays of numbers to save memory. It
+/// is also a chunk of a [ChunkedHistory], and may then have only one.
 ///
 /// A history shares its arrays with those that were made from it by [#append] and [#dropOldest].
 /// Each uses only the slots from `from` up to `to`. So appending takes constant time on average,
