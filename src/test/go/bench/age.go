@@ -44,7 +44,7 @@ func age(arguments []string) {
 	flags.StringVar(&l.root, "root", "", "the built checkout")
 	flags.StringVar(&l.jdk, "jdk", "", "the directory of the JDK")
 	flags.StringVar(&o.data, "data", "", "the directory for the members' data, which is deleted afterwards")
-	flags.Float64Var(&l.scale, "scale", 1, "multiplies the events of an age; below 1, caches that still fill count as growth")
+	flags.Float64Var(&l.scale, "scale", 1, "multiplies the events of an age; below 0.5, caches that still fill count as growth")
 	ages := flags.Int("ages", 10, "the last age, which is compared with the first")
 	limit := flags.Float64("limit", 10, "the growth in percent above which the run fails")
 	explain := flags.Bool("explain", false, "print the classes, memory, threads and files that grew, also within the limit")
@@ -61,8 +61,10 @@ func age(arguments []string) {
 	var history []*examination
 	for number := 1; number <= *ages; number++ {
 		say("age %d of %d", number, *ages)
+		begun := time.Now()
 		l.live()
 		history = append(history, l.examine(number, number == 1 || number == *ages))
+		say("  at this speed, the other ages take %.0f minutes", time.Since(begun).Minutes()*float64(*ages-number))
 	}
 	first, last := history[0], history[*ages-1]
 	l.printEvents()
@@ -111,6 +113,9 @@ func (l *life) keepLogs() {
 }
 
 func (l *life) scaled(count int) int { return int(math.Ceil(float64(count) * l.scale)) }
+
+// filling scales what fills the caches and the journal, which takes the same from a scale of 0.5 on.
+func (l *life) filling(count int) int { return min(count, l.scaled(2*count)) }
 
 func (l *life) count(kind string, more int) {
 	l.lock.Lock()

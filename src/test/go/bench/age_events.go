@@ -49,9 +49,11 @@ func (l *life) eventKinds() []eventKind {
 			return l.applications[n%2].call(ctx, verb, fmt.Sprint(javaPrefix, rand.Int()), nil)
 		})
 	}
-	const minutes = 24 * 60
+	const minutes, fillingWrites = 24 * 60, 60_000
 	return []eventKind{
-		{ageWrites, 5 * 60 * minutes, 60_000, by(128, l.write)},
+		{ageWrites, 5 * 60 * minutes, fillingWrites, func(name string, count int) {
+			l.repeat(name, max(count, l.filling(fillingWrites)), 128, l.write)
+		}},
 		{ageRequests, 5 * 60 * minutes, 30_000, by(64, l.putAndRead)},
 		{ageCompactions, minutes / 5, 0, nil},
 		{"connections", minutes, 500, by(2, l.openConnection)},

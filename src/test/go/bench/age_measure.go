@@ -28,10 +28,10 @@ func (l *life) examine(age int, compared bool) *examination {
 	l.eventually("deleting", func(ctx context.Context) error {
 		return errorOf(l.clients[0].Delete(ctx, javaPrefix, clientv3.WithPrefix()))
 	})
-	steps := min(examinationSteps, l.scaled(examinationSteps))
+	steps := l.filling(examinationSteps)
 	for step := range steps {
 		for range 10 {
-			l.repeat(ageWrites, l.scaled(writesInStep/10), 128, l.write)
+			l.repeat(ageWrites, l.filling(writesInStep/10), 128, l.write)
 			for _, m := range l.elders {
 				e.add(m, diskFigure, m.diskMB())
 			}
@@ -105,7 +105,7 @@ var (
 func (l *life) measureProcesses(e *examination) {
 	for _, m := range append(l.elders[:], l.applications[0].member, l.applications[1].member) {
 		report := l.execute(l.jdk+"/bin/jcmd", "-J-XX:TieredStopAtLevel=1", fmt.Sprint(m.process.Pid),
-			"GC.class_histogram\nVM.info\nSystem.trim_native_heap")
+			"GC.class_histogram\nVM.info\nVM.native_memory scale=1\nSystem.trim_native_heap")
 		classes, heap := kilobytesByName(classLine, report), heapLine.FindStringSubmatch(report)
 		if len(classes) == 0 || heap == nil {
 			l.must("jcmd of "+m.name, fmt.Errorf("no histogram or no address of the heap in: %.500s", report))
