@@ -77,7 +77,7 @@ final class ImportRulesTest {
               "sampo.client.transport",
               "sampo.remoting.peerport"),
           List.of("sampo.api"),
-          List.of("sampo.service.locks"),
+          List.of("sampo.service.locks", "sampo.service.space"),
           List.of("sampo.service"),
           List.of("sampo.monitoring.metrics", "sampo.service.request", "sampo.remoting.wire"),
           List.of("actors"),

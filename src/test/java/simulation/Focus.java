@@ -58,6 +58,14 @@ enum Focus {
       return new LinksSimulation(behaviors, climate, seed, messages);
     }
   },
+  /// Clients that fill the quota, with keys and with history.
+  SPACE {
+    @Override
+    Simulation simulation(BehaviorPool behaviors, Climate climate, long seed, boolean messages) {
+      return new SpaceSimulation(behaviors, climate, seed, messages);
+    }
+  },
+
   /// Changes of the members, beside the clients that change keys.
   MEMBERS {
     @Override

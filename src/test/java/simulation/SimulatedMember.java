@@ -1,5 +1,7 @@
 package simulation;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import actors.Applier;
 import actors.ElectionCause;
 import actors.Journal;
@@ -189,6 +191,22 @@ final class SimulatedMember implements SimulatedActor.Pace {
     return process == null ? null : process.raftRequests;
   }
 
+  /// Another way into Raft, behind a quota. The member must be up.
+  RaftRequests requests(RaftRequests.SpaceCheck quota) {
+    var up = Objects.requireNonNull(process);
+    return new RaftRequests(up.context, up.replies, up.raft::deliver, quota);
+  }
+
+  AlarmMachine alarms() {
+    return Objects.requireNonNull(process).alarms;
+  }
+
+  CompletableFuture<Void> swept() {
+    var done = new CompletableFuture<Void>();
+    Objects.requireNonNull(process).applier.deliver(new Applier.WhenSwept(() -> done.complete(null)));
+    return done;
+  }
+
   /// Fails the proposals that have waited for the request timeout.
   void timeOutProposals() {
     if (process != null) {
@@ -370,10 +388,11 @@ final class SimulatedMember implements SimulatedActor.Pace {
     private final LeaseTable leases = new LeaseTable(LeaseListener.NONE);
     private final Store store = openStore(leases);
     private final AuthStore users = AuthStore.fresh();
+    private final AlarmMachine alarms = AlarmMachine.of(store.rows(AlarmMachine.TABLE));
     private final StateMachine machine =
         new StateMachine(
             leases,
-            AlarmMachine.of(store.rows(AlarmMachine.TABLE)),
+alarms,
             MemberTable.of(store.rows(MemberTable.TABLE)),
             AuthMachine.restore(store, users),
             WriterTable.of(store));
@@ -439,9 +458,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
           new Kv(
               context,
               raftRequests,
-              () -> {
-                throw new IllegalStateException("no client requests physical compactions");
-              });
+              SimulatedMember.this::swept);
       lessor = cluster.leases() == null ? null : lessor(context);
     }
 

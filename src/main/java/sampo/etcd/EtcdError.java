@@ -59,6 +59,11 @@ public enum EtcdError {
       Code.RESOURCE_EXHAUSTED,
       "etcdserver: the member has too little memory to delete so many keys at once: delete smaller"
           + " ranges, and compact after each"),
+  /// A new key in a prefix that has run away, or has reached its quota (no constant in etcd).
+  PREFIX_FULL(
+      Code.RESOURCE_EXHAUSTED,
+      "etcdserver: mvcc: database space exceeded for new keys with this prefix: delete some of its"
+          + " keys; sampo doctor names the prefix"),
   /// A request for one more user, role, permission or alarm (no constant in etcd).
   TOO_MUCH_AUTH_OR_ALARMS(
       Code.RESOURCE_EXHAUSTED,

@@ -1,5 +1,8 @@
 package sampo.node;
 
+import sampo.service.space.SpaceGuard;
+import sampo.service.space.Space;
+import sampo.backup.history.WallClock;
 import actors.Lessor;
 import actors.LessorState;
 import actors.peers.JoinRequests;
@@ -94,8 +97,8 @@ public final class Frontend {
     var parts = core.parts();
     var passwords = open.add(startPasswords(parts));
     var member = parts.context(startBulkReads(parts, open));
-    var quota = parts.quota(member);
-    var requests = requests(core, member, quota);
+    var space = spaceGuard(core, member);
+    var requests = requests(core, member, space);
     var transfers = new LeaderTransfers(member, core.actors().raft()::tell, parts.time()::nanoTime);
     var hub = hub(parts, member);
     var compaction = DiskCompaction.of(parts);
@@ -116,12 +119,13 @@ public final class Frontend {
                 passwords,
                 parts.settings().service().backups().absoluteLocation()));
     open.add(services.watches());
-    var timeouts = open.add(startTimeouts(core, member, requests, services, quota, transfers));
+    var timeouts = open.add(startTimeouts(core, member, requests, services, transfers));
     timeouts.with("the return of disk space", compaction::tick);
-    var insight = observe(parts, hub, delays(member, requests, hub, passwords), timeouts);
+    var insight = observe(parts, hub, delays(member, requests, hub, passwords), space, timeouts);
     open.add(requests::stop);
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, services, open);
+    timeouts.with("the quota", () -> space.tick(requests)); // compactions wait for the archive
     requireRootUser(parts, member, services, timeouts);
     serveRemoting(core.actors().system(), member, services, insight.waiting());
     register(parts, member, requests, maintenance.size(), services.maintenance(), hub);
@@ -140,9 +144,21 @@ public final class Frontend {
     return new Hub(parts.state().store(), parts.config().watch(), catchUp, member.memory());
   }
 
-  private static RaftRequests requests(Core core, MemberContext member, Quota quota) {
+  private static SpaceGuard spaceGuard(Core core, MemberContext member) {
     var parts = core.parts();
-    var requests = new RaftRequests(member, parts.replies(), core.actors().raft()::tell, quota);
+    var config = parts.config();
+    return new SpaceGuard(
+        member,
+        parts.quota(member),
+        new Space(config.quota(), config.memory().indexLimit(), parts.state().leases()::memory),
+        parts.settings().service().space(),
+        core.actors()::swept,
+        parts.state().store().tail()::expedite);
+  }
+
+  private static RaftRequests requests(Core core, MemberContext member, SpaceGuard space) {
+    var parts = core.parts();
+    var requests = new RaftRequests(member, parts.replies(), core.actors().raft()::tell, space);
     parts.status().whenFailed(requests::stop);
     core.failures().raiseThrough(requests);
     return requests;
@@ -240,9 +256,9 @@ public final class Frontend {
 
   /// Begins to measure the load of the member, for its reports and metrics.
   private static MemberInsight observe(
-      MemberComponents parts, Hub hub, Delays delays, RequestTimeouts timeouts) {
+      MemberComponents parts, Hub hub, Delays delays, SpaceGuard space, RequestTimeouts timeouts) {
     InsightMetrics.register(parts, delays);
-    var insight = new MemberInsight(parts, hub, delays, () -> members(parts));
+    var insight = new MemberInsight(parts, hub, delays, () -> members(parts), space::prefixes);
     insight.addTo(parts.instruments().reports());
     timeouts.with("the history of the load", insight::tick);
     return insight;
@@ -343,18 +359,16 @@ public final class Frontend {
       MemberContext member,
       RaftRequests requests,
       MemberServices services,
-      Quota quota,
       LeaderTransfers transfers) {
     var parts = core.parts();
     var self = parts.settings().memberId();
     var compaction =
         new AutoCompaction(
-            member, parts.config().retention(), services.kv()::compact, parts.time()::nanoTime);
+            member, parts.config().retention(), services.kv()::compact, parts.time()::nanoTime, WallClock.SYSTEM::read);
     return RequestTimeouts.start(requests, parts.leaderHistory(), TIMEOUT_CHECKS)
         .with("the check for impairments", new ImpairmentChecks(parts, core.actors())::tick)
         .with("the transfer of leadership", transfers::observe)
         .with("automatic compaction", compaction::tick)
-        .with("the alarm of the quota", () -> quota.tick(requests))
         .with(
             "the end of stalled snapshots",
             () -> services.maintenance().tick(parts.time().nanoTime()))

@@ -1,5 +1,9 @@
 package sampo.service;
 
+import java.util.function.Supplier;
+import sampo.backup.history.ClockReading;
+import sampo.backup.history.HistoryException;
+import sampo.backup.history.Moment;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,7 +22,8 @@ import sampo.util.threads.Failures;
 /// (https://etcd.io/docs/latest/op-guide/maintenance/#auto-compaction).
 ///
 /// Only the leader requests compactions. The other members record revisions as well, so that a new
-/// leader knows which revision was current one period ago. Not thread-safe.
+/// leader knows which revision was current one period ago. A process that is younger than the
+/// period takes that revision from the times in the store. Not thread-safe.
 public final class AutoCompaction {
 
   /// Determines which revisions are kept.
@@ -58,6 +63,7 @@ public final class AutoCompaction {
   private final MemberContext member;
   private final Function<CompactionRequest, CompletableFuture<?>> compact;
   private final LongSupplier nanoTime;
+  private final Supplier<ClockReading> wallClock;
   private final Retention retention;
   private final Deque<Long> samples = new ArrayDeque<>();
   private final long began;
@@ -71,14 +77,15 @@ public final class AutoCompaction {
       MemberContext member,
       Retention retention,
       Function<CompactionRequest, CompletableFuture<?>> compact,
-      LongSupplier nanoTime) {
+      LongSupplier nanoTime, Supplier<ClockReading> wallClock) {
+    this.wallClock = wallClock;
     this.member = member;
     this.retention = retention;
     this.compact = compact;
     this.nanoTime = nanoTime;
     this.began = nanoTime.getAsLong();
     this.sampledAt = began;
-    this.compactedAt = began;
+    this.compactedAt = began - LONGEST.toNanos();
   }
 
   /// Requests a compaction if one is due. Must be called several times per period.
@@ -119,8 +126,24 @@ public final class AutoCompaction {
     if (samples.size() > period.toNanos() / between.toNanos() + 1) {
       samples.removeFirst();
     }
-    if (now - began >= period.toNanos() && now - compactedAt >= shorter(period).toNanos()) {
+    if (now - compactedAt < shorter(period).toNanos() || !member.isLeader()) {
+      return;
+    }
+    if (now - began >= period.toNanos()) {
       compactTo(samples.getFirst(), now);
+    } else if (samples.size() > 1) { // watchers that the restart has interrupted resume first
+      compactTo(recorded(period), now);
+    }
+  }
+
+  /// The revision that the store had one period ago; 0 if its times do not tell, or it is compacted.
+  private long recorded(Duration period) {
+    var view = member.views().get();
+    try {
+      long revision = view.times().find(new Moment.Ago(period), wallClock.get()).revision();
+      return revision > view.compactRevision() ? revision : 0;
+    } catch (HistoryException unknown) {
+      return 0;
     }
   }
 

@@ -52,6 +52,7 @@ class EtcdErrorTest {
       Set.of(
           EtcdError.READS_TOO_MUCH,
           EtcdError.DELETES_TOO_MUCH,
+          EtcdError.PREFIX_FULL,
           EtcdError.TOO_MUCH_AUTH_OR_ALARMS,
           EtcdError.RESPONSE_LOST,
           EtcdError.STALE_AUTH_FAILED,

@@ -2,6 +2,7 @@ package sampo.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import sampo.backup.history.ClockReading;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ final class AutoCompactionTest {
   private final List<Long> compacted = new ArrayList<>();
   private CompletableFuture<?> answer = CompletableFuture.completedFuture(null);
   private long now = 5;
+  private long wallMillis;
 
   @AfterEach
   void close() {
@@ -35,7 +37,7 @@ final class AutoCompactionTest {
           compacted.add(request.getRevision());
           return answer;
         },
-        () -> now);
+        () -> now, () -> ClockReading.of(wallMillis));
   }
 
   private void pass(AutoCompaction compaction, Duration time, Duration step) {

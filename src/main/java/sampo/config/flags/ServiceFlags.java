@@ -73,6 +73,21 @@ final class ServiceFlags {
   private long quota;
 
   @Option(
+      names = "--protect-quota",
+      arity = "0..1",
+      fallbackValue = "true",
+      defaultValue = "false",
+      description = "Compact before the store is full, and reject new keys of a runaway prefix.")
+  private boolean protectsQuota;
+
+  @Option(
+      names = "--prefix-quota",
+      paramLabel = "PREFIX=SIZE,...",
+      defaultValue = "",
+      description = "Size beyond which a prefix gets no new keys, such as /a/=100MB,/b/=1GiB.")
+  private String prefixQuotas = "";
+
+  @Option(
       names = "--auto-compaction-mode",
       paramLabel = "periodic|revision",
       defaultValue = "periodic",
@@ -214,7 +229,7 @@ final class ServiceFlags {
         new RequestSettings(maxRequestBytes, maxTxnOps),
         new ConnectionSettings(maxConcurrentStreams, minPingInterval, pingAfter, pingTimeout),
         http.settings(),
-        SpaceSettings.of(quota, AutoCompaction.parse(compactionMode, compactionRetention)),
+        SpaceSettings.of(quota, AutoCompaction.parse(compactionMode, compactionRetention), protectsQuota, prefixQuotas),
         new WatchSettings(progressNotifyInterval, slowApply, slowUnary),
         integrity.settings(),
         new MembershipSettings(

@@ -15,7 +15,7 @@ import sampo.util.text.Utf8;
 /// | `käyttäjä:1` | `käyttäjä:` |
 /// | `key00001234` | `key` |
 /// | bytes that are no text | empty, as for all keys |
-final class KeyPrefix {
+public final class KeyPrefix {
 
   /// Longer keys are cut, because a request has to stay in memory until its answer is sent.
   private static final int MAX_KEY = 256;
@@ -54,7 +54,7 @@ final class KeyPrefix {
   }
 
   /// The prefix of a key.
-  static ByteString of(ByteString key) {
+  public static ByteString of(ByteString key) {
     int path = afterSegments(key);
     if (path > 0) {
       return key.substring(0, path);

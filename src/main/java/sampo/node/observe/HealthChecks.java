@@ -1,5 +1,7 @@
 package sampo.node.observe;
 
+import sampo.config.PrefixQuotas;
+import sampo.monitoring.insight.LimitedPrefix;
 import actors.RaftStatus;
 import com.google.gson.Gson;
 import com.google.protobuf.ByteString;
@@ -53,6 +55,7 @@ final class HealthChecks {
   private final Delays delays;
   private final Supplier<List<Member>> members;
   private final WaitingMembers waiting;
+  private final Supplier<List<LimitedPrefix>> prefixes;
   private final DiskProbe probe;
   private final long started;
 
@@ -62,7 +65,8 @@ final class HealthChecks {
       History history,
       Delays delays,
       Supplier<List<Member>> members,
-      WaitingMembers waiting) {
+      WaitingMembers waiting, Supplier<List<LimitedPrefix>> prefixes) {
+    this.prefixes = prefixes;
     this.waiting = waiting;
     this.parts = parts;
     this.hub = hub;
@@ -190,6 +194,13 @@ final class HealthChecks {
     shared.put("heartbeat-interval", settings.heartbeatInterval().toMillis() + "ms");
     shared.put("election-timeout", settings.electionTimeout().toMillis() + "ms");
     shared.put("quota-backend-bytes", Long.toString(service.space().quotaBytes()));
+    // Absent without the flags, as in the reports of older releases.
+    if (service.space().protectsQuota()) {
+      shared.put("protect-quota", "true");
+    }
+    if (!service.space().prefixQuotas().isEmpty()) {
+      shared.put("prefix-quota", PrefixQuotas.format(service.space().prefixQuotas()));
+    }
     shared.put("auto-compaction", text(service.space().autoCompaction()));
     shared.put("max-request-bytes", Integer.toString(service.requests().maxBytes()));
     shared.put("max-txn-ops", Integer.toString(service.requests().maxTxnOps()));
@@ -272,6 +283,7 @@ final class HealthChecks {
   }
 
   private void growth(Diagnosis found) {
+    prefixes.get().forEach(prefix -> prefix.addTo(found));
     for (var one : parts.insight().growing()) {
       found.growth(
           text(one.prefix()),

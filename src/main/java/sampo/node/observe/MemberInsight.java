@@ -1,5 +1,6 @@
 package sampo.node.observe;
 
+import sampo.monitoring.insight.LimitedPrefix;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.gson.Gson;
@@ -52,7 +53,7 @@ public final class MemberInsight {
   /// @param hub the watchers of the member
   /// @param members the members of the cluster
   public MemberInsight(
-      MemberComponents parts, Hub hub, Delays delays, Supplier<List<Member>> members) {
+      MemberComponents parts, Hub hub, Delays delays, Supplier<List<Member>> members, Supplier<List<LimitedPrefix>> prefixes) {
     this.parts = parts;
     this.hub = hub;
     this.delays = delays;
@@ -67,7 +68,8 @@ public final class MemberInsight {
             parts.time()::nanoTime,
             parts.time()::millis);
     this.waiting = new WaitingMembers(members, parts.time());
-    this.health = new HealthChecks(parts, hub, history, delays, members, waiting);
+    this.health = new HealthChecks(parts, hub, history, delays, members, waiting, prefixes);
+    PrefixMetrics.register(parts.instruments().registry(), prefixes);
     health.register(parts.instruments().registry());
   }
 

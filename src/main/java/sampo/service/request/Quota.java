@@ -1,5 +1,7 @@
 package sampo.service.request;
 
+import java.util.Optional;
+import sampo.fairness.Flow;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +74,10 @@ public final class Quota implements RaftRequests.SpaceCheck {
   /// @param found the ones that members raised themselves
   public record Alarms(Supplier<List<AlarmMember>> raised, Supplier<List<AlarmMember>> found) {}
 
+  /// The low-water mark of a store whose members compact automatically. It needs little room for
+  /// history, and its keys may take more than the usual mark.
+  public static final double MANAGED_LOW_WATER = 0.98;
+
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.quota");
 
   private final MemberContext member;
@@ -118,21 +124,46 @@ public final class Quota implements RaftRequests.SpaceCheck {
   /// and if the disk of this member has no room for it. Requests that add no data pass, except for
   /// a deletion that would exhaust the heap.
   @Override
-  public @Nullable CompletableFuture<EtcdError> refuse(
-      RaftRequests raftRequests, ProposalOrBuilder request) {
-    if (index.isFull() && !index.canApply.test(request)) {
-      return CompletableFuture.completedFuture(EtcdError.DELETES_TOO_MUCH);
-    }
+  public @Nullable CompletableFuture<Optional<EtcdError>> check(
+      RaftRequests raftRequests, ProposalOrBuilder request, Flow flow) {
     long cost = SpaceCost.of(request);
-    if (cost == 0) {
-      return null;
+    var rejected = checkMachine(request, cost);
+    return rejected != null || cost == 0 || fits(cost)
+        ? rejected
+        : raise(raftRequests).handle((_, _) -> Optional.of(EtcdError.NO_SPACE));
+  }
+
+  /// The checks of the heap and the disk, which raise no alarm.
+  public @Nullable CompletableFuture<Optional<EtcdError>> checkMachine(
+      ProposalOrBuilder request, long cost) {
+    if (index.isFull() && !index.canApply.test(request)) {
+      return CompletableFuture.completedFuture(Optional.of(EtcdError.DELETES_TOO_MUCH));
     }
-    if (!disk.test(cost)) {
-      return CompletableFuture.completedFuture(EtcdError.NO_SPACE);
-    }
-    return hasRoomFor(cost) && !index.isFull()
+    return cost == 0 || disk.test(cost)
         ? null
-        : raise(raftRequests).handle((_, _) -> EtcdError.NO_SPACE);
+        : CompletableFuture.completedFuture(Optional.of(EtcdError.NO_SPACE));
+  }
+
+  /// Whether the store and the index have room for a write of some bytes.
+  public boolean fits(long cost) {
+    return hasRoomFor(cost) && !index.isFull();
+  }
+
+  /// Whether some member has raised the NOSPACE alarm.
+  public boolean isAlarmed() {
+    var found = alarms.found().get();
+    return !found.isEmpty() && found.stream().anyMatch(one -> one.getAlarm() == AlarmType.NOSPACE);
+  }
+
+  /// The fraction of the quota below which the alarm ends if members compact automatically. A
+  /// low-water mark that the operator has lowered stays.
+  public double managedLowWater() {
+    if (bounds.bytes <= 0) {
+      return 1;
+    }
+    double given = (double) bounds.lowWater / bounds.bytes;
+    boolean isLowered = bounds.lowWater < (long) (bounds.bytes * IndexMemory.LOW_WATER);
+    return isLowered ? given : Math.max(given, MANAGED_LOW_WATER);
   }
 
   private boolean hasRoomFor(long cost) {
@@ -141,13 +172,18 @@ public final class Quota implements RaftRequests.SpaceCheck {
 
   /// Raises the alarm if the store or its index has become too large, and removes it if there is
   /// room again. Does nothing while no leader is known. Must be called regularly.
-  public synchronized void tick(RaftRequests raftRequests) {
+  ///
+  /// @param isManaged whether the members compact when history fills the store
+  public synchronized void tick(RaftRequests raftRequests, boolean isManaged) {
     warnOfFullIndex();
     if (!member.hasLeader() || (inFlight != null && !inFlight.isDone())) {
       return;
     }
     long now = clock.getAsLong();
-    boolean hasRoom = used.getAsLong() < bounds.lowWater && index.isLow();
+    boolean hasRoom = isManaged
+            ? (bounds.bytes <= 0 || used.getAsLong() < bounds.bytes * managedLowWater())
+                && index.used.getAsLong() < index.limit * MANAGED_LOW_WATER
+            : used.getAsLong() < bounds.lowWater && index.isLow();
     if (!hasRoom) {
       lastFull = now;
     }

@@ -1,5 +1,6 @@
 package sampo.service.request;
 
+import java.util.Optional;
 import actors.Raft;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -49,15 +50,18 @@ public final class RaftRequests {
   public interface SpaceCheck {
 
     /// Never refuses.
-    SpaceCheck ALL = (_, _) -> null;
+    SpaceCheck ALL = (_, _, _) -> null;
 
-    /// Returns null if the request may be proposed. Otherwise returns a future of the error for the
-    /// client, which completes when all preparations for the refusal are done: a member whose store
-    /// is full first raises an alarm. Thread-safe.
+    /// Returns null if the request may be proposed now. Otherwise returns a future of the error for
+    /// the client, or of none if there is room by then. A member whose store is full first raises
+    /// an alarm. Thread-safe.
     ///
     /// @param raftRequests proposes the alarm
-    @Nullable CompletableFuture<EtcdError> refuse(
-        RaftRequests raftRequests, ProposalOrBuilder request);
+    @Nullable CompletableFuture<Optional<EtcdError>> check(
+        RaftRequests raftRequests, ProposalOrBuilder request, Flow flow);
+
+    /// Fails the requests that wait for room.
+    default void stop() {}
   }
 
   private final MemberContext member;
@@ -209,10 +213,10 @@ public final class RaftRequests {
   }
 
   private <R> CompletableFuture<R> propose(Proposal.Builder request, Sender<R> sender) {
-    var refused = spaceCheck.refuse(this, request);
-    return refused == null
+    var checked = spaceCheck.check(this, request, sender.flow());
+    return checked == null
         ? admitted(request, sender)
-        : refused.thenCompose(error -> CompletableFuture.failedFuture(error.exception()));
+        : checked.thenCompose(error -> error.isEmpty() ? admitted(request, sender) : CompletableFuture.failedFuture(error.get().exception()));
   }
 
   private <R> CompletableFuture<R> admitted(Proposal.Builder request, Sender<R> sender) {
@@ -274,6 +278,7 @@ public final class RaftRequests {
   public void stop() {
     pending.stop();
     reads.stop();
+    spaceCheck.stop();
   }
 
   /// The number of failed linearizable reads: etcd's `read_indexes_failed_total`.

@@ -77,6 +77,12 @@ public final class StoreTail {
   /// The revision up to which rows are archived or pinned.
   private long safe;
 
+  /// The revision up to which rows are archived.
+  private long archived;
+
+  /// The revision for which a compaction waits.
+  private long awaited;
+
   StoreTail(Backend backend, StoreHead head) {
     this.backend = backend;
     this.head = head;
@@ -139,9 +145,17 @@ public final class StoreTail {
     completeAfter = Math.max(completeAfter, upTo);
   }
 
-  /// Whether changes may be dropped unless they are read soon.
+  /// Asks for the changes up to a revision to be archived soon.
+  ///
+  /// @return the newest of them that is archived; `revision` if there is no archive
+  public synchronized long expedite(long revision) {
+    awaited = revision;
+    return tables == null ? revision : Math.min(revision, archived);
+  }
+
+  /// Whether changes may be dropped, or a compaction waits, unless they are read soon.
   public synchronized boolean isUrgent() {
-    return !pins.isEmpty() || changeBytes > MAX_CHANGE_BYTES / 2;
+    return !pins.isEmpty() || changeBytes > MAX_CHANGE_BYTES / 2 || awaited > archived;
   }
 
   /// The oldest pinned state that was not [#released], or else the current one.
@@ -173,6 +187,7 @@ public final class StoreTail {
     }
     dropChanges(position.index());
     safe = Math.max(safe, position.revision());
+    archived = Math.max(archived, position.revision());
   }
 
   /// All rows of the store after one batch. Only one thread at a time may use it.

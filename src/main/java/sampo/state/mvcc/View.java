@@ -1,5 +1,6 @@
 package sampo.state.mvcc;
 
+import sampo.state.mvcc.read.CurrentKeys;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -72,6 +73,11 @@ public final class View {
   /// The approximate memory of the index of keys and their revisions, in bytes.
   public long indexBytes() {
     return state.index().memory;
+  }
+
+  /// The sizes of the keys without their history.
+  public CurrentKeys current() {
+    return new CurrentKeys(state.index());
   }
 
   /// The times at which revisions were written, also those after this view.

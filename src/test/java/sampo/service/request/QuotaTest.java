@@ -62,7 +62,7 @@ final class QuotaTest {
   /// Checks the quota after some time, and returns the alarms after what that has proposed.
   private List<AlarmMember> alarmsAfter(Duration time) {
     now += time.toNanos();
-    quota.tick(requests);
+    quota.tick(requests, false);
     requests.confirm().join();
     return member.maintenance().alarms();
   }

@@ -12,7 +12,7 @@ public final class IndexBranch extends IndexNode {
   static final int SLOTS = 64;
 
   /// This object and its two arrays.
-  private static final int OBJECT_BYTES = 96 + 2 * SLOTS * Integer.BYTES;
+  private static final int OBJECT_BYTES = 112 + 2 * SLOTS * Integer.BYTES;
 
   /// The header and the padding of a separator.
   private static final int SEPARATOR_BYTES = 16;
@@ -25,6 +25,9 @@ public final class IndexBranch extends IndexNode {
 
   private final @Nullable IndexNode[] children;
 
+  /// The sum of the children.
+  private long currentMemory;
+
   private IndexBranch(Object owner) {
     super(owner);
     this.separators = new byte[SLOTS][];
@@ -36,6 +39,7 @@ public final class IndexBranch extends IndexNode {
     super(owner, other);
     this.separators = other.separators.clone();
     this.children = other.children.clone();
+    this.currentMemory = other.currentMemory;
   }
 
   /// A branch above nodes of one level, in key order.
@@ -121,6 +125,45 @@ public final class IndexBranch extends IndexNode {
       bytes += child(i).bytes(i == first ? from : null, i == last ? to : null);
     }
     return bytes;
+  }
+
+  @Override
+  public long currentBytes(byte @Nullable [] from, byte @Nullable [] to) {
+    if (from == null && to == null) {
+      return currentWeight;
+    }
+    int first = first(from);
+    int last = last(to);
+    long bytes = 0;
+    for (int i = first; i <= last; i++) {
+      bytes += child(i).currentBytes(i == first ? from : null, i == last ? to : null);
+    }
+    return bytes;
+  }
+
+  @Override
+  public long currentMemory() {
+    return currentMemory;
+  }
+
+  @Override
+  public byte[] keyAtByte(long offset) {
+    int slot = 0;
+    long rest = offset;
+    while (rest >= child(slot).currentWeight) {
+      rest -= child(slot++).currentWeight;
+    }
+    return child(slot).keyAtByte(rest);
+  }
+
+  @Override
+  public byte[] keyAtMemory(long offset) {
+    int slot = 0;
+    long rest = offset;
+    while (rest >= child(slot).currentMemory()) {
+      rest -= child(slot++).currentMemory();
+    }
+    return child(slot).keyAtMemory(rest);
   }
 
   @Override
@@ -238,6 +281,8 @@ public final class IndexBranch extends IndexNode {
     live += child.live;
     revisions += child.revisions;
     weight += child.weight;
+    currentWeight += child.currentWeight;
+    currentMemory += child.currentMemory();
     memory += child.memory;
     newest = Math.max(newest, child.newest);
   }
@@ -246,6 +291,8 @@ public final class IndexBranch extends IndexNode {
     live -= child.live;
     revisions -= child.revisions;
     weight -= child.weight;
+    currentWeight -= child.currentWeight;
+    currentMemory -= child.currentMemory();
     memory -= child.memory;
   }
 

@@ -20,7 +20,7 @@ public final class IndexLeaf extends IndexNode {
   private static final int MAX_KEY_BYTES = 32 << 10;
 
   /// This object, and the headers and the padding of its two arrays.
-  private static final int OBJECT_BYTES = 104;
+  private static final int OBJECT_BYTES = 112;
 
   private static final int LONG_HISTORIES_BYTES = 16 + SLOTS * Integer.BYTES;
 
@@ -156,6 +156,44 @@ public final class IndexLeaf extends IndexNode {
   }
 
   @Override
+  public long currentBytes(byte @Nullable [] from, byte @Nullable [] to) {
+    if (from == null && to == null) {
+      return currentWeight;
+    }
+    long bytes = 0;
+    int end = end(to);
+    for (int i = first(from); i < end; i++) {
+      bytes += currentBytesAt(i);
+    }
+    return bytes;
+  }
+
+  private int currentBytesAt(int slot) {
+    KeyRevision current = history(slot).newest();
+    return current == null ? 0 : current.bytes();
+  }
+
+  @Override
+  public long currentMemory() {
+    long packed = (long) OBJECT_BYTES + keys.length + shortHistories.length;
+    return live == 0 ? 0 : packed * live / size + (long) live * DELETION_BYTES;
+  }
+
+  @Override
+  public byte[] keyAtByte(long offset) {
+    int slot = 0;
+    for (long end = currentBytesAt(0); end <= offset; end += currentBytesAt(slot)) {
+      slot++;
+    }
+    return key(slot);
+  }
+
+  @Override
+  public byte[] keyAtMemory(long offset) {
+    return key((int) (offset * size / currentMemory()));
+  }
+
+  @Override
   public boolean scan(
       byte @Nullable [] from,
       byte @Nullable [] to,
@@ -264,8 +302,10 @@ public final class IndexLeaf extends IndexNode {
 
   /// Adds a history to the sums (`sign` is 1), or takes it out of them (-1).
   private void count(KeyHistory history, int sign) {
-    if (history.live()) {
+    KeyRevision current = history.newest();
+    if (current != null) {
       live += sign;
+      currentWeight += (long) sign * current.bytes();
       memory += (long) sign * DELETION_BYTES;
     }
     if (history instanceof LongHistory packed) {

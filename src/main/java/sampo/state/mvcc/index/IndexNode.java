@@ -32,6 +32,9 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
   /// The size of the rows of these revisions, in bytes.
   public long weight;
 
+  /// The part of [#weight] that is not history: the newest revisions of the keys that exist.
+  long currentWeight;
+
   /// The approximate memory of the keys and their histories below, in bytes, with the reserve for
   /// their deletion.
   public long memory;
@@ -50,6 +53,7 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     this.live = other.live;
     this.revisions = other.revisions;
     this.weight = other.weight;
+    this.currentWeight = other.currentWeight;
     this.memory = other.memory;
     this.newest = other.newest;
   }
@@ -90,6 +94,18 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
 
   /// The bytes of all revisions of the keys from `from` on and before `to`.
   public abstract long bytes(byte @Nullable [] from, byte @Nullable [] to);
+
+  /// As [#bytes], without history.
+  public abstract long currentBytes(byte @Nullable [] from, byte @Nullable [] to);
+
+  /// About the [#memory] that the leaves would have after a compaction of all history.
+  public abstract long currentMemory();
+
+  /// The key at an offset below [#currentBytes], if the keys are laid out in order.
+  public abstract byte[] keyAtByte(long offset);
+
+  /// The key at an offset below [#currentMemory], or one of its leaf.
+  public abstract byte[] keyAtMemory(long offset);
 
   /// Visits the keys in a range that existed at a store revision, in key order.
   ///

@@ -1,0 +1,191 @@
+package sampo.service.space;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import sampo.etcd.etcdserverpb.Compare;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.etcdserverpb.RequestOp;
+import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fairness.Flow;
+import sampo.monitoring.insight.LimitedPrefix;
+import sampo.raft.proposal.wire.ProposalOrBuilder;
+import sampo.state.mvcc.View;
+import sampo.state.mvcc.read.Resource;
+
+/// The prefixes that get no new keys: those at their `--prefix-quota`, and the [Runaways]. History
+/// does not count, so a deletion makes room at once. Thread-safe.
+final class PrefixLimits {
+
+  /// The level from which keys are sampled, so that there is a sample from before the reserve.
+  private static final double SAMPLED = 0.7;
+
+  private static final int SAMPLE_KEYS = 1000;
+  private static final int SAMPLE_KEY_BYTES = 256;
+
+  /// The change of the level after which a sample is outdated.
+  private static final double RESAMPLE = 0.002;
+
+  private final Space space;
+  private final Map<ByteString, Long> quotas;
+  private final List<Reserve> reserves;
+  private final Map<ByteString, Writer> writers = new HashMap<>();
+
+  /// The client with the majority of a prefix's recent rejections (Boyer and Moore's vote).
+  private record Writer(Flow flow, int lead) {
+
+    private static final int MAX_LEAD = 100;
+
+    Writer and(Writer next) {
+      if (flow.equals(next.flow)) {
+        return new Writer(flow, Math.min(MAX_LEAD, lead + 1));
+      }
+      return lead > 1 ? new Writer(flow, lead - 1) : next;
+    }
+  }
+
+  PrefixLimits(Space space, boolean findsRunaways, Map<ByteString, Long> quotas) {
+    this.space = space;
+    this.quotas = quotas;
+    this.reserves =
+        findsRunaways ? Stream.of(Resource.values()).map(Reserve::new).toList() : List.of();
+  }
+
+  /// The samples of one limit.
+  private final class Reserve {
+    private final Resource resource;
+    private Runaways.@Nullable Sample before;
+    private double sampledAt;
+    private Set<ByteString> found = Set.of();
+
+    Reserve(Resource resource) {
+      this.resource = resource;
+    }
+
+    void update(View view) {
+      double fill = space.fill(view, resource).current();
+      if (fill < SAMPLED) {
+        before = null;
+        found = Set.of();
+      } else if (before == null || Math.abs(fill - sampledAt) >= RESAMPLE) {
+        sampledAt = fill;
+        var keys = view.current().sample(resource, SAMPLE_KEYS, SAMPLE_KEY_BYTES);
+        double step = space.fraction(resource, view.current().bytes(resource)) / SAMPLE_KEYS;
+        var now = new Runaways.Sample(keys, step, fill);
+        if (before == null || fill < Math.max(Runaways.RESERVE, before.fill())) {
+          before = now;
+        }
+        found = Set.copyOf(new Runaways(before, now, found).find());
+      }
+    }
+  }
+
+  /// The runaways now. None if they have all keys, because then there is nobody to protect.
+  synchronized List<ByteString> runaways(View view) {
+    var all = new ArrayList<ByteString>();
+    for (var reserve : reserves) {
+      reserve.update(view);
+      all.addAll(reserve.found);
+    }
+    writers.keySet().removeIf(prefix -> !all.contains(prefix) && !quotas.containsKey(prefix));
+    if (all.isEmpty()) {
+      return List.of();
+    }
+    var outermost = all.stream().distinct().filter(prefix -> !hasParent(prefix, all)).toList();
+    long keys = outermost.stream().mapToLong(view.current()::countBelow).sum();
+    return keys < view.keys() ? outermost : List.of();
+  }
+
+  private static boolean hasParent(ByteString prefix, Collection<ByteString> others) {
+    return others.stream().anyMatch(other -> prefix.startsWith(other) && !prefix.equals(other));
+  }
+
+  /// A prefix that has no room for the keys that a request may create; null if there is none.
+  @Nullable ByteString exceededBy(ProposalOrBuilder request, View view) {
+    for (var prefix : runaways(view)) {
+      if (new NewKeys(prefix, view).of(request) > 0) {
+        return prefix;
+      }
+    }
+    for (var quota : quotas.entrySet()) {
+      long added = new NewKeys(quota.getKey(), view).of(request);
+      if (added > 0 && view.current().bytesBelow(quota.getKey()) + added > quota.getValue()) {
+        return quota.getKey();
+      }
+    }
+    return null;
+  }
+
+  /// The bytes of the keys with a prefix that requests may create.
+  private record NewKeys(ByteString prefix, View view) {
+
+    long of(ProposalOrBuilder request) {
+      return request.hasPut() ? of(request.getPut(), List.of()) : of(request.getTxn());
+    }
+
+    private long of(TxnRequest txn) {
+      return Math.max(
+          of(txn.getSuccessList(), txn.getCompareList()), of(txn.getFailureList(), List.of()));
+    }
+
+    private long of(List<RequestOp> branch, List<Compare> holding) {
+      long sum = 0;
+      for (var op : branch) {
+        sum += op.hasRequestPut() ? of(op.getRequestPut(), holding) : 0;
+        sum += op.hasRequestTxn() ? of(op.getRequestTxn()) : 0;
+      }
+      return sum;
+    }
+
+    private long of(PutRequest put, List<Compare> holding) {
+      var key = put.getKey();
+      boolean isNew =
+          key.startsWith(prefix)
+              && !view.current().contains(key)
+              && holding.stream().noneMatch(compare -> requires(compare, key));
+      return isNew ? (long) key.size() + put.getValue().size() : 0;
+    }
+
+    /// An update of a deleted key must fail by its compare, from which its client learns of that.
+    private static boolean requires(Compare compare, ByteString key) {
+      return compare.getKey().equals(key)
+          && compare.getRangeEnd().isEmpty()
+          && compare.getResult() == Compare.CompareResult.EQUAL
+          && switch (compare.getTarget()) {
+            case MOD -> compare.getModRevision() > 0;
+            case CREATE -> compare.getCreateRevision() > 0;
+            case VERSION -> compare.getVersion() > 0;
+            case VALUE -> true;
+            case LEASE, UNRECOGNIZED -> false;
+          };
+    }
+  }
+
+  synchronized void rejected(ByteString prefix, Flow flow) {
+    writers.merge(prefix, new Writer(flow, 1), Writer::and);
+  }
+
+  /// The runaways, and all prefixes with a quota.
+  synchronized List<LimitedPrefix> report(View view) {
+    var runaways = runaways(view);
+    return Stream.concat(runaways.stream(), quotas.keySet().stream())
+        .distinct()
+        .sorted(ByteString.unsignedLexicographicalComparator())
+        .map(
+            prefix ->
+                new LimitedPrefix(
+                    prefix,
+                    view.current().countBelow(prefix),
+                    view.current().bytesBelow(prefix),
+                    quotas.getOrDefault(prefix, 0L),
+                    runaways.contains(prefix),
+                    writers.get(prefix) instanceof Writer known ? known.flow : null))
+        .toList();
+  }
+}

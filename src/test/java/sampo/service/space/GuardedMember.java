@@ -1,0 +1,136 @@
+package sampo.service.space;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
+import com.google.protobuf.ByteString;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import sampo.config.AutoCompaction;
+import sampo.config.SpaceSettings;
+import sampo.etcd.EtcdException;
+import sampo.etcd.KeyRange;
+import sampo.etcd.etcdserverpb.DeleteRangeRequest;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.monitoring.insight.LimitedPrefix;
+import sampo.service.Kv;
+import sampo.service.request.Caller;
+import sampo.service.request.Quota;
+import sampo.service.request.RaftRequests;
+import sampo.state.mvcc.View;
+import sampo.state.mvcc.read.Resource;
+import sampo.util.threads.Failures;
+import sampo.fixture.JvmMember;
+
+/// A member behind a [SpaceGuard]. A second one for the same member is like a restart.
+final class GuardedMember {
+
+  static final int QUOTA = 4_000_000;
+
+  /// A value of half a percent of the quota.
+  static final int VALUE = QUOTA / 200;
+
+  static final String OK = "OK";
+
+  private static final Caller WRITER =
+      Caller.inside(Runnable::run).from(InetSocketAddress.createUnresolved("10.0.0.7", 4711));
+
+  final SpaceGuard guard;
+  final RaftRequests requests;
+  final Kv kv;
+  private final JvmMember member;
+  private final Quota quota;
+  private final Space space;
+
+  GuardedMember(JvmMember member, boolean protects, String prefixQuotas, long indexLimit) {
+    this.member = member;
+    space = new Space(QUOTA, indexLimit, () -> 0);
+    quota =
+        new Quota(
+            member.context(),
+            new Quota.Bounds(QUOTA, QUOTA * 9 / 10, Duration.ofSeconds(5)),
+            () -> view().liveBytes(),
+            new Quota.IndexMemory(() -> view().indexBytes(), indexLimit, _ -> true),
+            _ -> true,
+            new Quota.Alarms(member.alarms()::raised, member.alarms()::foundByMembers),
+            _ -> true,
+            member.time()::nanoTime);
+    var settings = SpaceSettings.of(QUOTA, new AutoCompaction.Off(), protects, prefixQuotas);
+    guard =
+        new SpaceGuard(
+            member.context(), quota, space, settings, member::swept, member.store().tail()::expedite);
+    requests = new RaftRequests(member.context(), member.pending(), member::tell, guard);
+    kv = new Kv(member.context(), requests, member::swept);
+  }
+
+  GuardedMember(JvmMember member, boolean protects) {
+    this(member, protects, "", 1L << 30);
+  }
+
+  View view() {
+    return member.store().view();
+  }
+
+  boolean isAlarmed() {
+    return quota.isAlarmed();
+  }
+
+  /// The fraction of a limit that current keys take.
+  double fill(Resource resource) {
+    return space.fill(view(), resource).current();
+  }
+
+  List<String> runaways() {
+    return guard.prefixes().stream().filter(LimitedPrefix::hasRunAway).map(LimitedPrefix::name).toList();
+  }
+
+  static PutRequest request(String key, int bytes) {
+    return PutRequest.newBuilder()
+        .setKey(copyFromUtf8(key))
+        .setValue(ByteString.copyFrom(new byte[bytes]))
+        .build();
+  }
+
+  /// [#OK], or the name of the error.
+  static String outcome(CompletableFuture<?> response) {
+    return response
+        .handle((_, failure) -> failure == null ? OK : ((EtcdException) Failures.cause(failure)).error().name())
+        .orTimeout(1, TimeUnit.MINUTES)
+        .join();
+  }
+
+  String put(String key, int bytes) {
+    return outcome(kv.put(request(key, bytes), WRITER));
+  }
+
+  /// Returns the first outcome other than [#OK], or that after `count` puts.
+  String puts(int count, IntFunction<String> key, int bytes) {
+    String last = OK;
+    for (int i = 0; i < count && last.equals(OK); i++) {
+      last = put(key.apply(i), bytes);
+    }
+    return last;
+  }
+
+  void deleteBelow(String prefix) {
+    var key = copyFromUtf8(prefix);
+    kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(KeyRange.endOfPrefix(key)).build()).join();
+  }
+
+  /// Lets time pass, and waits after each second for the compactions that it has caused.
+  void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      member.time().advance(Duration.ofSeconds(1));
+      guard.tick(requests);
+      for (int quiet = 0; quiet < 4; ) {
+        long applied = view().appliedIndex();
+        member.swept().join();
+        requests.confirm().join();
+        quiet = view().appliedIndex() == applied ? quiet + 1 : 0;
+      }
+    }
+  }
+}
