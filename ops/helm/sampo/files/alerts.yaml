@@ -82,6 +82,17 @@ groups:
         labels: {severity: critical}
         annotations:
           description: "Member {{ $labels.instance }} will soon reject writes. Compact, or increase --quota-backend-bytes."
+      - alert: SampoRunawayPrefix
+        expr: sampo_runaway_prefix_bytes{job=~".*(etcd|sampo).*", writer!=""} > 0
+        labels: {severity: critical}
+        annotations:
+          description: "Prefix {{ $labels.prefix }} fills the store, and member {{ $labels.instance }} rejects its new keys. Stop the writer {{ $labels.writer }}, and delete them."
+      - alert: SampoPrefixQuotaLow
+        expr: sampo_prefix_quota_used_ratio{job=~".*(etcd|sampo).*"} > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          description: "Prefix {{ $labels.prefix }} is near its quota at member {{ $labels.instance }}. Delete keys, or increase --prefix-quota."
       - alert: SampoKeyMemoryLow
         expr: sampo_index_memory_bytes{job=~".*(etcd|sampo).*"} / sampo_index_memory_limit_bytes > 0.9
         for: 10m

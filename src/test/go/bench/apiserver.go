@@ -28,23 +28,8 @@ type kubernetes struct {
 
 // startAPIServer starts a kube-apiserver with only the core API, so that nine of them fit on a small machine.
 func (t *trial) startAPIServer(name string, endpoints []string) connector {
-	address, directory := freeAddress(), filepath.Join(t.Data, name)
-	// It signs its own certificate, and only this trial's namespace reaches it.
-	k := kubernetes{"https://" + address, rand.Text(),
-		&http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, ForceAttemptHTTP2: true}}
-	key, err := rsa.GenerateKey(rand.Reader, 2048)
-	check(err)
-	block := &pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)}
-	check(os.WriteFile(directory+".key", pem.EncodeToMemory(block), 0o600))
-	check(os.WriteFile(directory+".tokens", []byte(k.token+",admin,1,system:masters\n"), 0o600))
-	ip, port, _ := strings.Cut(address, ":")
-	t.launchServer(apiServer, name, "--etcd-servers="+strings.Join(endpoints, ","), "--secure-port="+port, "--bind-address="+ip,
-		"--advertise-address="+ip, "--endpoint-reconciler-type=none", "--cert-dir="+directory,
-		"--token-auth-file="+directory+".tokens", "--service-cluster-ip-range=10.96.0.0/24", "--service-account-issuer=sampo",
-		"--service-account-key-file="+directory+".key", "--service-account-signing-key-file="+directory+".key",
-		"--runtime-config=api/all=false,api/v1=true,networking.k8s.io/v1=true,scheduling.k8s.io/v1=true,"+
-			"apiregistration.k8s.io/v1=true,apiextensions.k8s.io/v1=true,discovery.k8s.io/v1=true", "--enable-priority-and-fairness=false",
-		"--admission-control=AlwaysAdmit", "--feature-gates=APIServerIdentity=false", "--etcd-compaction-interval=0")
+	k, arguments := newAPIServer(filepath.Join(t.Data, name), endpoints, 0, "")
+	t.launchServer(apiServer, name, arguments...)
 	return func(life context.Context) (caller, error) {
 		ctx, cancel := context.WithTimeout(life, 40*time.Second)
 		defer cancel()
@@ -53,6 +38,27 @@ func (t *trial) startAPIServer(name string, endpoints []string) connector {
 		}
 		return k.call, ctx.Err()
 	}
+}
+
+// newAPIServer writes the files of a kube-apiserver, and returns its client and its arguments.
+func newAPIServer(directory string, endpoints []string, compaction time.Duration, moreAPIs string) (kubernetes, []string) {
+	address := freeAddress()
+	// It signs its own certificate, and listens on the loopback interface.
+	k := kubernetes{"https://" + address, rand.Text(),
+		&http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, ForceAttemptHTTP2: true}}
+	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	check(err)
+	block := &pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)}
+	check(os.WriteFile(directory+".key", pem.EncodeToMemory(block), 0o600))
+	check(os.WriteFile(directory+".tokens", []byte(k.token+",admin,1,system:masters\n"), 0o600))
+	ip, port, _ := strings.Cut(address, ":")
+	return k, []string{"--etcd-servers=" + strings.Join(endpoints, ","), "--secure-port=" + port, "--bind-address=" + ip,
+		"--advertise-address=" + ip, "--endpoint-reconciler-type=none", "--cert-dir=" + directory,
+		"--token-auth-file=" + directory + ".tokens", "--service-cluster-ip-range=10.96.0.0/24", "--service-account-issuer=sampo",
+		"--service-account-key-file=" + directory + ".key", "--service-account-signing-key-file=" + directory + ".key",
+		"--runtime-config=api/all=false,api/v1=true,networking.k8s.io/v1=true,scheduling.k8s.io/v1=true," +
+			"apiregistration.k8s.io/v1=true,apiextensions.k8s.io/v1=true,discovery.k8s.io/v1=true" + moreAPIs, "--enable-priority-and-fairness=false",
+		"--admission-control=AlwaysAdmit", "--feature-gates=APIServerIdentity=false", "--etcd-compaction-interval=" + compaction.String()}
 }
 
 func (k kubernetes) call(ctx context.Context, verb, _ string, emit func(string)) error {
@@ -74,6 +80,9 @@ func (k kubernetes) send(ctx context.Context, method, path, body string, emit fu
 	request, err := http.NewRequestWithContext(ctx, method, k.url+path, strings.NewReader(body))
 	check(err)
 	request.Header = http.Header{"Authorization": {"Bearer " + k.token}, "Content-Type": {"application/json"}}
+	if method == http.MethodPatch {
+		request.Header.Set("Content-Type", "application/merge-patch+json")
+	}
 	response, err := k.transport.RoundTrip(request)
 	if err != nil {
 		return err

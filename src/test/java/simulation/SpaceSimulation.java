@@ -3,6 +3,8 @@ package simulation;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.util.Objects.requireNonNull;
 
+import java.util.stream.Stream;
+import sampo.service.request.RequestLimits;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +40,7 @@ final class SpaceSimulation extends Simulation {
 
   private final Map<MemberId, Guarded> guards = new HashMap<>();
   private final List<ByteString> acknowledged = new ArrayList<>();
+  private final Map<Kv, Integer> inFlight = new HashMap<>();
   private final long election;
   private final long kind;
   private boolean writes = true;
@@ -46,7 +49,15 @@ final class SpaceSimulation extends Simulation {
   SpaceSimulation(BehaviorPool behaviors, Climate climate, long seed, boolean messages) {
     super(behaviors, Focus.SPACE, climate, seed, messages);
     election = cluster.weather().settings().electionTimeout().toNanos();
+    var usual = cluster.limits();
+    cluster.limit(new RequestLimits(usual.maxRequestBytes(), usual.maxTxnOps(), usual.maxPending(), usual.maxQueuedBytes(), usual.minProposalWindow(), usual.inlineReadKeys(), usual.electionTimeout().multipliedBy(7), usual.electionTimeout()));
     kind = Math.floorMod(seed, 3);
+  }
+
+  /// Some seeds send entries in chunks of a few bytes.
+  @Override
+  int maxWait() {
+    return 150;
   }
 
   @Override
@@ -93,12 +104,14 @@ final class SpaceSimulation extends Simulation {
     }
     if (writes && !running.isEmpty()) {
       var kv = guarded(running.get(cluster.chance().clients().nextInt(running.size()))).kv;
+      if (inFlight.getOrDefault(kv, 0) < 4) {
       write(kv, "/runaway/" + next, QUOTA / 100);
       write(kv, "/large", QUOTA / 100);
       if (next++ % 10 == 0 && next < 300) {
         write(kv, "/modest/" + next, 1);
       }
       compactAsKubernetes(kv);
+}
     }
     cluster.eventQueue().after(election / 10, this::step);
   }
@@ -116,11 +129,13 @@ final class SpaceSimulation extends Simulation {
   }
 
   private void write(Kv kv, String key, int bytes) {
+    inFlight.merge(kv, 1, Integer::sum);
     var _ =
         kv.put(put(key, bytes))
             .whenComplete(
                 (_, failure) -> {
-                  if (failure == null) {
+inFlight.merge(kv, -1, Integer::sum);
+if (failure == null) {
                     acknowledged.add(copyFromUtf8(key));
                   } else if (Failures.cause(failure) instanceof EtcdException rejected
                       && (rejected.error() != EtcdError.PREFIX_FULL || key.startsWith("/runaway/"))) {
@@ -149,13 +164,21 @@ final class SpaceSimulation extends Simulation {
           member + " accepts no write after the cleanup",
           () -> {
             var kv = guarded(member).kv;
-            var _ = kv.deleteRange(cleanup);
+if (inFlight.getOrDefault(kv, 0) == 0) {
+var _ = kv.deleteRange(cleanup);
             compactAsKubernetes(kv);
-            write(kv, key, QUOTA / 100);
+            write(kv, key, QUOTA / 100);}
             return acknowledged.contains(copyFromUtf8(key));
           });
     }
     super.stopClients();
+  }
+
+  static List<Mutation> mutations() {
+    return Stream.of(
+        Mutation.of("NOSPACE never ends under Kubernetes", "sampo.service.space.SpaceGuard", "return Need.KUBERNETES;", "return Need.NONE;"),
+        Mutation.of("a runaway costs other prefixes their new keys", "sampo.service.space.PrefixLimits", "key.startsWith(prefix)", "true"))
+        .map(one -> new Mutation(one.fault(), Focus.SPACE, one.climate(), one.edits())).toList();
   }
 
   /// These clients are not in the history.

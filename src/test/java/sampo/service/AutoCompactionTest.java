@@ -100,6 +100,21 @@ final class AutoCompactionTest {
   }
 
   @Test
+  void aProcessThatIsYoungerThanThePeriodCompactsByTheStoredTimes() {
+    write();
+    write();
+    long written = member.store().times().lastMillis();
+    for (int day = 0; day <= 3; day++) {
+      assertThat(compacted).isEmpty();
+      wallMillis = written + Duration.ofDays(day).plusMinutes(1).toMillis();
+      var restarted = keeping(new AutoCompaction.Since(Duration.ofDays(3)));
+      pass(restarted, Duration.ofHours(23), Duration.ofMinutes(1));
+    }
+
+    assertThat(compacted).containsExactly(3L);
+  }
+
+  @Test
   void aNewLeaderKnowsOldRevisions() {
     member.cluster().elect(member.cluster().add(new MemberId(1)));
     var compaction = keeping(new AutoCompaction.Since(Duration.ofMinutes(10)));

@@ -30,6 +30,9 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
   /// restart would give away a third of the room.
   private static final double LATE = 0.89;
 
+  /// In a store that is all but full, every prefix would be larger than the room.
+  private static final double LEAST_ROOM = 0.03;
+
   /// The most keys by which two samples of the same prefix differ by rounding.
   private static final int NOISE = 2;
 
@@ -84,7 +87,7 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
   /// Adds the runaways at or below a prefix, and returns the growth that they explain.
   private double search(ByteString prefix, Keys keys, List<ByteString> found) {
     double size = keys.now.size() * now.step;
-    double room = Math.max(0, 1 - now.fill);
+    double room = Math.max(LEAST_ROOM, 1 - now.fill);
     if (prefix.isEmpty() || size < room / 2) {
       return 0;
     }

@@ -1,0 +1,70 @@
+package process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import process.fixture.MemberFlags;
+import process.fixture.Processes;
+import process.fixture.Program;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.List;
+import java.util.ArrayList;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import process.fixture.Cluster;
+import process.fixture.Member;
+import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.PutRequest;
+
+/// Only this class finds a flag, an archive or a report that is not connected to the protection of
+/// the quota.
+@Tag("process")
+final class FullStoreTest {
+
+  private static final int VALUE_BYTES = 100_000;
+
+
+  private static long put(Member member, String key, String digit) {
+    var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFromUtf8(digit.repeat(VALUE_BYTES)));
+    return member.kv(Member.TIMEOUT).put(put.build()).getHeader().getRevision();
+  }
+
+  private static String sampo(Member member, String... arguments) {
+    var words = new ArrayList<>(Program.client());
+    words.addAll(List.of(arguments));
+    words.addAll(List.of("--endpoints=" + member.endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
+    var result = Processes.run(Map.of(), "", words);
+    return result.out() + result.err();
+  }
+
+  @Test
+  void aRunawayIsNamedAndCompactedHistoryIsInTheArchive(@TempDir Path directory) {
+    var flags = MemberFlags.alone(directory, "m1").with("--quota-backend-bytes=" + 100 * VALUE_BYTES, "--protect-quota",
+        "--backup-dir=" + directory.resolve("saved"), "--backup-continuous");
+    try (var member = new Member(flags)) {
+      member.start();
+      member.awaitServing();
+      await("the first backup").until(() -> !member.logLines("BACKUPLINE").isEmpty());
+      long first = put(member, "/app/large", "1");
+      IntStream.range(0, 250).forEach(_ -> put(member, "/app/large", "2"));
+
+      assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> put(member, "/jobs/" + i, "3")))
+          .hasMessageContaining(EtcdError.PREFIX_FULL.text());
+
+      assertThat(sampo(member, "doctor")).contains("\"/jobs/\"", "127.0.0.1:");
+      assertThat(sampo(member, "get", "/app/large", "--rev=" + first)).contains("compacted");
+      String undo = sampo(member, "undo", "/app/", "--to=" + first, "--yes");
+      assertThat(sampo(member, "get", "/app/large")).as(undo).contains("1111");
+    }
+  }
+}
