@@ -4,25 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Processes;
 import process.fixture.Program;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.IntStream;
-import java.util.Map;
-import java.util.List;
-import java.util.ArrayList;
-import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import process.fixture.Cluster;
-import process.fixture.Member;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.PutRequest;
 
@@ -33,28 +27,36 @@ final class FullStoreTest {
 
   private static final int VALUE_BYTES = 100_000;
 
-
   private static long put(Member member, String key, String digit) {
-    var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFromUtf8(digit.repeat(VALUE_BYTES)));
+    var put =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setValue(ByteString.copyFromUtf8(digit.repeat(VALUE_BYTES)));
     return member.kv(Member.TIMEOUT).put(put.build()).getHeader().getRevision();
   }
 
   private static String sampo(Member member, String... arguments) {
     var words = new ArrayList<>(Program.client());
     words.addAll(List.of(arguments));
-    words.addAll(List.of("--endpoints=" + member.endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
+    words.addAll(
+        List.of("--endpoints=" + member.endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
     var result = Processes.run(Map.of(), "", words);
     return result.out() + result.err();
   }
 
   @Test
   void aRunawayIsNamedAndCompactedHistoryIsInTheArchive(@TempDir Path directory) {
-    var flags = MemberFlags.alone(directory, "m1").with("--quota-backend-bytes=" + 100 * VALUE_BYTES, "--protect-quota",
-        "--backup-dir=" + directory.resolve("saved"), "--backup-continuous");
+    var flags =
+        MemberFlags.alone(directory, "m1")
+            .with(
+                "--quota-backend-bytes=" + 100 * VALUE_BYTES,
+                "--protect-quota",
+                "--backup-dir=" + directory.resolve("saved"),
+                "--backup-continuous");
     try (var member = new Member(flags)) {
       member.start();
       member.awaitServing();
-      await("the first backup").until(() -> !member.logLines("BACKUPLINE").isEmpty());
+      await("the first backup").until(() -> !member.logLines("saved the backup").isEmpty());
       long first = put(member, "/app/large", "1");
       IntStream.range(0, 250).forEach(_ -> put(member, "/app/large", "2"));
 

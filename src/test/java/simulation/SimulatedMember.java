@@ -1,7 +1,5 @@
 package simulation;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.Objects;
 import actors.Applier;
 import actors.ElectionCause;
 import actors.Journal;
@@ -17,11 +15,12 @@ import actors.SimulatedJournalStore;
 import checkers.SnapshotsKept;
 import com.google.protobuf.MessageLite;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +51,6 @@ import sampo.state.apply.WriterTable;
 import sampo.state.auth.AuthStore;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
-import sampo.state.mvcc.BackupSource;
 import sampo.state.mvcc.BackupStream;
 import sampo.state.mvcc.Store;
 import sampo.storage.MemoryBackend;
@@ -203,7 +201,9 @@ final class SimulatedMember implements SimulatedActor.Pace {
 
   CompletableFuture<Void> swept() {
     var done = new CompletableFuture<Void>();
-    Objects.requireNonNull(process).applier.deliver(new Applier.WhenSwept(() -> done.complete(null)));
+    Objects.requireNonNull(process)
+        .applier
+        .deliver(new Applier.WhenSwept(() -> done.complete(null)));
     return done;
   }
 
@@ -392,7 +392,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
     private final StateMachine machine =
         new StateMachine(
             leases,
-alarms,
+            alarms,
             MemberTable.of(store.rows(MemberTable.TABLE)),
             AuthMachine.restore(store, users),
             WriterTable.of(store));
@@ -454,11 +454,7 @@ alarms,
               cluster.eventQueue()::now);
       context = context(limits);
       raftRequests = new RaftRequests(context, replies, raft::deliver);
-      kv =
-          new Kv(
-              context,
-              raftRequests,
-              SimulatedMember.this::swept);
+      kv = new Kv(context, raftRequests, SimulatedMember.this::swept);
       lessor = cluster.leases() == null ? null : lessor(context);
     }
 
@@ -554,23 +550,13 @@ alarms,
               fetchesSnapshot = false;
               return;
             }
-            byte[] snapshot = bytesOf(sent.snapshot());
+            byte[] snapshot = SimulatedNetwork.bytesOf(sent.snapshot());
             long last = sent.appliedIndex();
             var log = List.copyOf(cluster.logs().of(from).subList(0, (int) last));
             source.tellRaft(new Raft.SnapshotBegun(id, last));
             source.afterSomeTime(() -> source.tellRaft(new Raft.SnapshotSent(id)));
             afterSomeTime(() -> install(snapshot, log));
           });
-    }
-
-    private static byte[] bytesOf(BackupSource backup) {
-      var bytes = new ByteArrayOutputStream();
-      try (backup) {
-        for (byte[] next = backup.next(); next != null; next = backup.next()) {
-          bytes.writeBytes(next);
-        }
-      }
-      return bytes.toByteArray();
     }
 
     private RandomGenerator random() {

@@ -1,6 +1,7 @@
 package simulation;
 
 import actors.peers.PeerMessage;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import sampo.raft.MemberId;
 import sampo.remoting.wire.RaftSerializer;
+import sampo.state.mvcc.BackupSource;
 
 /// The links between members. Each direction of a link delays, loses, duplicates and reorders
 /// messages as the [Weather] says. A direction can be cut, which drops its messages, or held, which
@@ -205,5 +207,16 @@ final class SimulatedNetwork {
   private static int byMembers(Link one, Link two) {
     var byFrom = one.from().compareTo(two.from());
     return byFrom != 0 ? byFrom : one.to().compareTo(two.to());
+  }
+
+  /// The bytes in which a store is transferred.
+  static byte[] bytesOf(BackupSource backup) {
+    var bytes = new ByteArrayOutputStream();
+    try (backup) {
+      for (byte[] next = backup.next(); next != null; next = backup.next()) {
+        bytes.writeBytes(next);
+      }
+    }
+    return bytes.toByteArray();
   }
 }

@@ -3,13 +3,12 @@ package simulation;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.util.Objects.requireNonNull;
 
-import java.util.stream.Stream;
-import sampo.service.request.RequestLimits;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import sampo.config.AutoCompaction;
 import sampo.config.SpaceSettings;
 import sampo.etcd.EtcdError;
@@ -23,6 +22,7 @@ import sampo.service.Kv;
 import sampo.service.request.MemberContext;
 import sampo.service.request.Quota;
 import sampo.service.request.RaftRequests;
+import sampo.service.request.RequestLimits;
 import sampo.service.space.Space;
 import sampo.service.space.SpaceGuard;
 import sampo.util.threads.Failures;
@@ -50,7 +50,16 @@ final class SpaceSimulation extends Simulation {
     super(behaviors, Focus.SPACE, climate, seed, messages);
     election = cluster.weather().settings().electionTimeout().toNanos();
     var usual = cluster.limits();
-    cluster.limit(new RequestLimits(usual.maxRequestBytes(), usual.maxTxnOps(), usual.maxPending(), usual.maxQueuedBytes(), usual.minProposalWindow(), usual.inlineReadKeys(), usual.electionTimeout().multipliedBy(7), usual.electionTimeout()));
+    cluster.limit(
+        new RequestLimits(
+            usual.maxRequestBytes(),
+            usual.maxTxnOps(),
+            usual.maxPending(),
+            usual.maxQueuedBytes(),
+            usual.minProposalWindow(),
+            usual.inlineReadKeys(),
+            usual.electionTimeout().multipliedBy(7),
+            usual.electionTimeout()));
     kind = Math.floorMod(seed, 3);
   }
 
@@ -68,7 +77,8 @@ final class SpaceSimulation extends Simulation {
   private Guarded guarded(SimulatedMember member) {
     var context = requireNonNull(member.context());
     return guards.compute(
-        member.id(), (_, old) -> old != null && old.process.equals(context) ? old : guard(member, context));
+        member.id(),
+        (_, old) -> old != null && old.process.equals(context) ? old : guard(member, context));
   }
 
   private Guarded guard(SimulatedMember member, MemberContext context) {
@@ -86,7 +96,8 @@ final class SpaceSimulation extends Simulation {
     boolean protects = kind == 0 || (kind == 1 && member.id().value() % 2 == 0);
     var settings = SpaceSettings.of(QUOTA, new AutoCompaction.Off(), protects, "");
     var space = new Space(QUOTA, Long.MAX_VALUE, () -> 0);
-    var guard = new SpaceGuard(context, quota, space, settings, member::swept, revision -> revision);
+    var guard =
+        new SpaceGuard(context, quota, space, settings, member::swept, revision -> revision);
     var requests = member.requests(guard);
     return new Guarded(context, guard, requests, new Kv(context, requests, member::swept));
   }
@@ -105,13 +116,15 @@ final class SpaceSimulation extends Simulation {
     if (writes && !running.isEmpty()) {
       var kv = guarded(running.get(cluster.chance().clients().nextInt(running.size()))).kv;
       if (inFlight.getOrDefault(kv, 0) < 4) {
-      write(kv, "/runaway/" + next, QUOTA / 100);
-      write(kv, "/large", QUOTA / 100);
-      if (next++ % 10 == 0 && next < 300) {
-        write(kv, "/modest/" + next, 1);
+        write(kv, "/runaway/" + next, QUOTA / 100);
+        write(kv, "/large", QUOTA / 100);
+        // A stalled disk shows only in writes, and a full store takes no others.
+        var _ = kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(copyFromUtf8("-")).build());
+        if (next++ % 10 == 0 && next < 300) {
+          write(kv, "/modest/" + next, 1);
+        }
+        compactAsKubernetes(kv);
       }
-      compactAsKubernetes(kv);
-}
     }
     cluster.eventQueue().after(election / 10, this::step);
   }
@@ -125,7 +138,10 @@ final class SpaceSimulation extends Simulation {
   }
 
   private static PutRequest put(String key, int bytes) {
-    return PutRequest.newBuilder().setKey(copyFromUtf8(key)).setValue(ByteString.copyFrom(new byte[bytes])).build();
+    return PutRequest.newBuilder()
+        .setKey(copyFromUtf8(key))
+        .setValue(ByteString.copyFrom(new byte[bytes]))
+        .build();
   }
 
   private void write(Kv kv, String key, int bytes) {
@@ -134,11 +150,12 @@ final class SpaceSimulation extends Simulation {
         kv.put(put(key, bytes))
             .whenComplete(
                 (_, failure) -> {
-inFlight.merge(kv, -1, Integer::sum);
-if (failure == null) {
+                  inFlight.merge(kv, -1, Integer::sum);
+                  if (failure == null) {
                     acknowledged.add(copyFromUtf8(key));
                   } else if (Failures.cause(failure) instanceof EtcdException rejected
-                      && (rejected.error() != EtcdError.PREFIX_FULL || key.startsWith("/runaway/"))) {
+                      && (rejected.error() != EtcdError.PREFIX_FULL
+                          || key.startsWith("/runaway/"))) {
                     cluster.tally().add("writes that failed with " + rejected.error());
                   } else {
                     cluster.fail(new IllegalStateException(key + " has failed: " + failure));
@@ -152,9 +169,14 @@ if (failure == null) {
     writes = false;
     cluster.runFor(cluster.limits().requestTimeout().toNanos());
     awaitLiveness("the members do not converge", cluster::hasConverged);
-    var cleanup = DeleteRangeRequest.newBuilder().setKey(copyFromUtf8("/runaway/")).setRangeEnd(copyFromUtf8("/runaway0")).build();
+    var cleanup =
+        DeleteRangeRequest.newBuilder()
+            .setKey(copyFromUtf8("/runaway/"))
+            .setRangeEnd(copyFromUtf8("/runaway0"))
+            .build();
     for (var member : running()) {
-      if (!acknowledged.stream().allMatch(requireNonNull(member.store()).view().current()::contains)) {
+      if (!acknowledged.stream()
+          .allMatch(requireNonNull(member.store()).view().current()::contains)) {
         throw new IllegalStateException(member + " has lost a key");
       }
     }
@@ -164,10 +186,11 @@ if (failure == null) {
           member + " accepts no write after the cleanup",
           () -> {
             var kv = guarded(member).kv;
-if (inFlight.getOrDefault(kv, 0) == 0) {
-var _ = kv.deleteRange(cleanup);
-            compactAsKubernetes(kv);
-            write(kv, key, QUOTA / 100);}
+            if (inFlight.getOrDefault(kv, 0) == 0) {
+              var _ = kv.deleteRange(cleanup);
+              compactAsKubernetes(kv);
+              write(kv, key, QUOTA / 100);
+            }
             return acknowledged.contains(copyFromUtf8(key));
           });
     }
@@ -176,9 +199,18 @@ var _ = kv.deleteRange(cleanup);
 
   static List<Mutation> mutations() {
     return Stream.of(
-        Mutation.of("NOSPACE never ends under Kubernetes", "sampo.service.space.SpaceGuard", "return Need.KUBERNETES;", "return Need.NONE;"),
-        Mutation.of("a runaway costs other prefixes their new keys", "sampo.service.space.PrefixLimits", "key.startsWith(prefix)", "true"))
-        .map(one -> new Mutation(one.fault(), Focus.SPACE, one.climate(), one.edits())).toList();
+            Mutation.of(
+                "NOSPACE never ends under Kubernetes",
+                "sampo.service.space.SpaceGuard",
+                "return Need.KUBERNETES;",
+                "return Need.NONE;"),
+            Mutation.of(
+                "a runaway costs other prefixes their new keys",
+                "sampo.service.space.PrefixLimits",
+                "key.startsWith(prefix)",
+                "true"))
+        .map(one -> new Mutation(one.fault(), Focus.SPACE, one.climate(), one.edits()))
+        .toList();
   }
 
   /// These clients are not in the history.

@@ -29,8 +29,8 @@ public final class PrefixQuotas {
           || bytes <= 0
           || quotas.put(ByteString.copyFromUtf8(prefix), bytes) != null) {
         throw new InvalidSettings(
-            ("--prefix-quota: \"%s\" is wrong: give each prefix once, without quotes or wildcards and"
-                    + " with a size above 0, such as /a/=100MB,/b/=1GiB")
+            ("--prefix-quota: \"%s\" is wrong: give each prefix once, without quotes or wildcards"
+                    + " and with a size above 0, such as /a/=100MB,/b/=1GiB")
                 .formatted(item.strip()));
       }
     }

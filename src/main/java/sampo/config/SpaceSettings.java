@@ -2,13 +2,18 @@ package sampo.config;
 
 import com.google.protobuf.ByteString;
 import java.util.Map;
+
 /// The limits of the store's size.
 ///
 /// @param quotaBytes size of the store above which writes are refused; [#NO_QUOTA] for no limit
 ///   (`--quota-backend-bytes`)
 /// @param protectsQuota `--protect-quota`
 /// @param prefixQuotas the bytes of each prefix of `--prefix-quota`
-public record SpaceSettings(long quotaBytes, AutoCompaction autoCompaction, boolean protectsQuota, Map<ByteString, Long> prefixQuotas) {
+public record SpaceSettings(
+    long quotaBytes,
+    AutoCompaction autoCompaction,
+    boolean protectsQuota,
+    Map<ByteString, Long> prefixQuotas) {
 
   /// Stands for no quota.
   public static final long NO_QUOTA = Long.MAX_VALUE;
@@ -17,8 +22,10 @@ public record SpaceSettings(long quotaBytes, AutoCompaction autoCompaction, bool
   public static final long DEFAULT_QUOTA = 2L << 30;
 
   /// @param quotaFlag the value of the flag: 0 for the default, negative for no quota
-  public static SpaceSettings of(long quotaFlag, AutoCompaction autoCompaction, boolean protectsQuota, String prefixQuotas) {
-    return new SpaceSettings(quota(quotaFlag), autoCompaction, protectsQuota, PrefixQuotas.parse(prefixQuotas));
+  public static SpaceSettings of(
+      long quotaFlag, AutoCompaction autoCompaction, boolean protectsQuota, String prefixQuotas) {
+    return new SpaceSettings(
+        quota(quotaFlag), autoCompaction, protectsQuota, PrefixQuotas.parse(prefixQuotas));
   }
 
   private static long quota(long flag) {

@@ -1,8 +1,5 @@
 package sampo.node;
 
-import sampo.service.space.SpaceGuard;
-import sampo.service.space.Space;
-import sampo.backup.history.WallClock;
 import actors.Lessor;
 import actors.LessorState;
 import actors.peers.JoinRequests;
@@ -23,6 +20,7 @@ import sampo.api.EventLoops;
 import sampo.api.MemberServices;
 import sampo.api.pekko.AskServer;
 import sampo.backup.file.EtcdBackup;
+import sampo.backup.history.WallClock;
 import sampo.config.ThreadCount;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.Member;
@@ -51,9 +49,10 @@ import sampo.service.Leases;
 import sampo.service.Maintenance;
 import sampo.service.Members;
 import sampo.service.request.MemberContext;
-import sampo.service.request.Quota;
 import sampo.service.request.RaftRequests;
 import sampo.service.request.RequestTimeouts;
+import sampo.service.space.Space;
+import sampo.service.space.SpaceGuard;
 import sampo.state.apply.RefusedEntries;
 import sampo.state.auth.Passwords;
 import sampo.state.watch.Hub;
@@ -364,7 +363,11 @@ public final class Frontend {
     var self = parts.settings().memberId();
     var compaction =
         new AutoCompaction(
-            member, parts.config().retention(), services.kv()::compact, parts.time()::nanoTime, WallClock.SYSTEM::read);
+            member,
+            parts.config().retention(),
+            services.kv()::compact,
+            parts.time()::nanoTime,
+            WallClock.SYSTEM::read);
     return RequestTimeouts.start(requests, parts.leaderHistory(), TIMEOUT_CHECKS)
         .with("the check for impairments", new ImpairmentChecks(parts, core.actors())::tick)
         .with("the transfer of leadership", transfers::observe)

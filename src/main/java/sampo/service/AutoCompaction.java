@@ -1,17 +1,17 @@
 package sampo.service;
 
-import java.util.function.Supplier;
-import sampo.backup.history.ClockReading;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.backup.history.ClockReading;
+import sampo.backup.history.HistoryException;
+import sampo.backup.history.Moment;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.CompactionRequest;
@@ -77,7 +77,8 @@ public final class AutoCompaction {
       MemberContext member,
       Retention retention,
       Function<CompactionRequest, CompletableFuture<?>> compact,
-      LongSupplier nanoTime, Supplier<ClockReading> wallClock) {
+      LongSupplier nanoTime,
+      Supplier<ClockReading> wallClock) {
     this.wallClock = wallClock;
     this.member = member;
     this.retention = retention;
@@ -136,7 +137,8 @@ public final class AutoCompaction {
     }
   }
 
-  /// The revision that the store had one period ago; 0 if its times do not tell, or it is compacted.
+  /// The revision that the store had one period ago; 0 if its times do not tell, or it is
+  /// compacted.
   private long recorded(Duration period) {
     var view = member.views().get();
     try {

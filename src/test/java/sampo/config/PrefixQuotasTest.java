@@ -18,14 +18,27 @@ final class PrefixQuotasTest {
         "/a/=0.001mb\r\n/id=7/=1024Mi\r\n"
       })
   void allFormsAreEqual(String text) {
-    assertThat(PrefixQuotas.format(PrefixQuotas.parse(text))).isEqualTo("/a/=1000,/id=7/=1073741824");
+    assertThat(PrefixQuotas.format(PrefixQuotas.parse(text)))
+        .isEqualTo("/a/=1000,/id=7/=1073741824");
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "/a/", "100", "=1", "/a/=", "/a/=0", "/a/=-1", "/a/=1,/a/=2", "/a/=1,5GB", "/a/=1XB", "/a/=99EB",
-        "/a/=1MB;/b/=1MB", "/a/=1MB /b/=1MB", "/a/*=1MB", "\"/a/\"=1MB"
+        "/a/",
+        "100",
+        "=1",
+        "/a/=",
+        "/a/=0",
+        "/a/=-1",
+        "/a/=1,/a/=2",
+        "/a/=1,5GB",
+        "/a/=1XB",
+        "/a/=99EB",
+        "/a/=1MB;/b/=1MB",
+        "/a/=1MB /b/=1MB",
+        "/a/*=1MB",
+        "\"/a/\"=1MB"
       })
   void whatIsNotUnderstoodIsRejected(String text) {
     assertThatThrownBy(() -> PrefixQuotas.parse(text))

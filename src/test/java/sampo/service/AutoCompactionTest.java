@@ -2,7 +2,6 @@ package sampo.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import sampo.backup.history.ClockReading;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import sampo.backup.history.ClockReading;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fixture.JvmMember;
@@ -37,7 +37,8 @@ final class AutoCompactionTest {
           compacted.add(request.getRevision());
           return answer;
         },
-        () -> now, () -> ClockReading.of(wallMillis));
+        () -> now,
+        () -> ClockReading.of(wallMillis));
   }
 
   private void pass(AutoCompaction compaction, Duration time, Duration step) {

@@ -229,7 +229,11 @@ final class ServiceFlags {
         new RequestSettings(maxRequestBytes, maxTxnOps),
         new ConnectionSettings(maxConcurrentStreams, minPingInterval, pingAfter, pingTimeout),
         http.settings(),
-        SpaceSettings.of(quota, AutoCompaction.parse(compactionMode, compactionRetention), protectsQuota, prefixQuotas),
+        SpaceSettings.of(
+            quota,
+            AutoCompaction.parse(compactionMode, compactionRetention),
+            protectsQuota,
+            prefixQuotas),
         new WatchSettings(progressNotifyInterval, slowApply, slowUnary),
         integrity.settings(),
         new MembershipSettings(

@@ -1,7 +1,5 @@
 package sampo.node.observe;
 
-import sampo.config.PrefixQuotas;
-import sampo.monitoring.insight.LimitedPrefix;
 import actors.RaftStatus;
 import com.google.gson.Gson;
 import com.google.protobuf.ByteString;
@@ -21,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import sampo.config.AutoCompaction;
 import sampo.config.HttpUrl;
+import sampo.config.PrefixQuotas;
 import sampo.config.SampoVersion;
 import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.Member;
@@ -32,6 +31,7 @@ import sampo.monitoring.insight.Health;
 import sampo.monitoring.insight.History;
 import sampo.monitoring.insight.Insight;
 import sampo.monitoring.insight.LastRecovery;
+import sampo.monitoring.insight.LimitedPrefix;
 import sampo.monitoring.metrics.Metrics;
 import sampo.node.components.MemberComponents;
 import sampo.raft.MemberId;
@@ -65,7 +65,8 @@ final class HealthChecks {
       History history,
       Delays delays,
       Supplier<List<Member>> members,
-      WaitingMembers waiting, Supplier<List<LimitedPrefix>> prefixes) {
+      WaitingMembers waiting,
+      Supplier<List<LimitedPrefix>> prefixes) {
     this.prefixes = prefixes;
     this.waiting = waiting;
     this.parts = parts;

@@ -1,6 +1,5 @@
 package sampo.node.observe;
 
-import sampo.monitoring.insight.LimitedPrefix;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.gson.Gson;
@@ -24,6 +23,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.monitoring.insight.Delays;
 import sampo.monitoring.insight.History;
 import sampo.monitoring.insight.Insight;
+import sampo.monitoring.insight.LimitedPrefix;
 import sampo.monitoring.insight.Load;
 import sampo.monitoring.metrics.ProcessMetrics;
 import sampo.node.components.MemberComponents;
@@ -53,7 +53,11 @@ public final class MemberInsight {
   /// @param hub the watchers of the member
   /// @param members the members of the cluster
   public MemberInsight(
-      MemberComponents parts, Hub hub, Delays delays, Supplier<List<Member>> members, Supplier<List<LimitedPrefix>> prefixes) {
+      MemberComponents parts,
+      Hub hub,
+      Delays delays,
+      Supplier<List<Member>> members,
+      Supplier<List<LimitedPrefix>> prefixes) {
     this.parts = parts;
     this.hub = hub;
     this.delays = delays;

@@ -1,9 +1,8 @@
 package sampo.service.request;
 
-import java.util.Optional;
-import sampo.fairness.Flow;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -18,6 +17,7 @@ import sampo.etcd.etcdserverpb.AlarmMember;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.AlarmRequest.AlarmAction;
 import sampo.etcd.etcdserverpb.AlarmType;
+import sampo.fairness.Flow;
 import sampo.memory.HeapNeed;
 import sampo.raft.proposal.SpaceCost;
 import sampo.raft.proposal.wire.Proposal;
@@ -180,7 +180,8 @@ public final class Quota implements RaftRequests.SpaceCheck {
       return;
     }
     long now = clock.getAsLong();
-    boolean hasRoom = isManaged
+    boolean hasRoom =
+        isManaged
             ? (bounds.bytes <= 0 || used.getAsLong() < bounds.bytes * managedLowWater())
                 && index.used.getAsLong() < index.limit * MANAGED_LOW_WATER
             : used.getAsLong() < bounds.lowWater && index.isLow();

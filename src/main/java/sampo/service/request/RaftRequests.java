@@ -1,9 +1,9 @@
 package sampo.service.request;
 
-import java.util.Optional;
 import actors.Raft;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -216,7 +216,11 @@ public final class RaftRequests {
     var checked = spaceCheck.check(this, request, sender.flow());
     return checked == null
         ? admitted(request, sender)
-        : checked.thenCompose(error -> error.isEmpty() ? admitted(request, sender) : CompletableFuture.failedFuture(error.get().exception()));
+        : checked.thenCompose(
+            error ->
+                error.isEmpty()
+                    ? admitted(request, sender)
+                    : CompletableFuture.failedFuture(error.get().exception()));
   }
 
   private <R> CompletableFuture<R> admitted(Proposal.Builder request, Sender<R> sender) {

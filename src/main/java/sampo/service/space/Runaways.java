@@ -101,7 +101,8 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
     double growth = growth(keys);
     double least = known.contains(prefix) ? room / 2 : room;
     double allowed = Math.max(least / (before.fill < LATE ? 2 : 10), NOISE * now.step);
-    // The child that grows most will be found by its own growth, which is not held against the rest.
+    // The child that grows most will be found by its own growth, which is not held against the
+    // rest.
     if (size >= least && growth - Math.max(explained, fastest) > allowed) {
       found.add(prefix);
       return growth;

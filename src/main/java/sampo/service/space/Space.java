@@ -1,8 +1,8 @@
 package sampo.service.space;
 
 import java.util.function.LongSupplier;
-import sampo.state.mvcc.read.Resource;
 import sampo.state.mvcc.View;
+import sampo.state.mvcc.read.Resource;
 
 /// The two limits of a member's store, in bytes.
 ///
@@ -21,6 +21,7 @@ public record Space(long quota, long indexLimit, LongSupplier leaseMemory) {
     long leases = resource == Resource.INDEX ? leaseMemory.getAsLong() : 0;
     long used = resource == Resource.INDEX ? view.indexBytes() : view.liveBytes();
     return new Fill(
-        fraction(resource, used + leases), fraction(resource, view.current().bytes(resource) + leases));
+        fraction(resource, used + leases),
+        fraction(resource, view.current().bytes(resource) + leases));
   }
 }

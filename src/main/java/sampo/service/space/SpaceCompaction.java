@@ -38,9 +38,7 @@ final class SpaceCompaction {
   private final AtomicBoolean isRunning = new AtomicBoolean();
 
   SpaceCompaction(
-      Supplier<View> views,
-      Supplier<CompletionStage<Void>> swept,
-      LongUnaryOperator archived) {
+      Supplier<View> views, Supplier<CompletionStage<Void>> swept, LongUnaryOperator archived) {
     this.views = views;
     this.swept = swept;
     this.archived = archived;

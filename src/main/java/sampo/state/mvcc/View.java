@@ -1,6 +1,5 @@
 package sampo.state.mvcc;
 
-import sampo.state.mvcc.read.CurrentKeys;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ import sampo.etcd.mvccpb.KeyValue;
 import sampo.raft.Lineage;
 import sampo.state.mvcc.index.KeyHistory;
 import sampo.state.mvcc.index.KeyRevision;
+import sampo.state.mvcc.read.CurrentKeys;
 import sampo.state.mvcc.read.RangeSelection;
 import sampo.state.mvcc.read.StoreRead;
 import sampo.storage.Backend;

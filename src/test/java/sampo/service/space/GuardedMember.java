@@ -15,6 +15,7 @@ import sampo.etcd.EtcdException;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.fixture.JvmMember;
 import sampo.monitoring.insight.LimitedPrefix;
 import sampo.service.Kv;
 import sampo.service.request.Caller;
@@ -23,7 +24,6 @@ import sampo.service.request.RaftRequests;
 import sampo.state.mvcc.View;
 import sampo.state.mvcc.read.Resource;
 import sampo.util.threads.Failures;
-import sampo.fixture.JvmMember;
 
 /// A member behind a [SpaceGuard]. A second one for the same member is like a restart.
 final class GuardedMember {
@@ -61,7 +61,12 @@ final class GuardedMember {
     var settings = SpaceSettings.of(QUOTA, new AutoCompaction.Off(), protects, prefixQuotas);
     guard =
         new SpaceGuard(
-            member.context(), quota, space, settings, member::swept, member.store().tail()::expedite);
+            member.context(),
+            quota,
+            space,
+            settings,
+            member::swept,
+            member.store().tail()::expedite);
     requests = new RaftRequests(member.context(), member.pending(), member::tell, guard);
     kv = new Kv(member.context(), requests, member::swept);
   }
@@ -84,7 +89,10 @@ final class GuardedMember {
   }
 
   List<String> runaways() {
-    return guard.prefixes().stream().filter(LimitedPrefix::hasRunAway).map(LimitedPrefix::name).toList();
+    return guard.prefixes().stream()
+        .filter(LimitedPrefix::hasRunAway)
+        .map(LimitedPrefix::name)
+        .toList();
   }
 
   static PutRequest request(String key, int bytes) {
@@ -97,7 +105,9 @@ final class GuardedMember {
   /// [#OK], or the name of the error.
   static String outcome(CompletableFuture<?> response) {
     return response
-        .handle((_, failure) -> failure == null ? OK : ((EtcdException) Failures.cause(failure)).error().name())
+        .handle(
+            (_, failure) ->
+                failure == null ? OK : ((EtcdException) Failures.cause(failure)).error().name())
         .orTimeout(1, TimeUnit.MINUTES)
         .join();
   }
@@ -117,7 +127,12 @@ final class GuardedMember {
 
   void deleteBelow(String prefix) {
     var key = copyFromUtf8(prefix);
-    kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(KeyRange.endOfPrefix(key)).build()).join();
+    kv.deleteRange(
+            DeleteRangeRequest.newBuilder()
+                .setKey(key)
+                .setRangeEnd(KeyRange.endOfPrefix(key))
+                .build())
+        .join();
   }
 
   /// Lets time pass, and waits after each second for the compactions that it has caused.

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
-import sampo.monitoring.insight.Diagnosis;
-import sampo.etcd.KeyRange;
-import sampo.state.mvcc.read.Resource;
 import sampo.fixture.JvmMember;
+import sampo.monitoring.insight.Diagnosis;
+import sampo.state.mvcc.read.Resource;
 
 /// Which prefixes get no new keys, and which writes go on.
 final class PrefixLimitsTest {
@@ -119,7 +119,8 @@ final class PrefixLimitsTest {
     runAway();
     for (int restart = 0; restart < 5; restart++) {
       String prefix = "/jobs/" + restart + "-";
-      assertThat(new GuardedMember(member, true).puts(MANY, i -> prefix + i, VALUE / 4)).isEqualTo(FULL);
+      assertThat(new GuardedMember(member, true).puts(MANY, i -> prefix + i, VALUE / 4))
+          .isEqualTo(FULL);
     }
     assertThat(store.fill(Resource.QUOTA)).isLessThan(0.95);
   }
@@ -137,7 +138,8 @@ final class PrefixLimitsTest {
     runAway();
     var put = RequestOp.newBuilder().setRequestPut(request("/jobs/new", 1));
     var nested = RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addSuccess(put));
-    var compare = Compare.newBuilder().setKey(copyFromUtf8("/jobs/new")).setTarget(Compare.CompareTarget.MOD);
+    var compare =
+        Compare.newBuilder().setKey(copyFromUtf8("/jobs/new")).setTarget(Compare.CompareTarget.MOD);
     var create = TxnRequest.newBuilder().addCompare(compare.setModRevision(0)).addSuccess(put);
     var update = TxnRequest.newBuilder().addCompare(compare.setModRevision(5)).addSuccess(put);
 
@@ -187,11 +189,19 @@ final class PrefixLimitsTest {
     store.put("/last", 1);
     var before = store.view().current();
 
-    store.kv.compact(CompactionRequest.newBuilder().setRevision(store.view().revision()).setPhysical(true).build()).join();
+    store
+        .kv
+        .compact(
+            CompactionRequest.newBuilder()
+                .setRevision(store.view().revision())
+                .setPhysical(true)
+                .build())
+        .join();
 
     assertThat(before.bytes(Resource.QUOTA)).isEqualTo(store.view().liveBytes());
     assertThat(before.bytesBelow(copyFromUtf8("/1/")))
         .isEqualTo(store.view().bytes(KeyRange.of(copyFromUtf8("/1/"), copyFromUtf8("/10"))));
-    assertThat((double) before.bytes(Resource.INDEX) / store.view().indexBytes()).isBetween(0.85, 1.02);
+    assertThat((double) before.bytes(Resource.INDEX) / store.view().indexBytes())
+        .isBetween(0.85, 1.02);
   }
 }

@@ -18,10 +18,10 @@ import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fixture.JvmMember;
 import sampo.raft.MemberId;
 import sampo.service.request.Caller;
 import sampo.state.mvcc.StoreTail;
-import sampo.fixture.JvmMember;
 
 /// When a member compacts for lack of space, and when it must not.
 final class SpaceCompactionTest {
@@ -96,7 +96,9 @@ final class SpaceCompactionTest {
     usual.puts(195, _ -> "/big", VALUE);
     usual.pass(2);
     var alarm =
-        AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.NOSPACE);
+        AlarmRequest.newBuilder()
+            .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+            .setAlarm(AlarmType.NOSPACE);
     member.maintenance().alarm(alarm.build(), Caller.inside(Runnable::run)).join();
     usual.pass(10);
 
@@ -122,7 +124,10 @@ final class SpaceCompactionTest {
   void writersThatOutrunTheLeaderWaitAndDoNotFail() {
     var follower = new GuardedMember(member.cluster().add(new MemberId(7)), true);
     for (int round = 0; round < 20; round++) {
-      var writes = IntStream.range(0, 5).mapToObj(i -> follower.kv.put(request("/big" + i, QUOTA / 20))).toList();
+      var writes =
+          IntStream.range(0, 5)
+              .mapToObj(i -> follower.kv.put(request("/big" + i, QUOTA / 20)))
+              .toList();
       assertThat(writes).extracting(GuardedMember::outcome).containsOnly(OK);
     }
     assertThat(follower.isAlarmed()).isFalse();

@@ -1,6 +1,6 @@
 package sampo.state.mvcc.read;
 
-/// What keys use up in a store.
+/// The limited resources of a store.
 public enum Resource {
   /// The bytes of their rows.
   QUOTA,
