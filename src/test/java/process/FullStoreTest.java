@@ -65,7 +65,7 @@ final class FullStoreTest {
 
       assertThat(sampo(member, "doctor")).contains("\"/jobs/\"", "127.0.0.1:");
       assertThat(sampo(member, "get", "/app/large", "--rev=" + first)).contains("compacted");
-      String undo = sampo(member, "undo", "/app/", "--to=" + first, "--yes");
+      String undo = sampo(member, "undo", "/app/", "--to=" + first, "--revert-changed", "--yes");
       assertThat(sampo(member, "get", "/app/large")).as(undo).contains("1111");
     }
   }
