@@ -339,6 +339,7 @@ public final class Applier extends ExtensibleBehavior<Message> {
   // -- reads
 
   private void onReadAt(ReadAt read) {
+    read.reads().forEach(ReadBatch::received);
     if (read.index() <= lastApplied) {
       call(read::serve);
     } else {

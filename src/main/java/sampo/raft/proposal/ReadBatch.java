@@ -10,6 +10,9 @@ public interface ReadBatch {
   /// Called by the Raft actor once it has the read index. Must not block.
   default void indexed() {}
 
+  /// Called by the applier when it has taken the batch from its mailbox. Must not block.
+  default void received() {}
+
   /// Whether all its reads have timed out. An actor then drops the batch, or its memory would grow
   /// for as long as a fault lasts.
   default boolean isExpired() {

@@ -17,10 +17,18 @@ import sampo.etcd.EtcdException;
 /// actor.
 public final class ReadQueue {
 
+  /// Reads are rejected while a stalled applier keeps so many that have timed out.
+  private static final int MAX_TIMED_OUT = 4096;
+
   private final PendingRing<DeferredRead<?>> waiting;
   private final MpscArrayQueue<DeferredRead<?>> queue;
   private final AtomicLong numbers = new AtomicLong();
   private final LongAdder failed = new LongAdder();
+
+  /// The reads in the mailbox of the applier, which also keeps those that have timed out.
+  private final AtomicLong inMailbox = new AtomicLong();
+
+  private final long maxTimedOut;
   private final long timeoutNanos;
   private final LongSupplier nanoTime;
   private final WakeOnce wake;
@@ -35,6 +43,7 @@ public final class ReadQueue {
   public ReadQueue(int maxCount, Duration timeout, LongSupplier nanoTime, Runnable wake) {
     this.waiting = new PendingRing<>(maxCount);
     this.queue = new MpscArrayQueue<>(maxCount);
+    this.maxTimedOut = Math.min(maxCount, MAX_TIMED_OUT);
     this.timeoutNanos = timeout.toNanos();
     this.nanoTime = nanoTime;
     this.wake = new WakeOnce(wake);
@@ -44,7 +53,9 @@ public final class ReadQueue {
   ///
   /// @throws sampo.etcd.EtcdException TOO_MANY_REQUESTS if too many reads wait
   public void submit(DeferredRead<?> read) {
-    if (!waiting.enter(read, numbers::incrementAndGet, nanoTime.getAsLong())) {
+    long sent = inMailbox.get();
+boolean isStalled = sent >= maxTimedOut && sent - waiting.size() >= maxTimedOut;
+if (isStalled || !waiting.enter(read, numbers::incrementAndGet, nanoTime.getAsLong())) {
       throw EtcdError.TOO_MANY_REQUESTS.exception();
     }
     if (stopped) {
@@ -107,6 +118,16 @@ public final class ReadQueue {
 
     private Batch(List<DeferredRead<?>> reads) {
       this.reads = reads;
+    }
+
+    @Override
+    public void indexed() {
+      inMailbox.addAndGet(reads.size());
+    }
+
+    @Override
+    public void received() {
+      inMailbox.addAndGet(-reads.size());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package sampo.raft.proposal;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,6 +32,21 @@ final class ReadQueueTest {
     assertThat(first).isCompletedWithValue(3);
     assertThat(second).isCompletedWithValue(3);
     assertThat(queue.size()).isZero();
+  }
+
+  @Test
+  void readsThatHaveTimedOutDoNotPileUpBeforeAStalledApplier() {
+    var mailbox = new ArrayList<ReadBatch>();
+    while (mailbox.size() < 8) {
+      submit();
+      mailbox.add(queue.take());
+      mailbox.getLast().indexed();
+      nanos.addAndGet(Duration.ofSeconds(7).toNanos());
+      queue.sweep();
+    }
+    assertThatThrownBy(this::submit).hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
+    mailbox.getFirst().received();
+    assertThat(submit()).isNotDone();
   }
 
   @Test
