@@ -1,5 +1,6 @@
 package actors.peers;
 
+import org.apache.pekko.remote.RemoteActorRef;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -61,7 +62,16 @@ public final class RemotePeers<M extends PeerMessage.Body> implements Peers<M> {
             : control;
     var address = addresses.members().get(member);
     var ref = address == null ? null : route.refs().computeIfAbsent(address, route.resolve());
+    if (ref != null && hasRemovedAssociation(ref)) {
+      ref = route.refs().compute(address, (same, _) -> route.resolve().apply(same));
+    }
     return ref == null || ref.path().address().hasLocalScope() ? null : ref;
+  }
+
+  /// Pekko removes the association with a system that has stopped. A reference that has used it drops all messages until it is resolved again.
+  private static boolean hasRemovedAssociation(ActorRef<?> ref) {
+    var association = Adapter.toClassic(ref) instanceof RemoteActorRef remote ? remote.cachedAssociation() : null;
+    return association != null && association.isRemovedAfterQuarantined();
   }
 
   private PeerMessage envelope(MemberId to, M message) {

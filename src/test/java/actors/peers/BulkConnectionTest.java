@@ -1,5 +1,9 @@
 package actors.peers;
 
+import org.apache.pekko.remote.artery.ArteryTransport;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.remote.RemoteActorRefProvider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import actors.Guardian;
@@ -86,6 +90,24 @@ final class BulkConnectionTest {
 
     await(() -> !systems.cluster().supports(RECEIVER, Capability.BULK_CONNECTION));
     awaitDelivery(peers, proposals(400_000));
+  }
+
+  @Test
+  void aPeerIsReachedAfterRemotingHasRemovedItsAssociation() {
+    var stopped = start(RECEIVER, Map.of());
+    var settings = Map.<String, Object>of("pekko.remote.artery.advanced.remove-quarantined-association-after", "200ms");
+    var sender = systems.start(SENDER.value(), Behaviors.<Void>empty(), settings);
+    Peers<Raft.Rpc> peers = RemotePeers.of(sender, systems.cluster(), Guardian.RAFT_PATH);
+    awaitDelivery(peers, HEARTBEAT);
+    var provider = (RemoteActorRefProvider) ((ExtendedActorSystem) sender.classicSystem()).provider();
+    var association = ((ArteryTransport) provider.transport()).association(AddressFromURIString.parse(systems.address(2)));
+    stopped.terminate();
+    await(association::isRemovedAfterQuarantined);
+    stopped.getWhenTerminated().toCompletableFuture().join();
+
+    start(RECEIVER, Map.of());
+
+    awaitDelivery(peers, proposals(10));
   }
 
   @Test

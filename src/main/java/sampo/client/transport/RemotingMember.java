@@ -116,7 +116,8 @@ public final class RemotingMember implements MemberConnection.Transport {
             + " that (NAT, a container, a firewall), use their client ports"
             + " (sampo.client.endpoints), or set hostname and port of remote.artery.canonical"
             + " and .bind below sampo.client.pekko. Otherwise one side is overloaded, or the"
-            + " member has another host in --initial-advertise-peer-urls")
+            + " member has another host in --initial-advertise-peer-urls, or it has"
++ " reached sampo.limits.max-remoting-clients")
         .formatted(timeout.toMillis(), ownAddress);
   }
 

@@ -1,5 +1,6 @@
 package sampo.node.components;
 
+import sampo.remoting.peerport.RemotingClients;
 import actors.Applier;
 import actors.DiskWriter;
 import actors.Guardian;
@@ -66,6 +67,7 @@ public record MemberActors(
     var actors = await(started, system, parts.status());
     transfer.complete(new StoreTransfers(parts, system, actors, folder.received(), commits));
     var contacts = PeerContacts.of(system);
+    RemotingClients.of(system).register(parts.instruments().registry());
     inboundFilter.refusals().register(parts.instruments().registry());
     PeerTraffic.of(system)
         .register(

@@ -1,5 +1,8 @@
 package sampo.remoting.peerport;
 
+import org.apache.pekko.remote.ArteryControlFormats.HandshakeReq;
+import org.apache.pekko.actor.Address;
+import java.util.Optional;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -171,6 +174,26 @@ final class FrameCheck {
 
   /// The serializer of the message that a message for a selection contains.
   private static int selectedSerializer(ByteBuffer frame) throws InvalidProtocolBufferException {
+    return SelectionEnvelope.parseFrom(message(frame)).getSerializerId();
+  }
+
+  /// The actor system that asks for a handshake; empty for any other message.
+  ///
+  /// @param bytes a frame without its length
+  static Optional<Address> senderOfHandshake(ByteBuffer bytes) {
+    var frame = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
+    try {
+      if (frame.getInt(SERIALIZER - LENGTH_BYTES) != REMOTING) {
+        return Optional.empty();
+      }
+      var from = HandshakeReq.parseFrom(message(frame)).getFrom().getAddress();
+      return Optional.of(new Address(from.getProtocol(), from.getSystem(), from.getHostname(), from.getPort()));
+    } catch (InvalidProtocolBufferException | RuntimeException other) {
+      return Optional.empty();
+    }
+  }
+
+  private static byte[] message(ByteBuffer frame) {
     frame.position(MIN_FRAME_BYTES);
     boolean hasMetadata = (frame.get(1) & 1) != 0;
     if (hasMetadata) {
@@ -183,7 +206,7 @@ final class FrameCheck {
     }
     byte[] message = new byte[frame.remaining()];
     frame.get(message);
-    return SelectionEnvelope.parseFrom(message).getSerializerId();
+    return message;
   }
 
   private static void skipExactly(ByteBuffer frame, int count) {

@@ -27,7 +27,7 @@ import sampo.remoting.peerport.PeerConnection.Ready;
 /// Opens the Netty channels of a [PeerPort], with these handlers:
 ///
 /// ```
-/// from another process:  TLS, InboundCheck, PeerSocket
+/// from another process:  TLS, InboundCheck, ClientGate, PeerSocket
 /// to another process:    TLS, BulkGate, PeerSocket
 /// ```
 ///
@@ -41,7 +41,7 @@ record PeerChannels(
     @Nullable PeerTls tls,
     Predicate<InetSocketAddress> takesBulk,
     Consumer<InetSocketAddress> onBulkLost,
-    InboundLimits limits,
+    InboundLimits limits, RemotingClients clients,
     Refusals refusals) {
 
   /// One thread needs one arena. It grows in steps of 1 MiB, a quarter of Netty's default.
@@ -79,13 +79,13 @@ record PeerChannels(
     var check = new InboundCheck(channel, limits, refusals);
     var ready = Ready.of(channel, new PeerSocket(channel, check::allowedBytes));
     if (tls == null) {
-      channel.pipeline().addLast(check, ready.socket());
+      channel.pipeline().addLast(check, new ClientGate(clients, check), ready.socket());
       accepted.accept(ready);
       return;
     }
     var server = tls.server();
     var remote = channel.remoteAddress();
-    channel.pipeline().addLast(server, check, ready.socket());
+    channel.pipeline().addLast(server, check, new ClientGate(clients, check), ready.socket());
     var _ =
         server
             .handshakeFuture()
@@ -140,6 +140,8 @@ record PeerChannels(
                 if (tls != null && failure.getCause() instanceof ConnectException) {
                   tls.isDown(connect.remoteAddress());
                 }
+              } else {
+              clients.connected(peer, channel);
               }
             });
   }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -43,7 +43,7 @@ import sampo.util.threads.Threads;
 ///    side, and until remoting asks for the next one (`ResumeAccepting`).
 /// 2. `Connect` resolves the host with [PeerNames], and opens a connection to one of its addresses.
 /// 3. Each connection gets a [PeerConnection], which introduces itself to remoting.
-final class PeerPort extends AbstractActor {
+final class PeerPort extends AbstractActorWithTimers {
 
   /// The path of Pekko's manager of TCP connections.
   private static final String PATH = "/system/IO-TCP";
@@ -53,6 +53,8 @@ final class PeerPort extends AbstractActor {
   private static final Duration DNS_TIMEOUT = Duration.ofSeconds(30);
 
   private record Listening(Channel port, ActorRef server) {}
+
+  private record Sweep() {}
 
   private record Accepted(Ready connection) {}
 
@@ -85,7 +87,7 @@ final class PeerPort extends AbstractActor {
             tls,
             address -> filter != null && filter.takesBulk(address),
             filter == null ? _ -> {} : filter::noteBulkConnectionLost,
-            new InboundLimits(settings.config()),
+            new InboundLimits(settings.config()), RemotingClients.of(getContext().getSystem()),
             refusals);
     var system = getContext().getSystem();
     names = new PeerNames(host -> lookUp(system, host), SchedulerTime.of(system), sockets);
@@ -110,6 +112,7 @@ final class PeerPort extends AbstractActor {
     return receiveBuilder()
         .match(Tcp.Bind.class, this::onBind)
         .match(Listening.class, this::onListening)
+        .match(Sweep.class, _ -> channels.clients().sweep())
         .match(Accepted.class, this::onAccepted)
         .match(Tcp.ResumeAccepting.class, this::onResumeAccepting)
         .match(Tcp.Unbind$.class, _ -> onUnbind(getSender()))
@@ -126,6 +129,7 @@ final class PeerPort extends AbstractActor {
 
   private void onListening(Listening now) {
     listening = now;
+getTimers().startTimerWithFixedDelay(Sweep.class, new Sweep(), RemotingClients.SWEEP_INTERVAL);
     now.server().tell(new Tcp.Bound((InetSocketAddress) now.port().localAddress()), getSelf());
   }
 
@@ -149,6 +153,7 @@ final class PeerPort extends AbstractActor {
   }
 
   private void onUnbind(ActorRef server) {
+getTimers().cancelAll();
     if (listening != null) {
       ActorRef self = getSelf();
       var _ = listening.port().close().addListener(_ -> server.tell(Tcp.Unbound$.MODULE$, self));

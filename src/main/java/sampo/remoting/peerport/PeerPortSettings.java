@@ -1,5 +1,6 @@
 package sampo.remoting.peerport;
 
+import java.util.HashMap;
 import actors.peers.PeerMessage;
 import com.typesafe.config.Config;
 import java.time.Duration;
@@ -24,6 +25,9 @@ public final class PeerPortSettings {
 
   private static final Duration MIN_SILENCE = Duration.ofSeconds(3);
 
+  /// See [RemotingClients]. The tables of compression would be most of an application's memory.
+  private static final Map<String, Object> FOR_CLIENTS = Map.of(ADVANCED + "compression.manifests.max", "off", ADVANCED + "remove-quarantined-association-after", RemotingClients.REMOVAL);
+
   private PeerPortSettings() {}
 
   /// @param frameBytes the size of the largest message
@@ -31,7 +35,8 @@ public final class PeerPortSettings {
     long frame = Math.max(frameBytes, file.getBytes(FRAME_SIZE));
     Duration silence =
         longer(MIN_SILENCE, electionTimeout.multipliedBy(ELECTION_TIMEOUTS_OF_SILENCE));
-    return Map.of(
+    var settings = new HashMap<String, Object>(FOR_CLIENTS);
+settings.putAll(Map.of(
         // TLS is below the transport (PeerTls).
         "pekko.remote.artery.transport",
         "tcp",
@@ -50,7 +55,8 @@ public final class PeerPortSettings {
         CONNECT_TIMEOUT,
         longer(file.getDuration(CONNECT_TIMEOUT), electionTimeout),
         SILENCE_TIMEOUT,
-        isGiven(file) ? file.getDuration(SILENCE_TIMEOUT) : silence);
+        isGiven(file) ? file.getDuration(SILENCE_TIMEOUT) : silence));
+return settings;
   }
 
   /// The time after which a connection to a machine that acknowledges nothing is opened again; zero

@@ -2,7 +2,7 @@
 /// passes these components, all on one thread ([PeerDispatcher]):
 ///
 /// ```
-/// in:   socket, TLS, InboundCheck, PeerSocket, Pekko remoting, InboundFilter, actor
+/// in:   socket, TLS, InboundCheck, ClientGate, PeerSocket, Pekko remoting, InboundFilter, actor
 /// out:  actor, Pekko remoting, PeerConnection, PeerSocket, TLS, socket
 /// ```
 ///
