@@ -156,6 +156,24 @@ groups:
         labels: {severity: warning}
         annotations:
           description: "The clients of member {{ $labels.instance }} hold most of the memory that they may. sampo top names them."
+      - alert: SampoManyConnections
+        expr: sampo_client_connections{job=~".*(etcd|sampo).*"} / sampo_client_connections_limit > 0.75
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          description: "Member {{ $labels.instance }} nears its limit of connections. Raise sampo.limits.max-connections and ulimit -n."
+      - alert: SampoManyRemotingClients
+        expr: sampo_remoting_clients{job=~".*(etcd|sampo).*"} / sampo_remoting_clients_limit > 0.75
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          description: "Member {{ $labels.instance }} nears its limit of remoting clients. Connect some to the client port, or add memory."
+      - alert: SampoWatchStreamAlmostFull
+        expr: sampo_watch_fullest_stream_ratio{job=~".*(etcd|sampo).*"} > 0.75
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          description: "A stream at member {{ $labels.instance }} nears sampo.watch.max-watchers-per-stream. Its client may leak watchers."
       - alert: SampoBackupIsOld
         expr: sampo_backup_age_seconds{job=~".*(etcd|sampo).*"} > 2 * sampo_backup_interval_seconds
         for: 10m

@@ -399,7 +399,7 @@ final class DiagnosisMatrix {
             "sampo_refused_entries_total",
             "SampoEntryRejected",
             "sampo_client_memory_bytes",
-            "SampoClientMemoryLow",
+            "SampoClientMemoryLow", "sampo_client_connections", "SampoManyConnections", "sampo_remoting_clients", "SampoManyRemotingClients", "sampo_watch_fullest_stream_ratio", "SampoWatchStreamAlmostFull",
             "etcd_server_proposals_committed_total",
             "SampoMemberBehind",
             "sampo_backup_deletion_failing",

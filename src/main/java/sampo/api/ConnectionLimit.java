@@ -1,5 +1,9 @@
 package sampo.api;
 
+import static java.util.Objects.requireNonNull;
+import sampo.monitoring.metrics.Metrics;
+import sampo.util.time.Time;
+import org.jspecify.annotations.Nullable;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -29,7 +33,14 @@ public final class ConnectionLimit {
     /// The connection gets an error and is closed.
     REFUSED,
     /// The connection is closed at once, because too many others are being refused.
-    DROPPED
+    DROPPED,
+    /// The connection is above the limit, and [ConnectionLimit#allows] decides about each request.
+    RESERVED;
+
+    /// Whether the requests of the connection are read.
+    public boolean isAccepted() {
+      return this == SERVED || this == RESERVED;
+    }
   }
 
   /// The number of connections above the limit that may be open at the same time to be refused.
@@ -42,6 +53,7 @@ public final class ConnectionLimit {
   private final int max;
   private final ClientMemory memory;
   private volatile BooleanSupplier servesClients = () -> true;
+  private volatile @Nullable ConnectionReserve reserve;
   private final AtomicInteger served = new AtomicInteger();
   private final AtomicInteger refused = new AtomicInteger();
   private final RateLimit linesAboutLimit = new RateLimit(System::nanoTime);
@@ -88,39 +100,96 @@ public final class ConnectionLimit {
     return this;
   }
 
-  /// Counts a connection until it is closed. Further calls for it return the same result.
+  /// Accepts some connections above the limit, for the requests of [EssentialPaths].
+  public ConnectionLimit withReserve(Time time) {
+    this.reserve = new ConnectionReserve(time);
+    return this;
+  }
+
+  /// Adds the number of connections and their limit to `metrics`.
+  public void register(Metrics metrics) {
+    metrics.gauge("sampo_client_connections", "Connections at the client ports.", served::get);
+    metrics.gauge("sampo_client_connections_limit", "Connections that the client ports serve if there is memory for them.", () -> max);
+  }
+
+  /// Counts a connection until it is closed. Further calls for it return its current state.
   public Admission admit(Channel connection) {
     var attribute = connection.attr(ADMISSION);
     var earlier = attribute.get();
     if (earlier != null) {
       return earlier;
     }
-    var admission = begin();
+    var admission = begin(connection);
     attribute.set(admission);
-    connection.closeFuture().addListener(_ -> end(admission));
+    connection.closeFuture().addListener(_ -> end(connection));
     if (admission != Admission.SERVED && servesClients.getAsBoolean()) {
       log();
     }
     return admission;
   }
 
-  private Admission begin() {
-    boolean enough = memory.takeConnection();
-    if (served.incrementAndGet() <= max && enough && servesClients.getAsBoolean()) {
+  private Admission begin(Channel connection) {
+    if (takePlace()) {
       return Admission.SERVED;
     }
-    end(Admission.SERVED);
+    if (reserve != null && servesClients.getAsBoolean()) {
+      reserve.add(connection);
+      return Admission.RESERVED;
+    }
     return refused.incrementAndGet() <= REFUSALS ? Admission.REFUSED : Admission.DROPPED;
   }
 
-  private void end(Admission admission) {
-    switch (admission) {
-      case SERVED -> {
-        served.decrementAndGet();
-        memory.giveBackConnection();
-      }
+  private boolean takePlace() {
+    boolean enough = memory.takeConnection();
+    if (served.incrementAndGet() <= max && enough && servesClients.getAsBoolean()) {
+      return true;
+    }
+    giveBackPlace();
+    return false;
+  }
+
+  private void giveBackPlace() {
+    served.decrementAndGet();
+    memory.giveBackConnection();
+  }
+
+  private void end(Channel connection) {
+    switch (admit(connection)) {
+      case SERVED -> giveBackPlace();
+      case RESERVED -> requireNonNull(reserve).remove(connection);
       case REFUSED, DROPPED -> refused.decrementAndGet();
     }
+  }
+
+  /// Whether a request of an accepted connection is served. A connection leaves the reserve if there is room by now. To be called on its event loop.
+  public boolean allows(Channel connection, @Nullable CharSequence path) {
+    if (reserve == null || admit(connection) == Admission.SERVED) {
+      return true;
+    }
+    if (connection.isOpen() && takePlace()) {
+      reserve.remove(connection);
+      connection.attr(ADMISSION).set(Admission.SERVED);
+      return true;
+    }
+    boolean isEssential = EssentialPaths.contains(path);
+    if (isEssential) {
+      reserve.noteUse(connection);
+    }
+    return isEssential;
+  }
+
+  /// Whether a connection gets a TLS handshake. If so, the memory of TLS counts until it is closed.
+  public boolean admitTls(Channel connection) {
+    boolean admitted = switch (admit(connection)) {
+      case SERVED -> true;
+      case RESERVED -> requireNonNull(reserve).allowsHandshake();
+      case REFUSED, DROPPED -> false;
+    };
+    if (admitted) {
+      var _ = memory.takeLasting(ClientMemory.TLS_BYTES);
+      connection.closeFuture().addListener(_ -> memory.giveBackLasting(ClientMemory.TLS_BYTES));
+    }
+    return admitted;
   }
 
   /// The reason of a refusal, for the client.

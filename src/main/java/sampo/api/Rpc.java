@@ -84,6 +84,7 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
   private Predicate<Q> byLearners = _ -> false;
   private Predicate<Q> whenWithdrawn = _ -> false;
   private boolean isRenewal;
+  private boolean isEssential;
   private Function<Q, @Nullable AuditedRequest> audit = _ -> null;
 
   private Rpc(MethodDescriptor<Q, R> method, Kind kind) {
@@ -116,6 +117,12 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
   /// Marks the renewal of leases, which only asks the leader, and needs no disk and no entries.
   Rpc<Q, R> asRenewal() {
     isRenewal = true;
+    return this;
+  }
+
+  /// Marks a method that is served at the limits of memory and connections: clients need it to keep their leases, or operators to find the cause.
+  Rpc<Q, R> essential() {
+    isEssential = true;
     return this;
   }
 
@@ -171,6 +178,10 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
   public boolean isServedWhenWithdrawn(Q request) {
     return whenWithdrawn.test(request);
   }
+
+  public boolean isEssential() {
+return isEssential;
+}
 
   public boolean isRenewal() {
     return isRenewal;

@@ -1,5 +1,7 @@
 package sampo.memory;
 
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
@@ -21,7 +23,10 @@ import java.util.function.LongSupplier;
 /// | large request | half of its first window | its answer is taken | the client waits |
 ///
 /// The first four last as long as their clients like, so they have a part of the memory for
-/// themselves. When nothing of the rest is left, a connection is closed whose client holds much and
+/// themselves, and may borrow more from calls. As it fills, the member rejects first the streams and watchers of connections that
+/// hold much, then those of all, and last new connections. The [CallReserve] admits essential calls beyond that.
+///
+/// When nothing of the rest is left, a connection is closed whose client holds much and
 /// has read nothing for [#STALL]. One whose client does read is closed only as a last resort: the
 /// responses to writes cannot wait, and may take the memory far above its limit.
 public final class ClientMemory {
@@ -43,13 +48,23 @@ public final class ClientMemory {
   /// The memory of a connection: its socket, its handlers and their buffers.
   public static final int CONNECTION_BYTES = 8 << 10;
 
+  /// The further memory of a connection with TLS: its engine, keys and session.
+  public static final int TLS_BYTES = 8 << 10;
+
   /// The memory of a call with its headers, a small request and a small answer.
   public static final int CALL_BYTES = 4 << 10;
 
   /// A request or response up to this size is part of [#CALL_BYTES].
   public static final int TINY_BYTES = 1 << 10;
 
+  /// The part of the memory that calls always leave to lasting things.
   private static final double FOR_LASTING = 0.25;
+
+  /// The part of the memory of lasting things that connections with more than [#MODEST_BYTES] fill.
+  private static final double FOR_HEAVY = 0.7;
+
+  /// Some streams and a few hundred watchers.
+  private static final long MODEST_BYTES = 128 << 10;
 
   /// The part of the memory of lasting things that only connections may use, so that health checks
   /// can still connect. Calls that are refused hold memory above the limits until their client has
@@ -86,6 +101,12 @@ public final class ClientMemory {
 
   private static final long RELIEF_INTERVAL = TimeUnit.MILLISECONDS.toNanos(10);
 
+  private final LongSupplier limit;
+  private final CallReserve reserve = new CallReserve();
+
+  /// The lasting bytes of each connection that has any, by its remote address.
+  private final Map<Object, Long> owners = new ConcurrentHashMap<>();
+
   private final MemoryBudget calls;
   private final MemoryBudget lasting;
   private final AtomicLong openConnections = new AtomicLong();
@@ -99,15 +120,25 @@ public final class ClientMemory {
   /// @param requests the memory for requests that arrive in several parts; the whole account uses
   ///   the clock of its budget
   public ClientMemory(LongSupplier limit, long largeReads, RequestMemory requests) {
+    this(limit, FOR_LASTING, Long.MAX_VALUE, largeReads, requests);
+  }
+
+  /// @param maxLasting the part of the limit that lasting things may take, with what they borrow
+  /// @param maxCalls the most bytes of calls, whose responses also need memory outside of the heap
+  ClientMemory(LongSupplier limit, double maxLasting, long maxCalls, long largeReads, RequestMemory requests) {
+    this.limit = limit;
+    this.lasting = new MemoryBudget(() -> (long) (limit.getAsLong() * maxLasting));
+    LongSupplier ofCalls = () -> {
+      long all = limit.getAsLong();
+      long ofLasting = Math.clamp(lasting.held(), (long) (all * FOR_LASTING), (long) (all * maxLasting));
+      return Math.min(maxCalls, all - ofLasting);
+    };
     this.calls =
         new MemoryBudget(
-            () -> (long) (limit.getAsLong() * (1 - FOR_LASTING)),
-            () ->
-                Math.min(
-                    largeReads, (long) (limit.getAsLong() * (1 - FOR_LASTING) * FOR_LARGE_READS)),
+            ofCalls,
+            () -> Math.min(largeReads, (long) (ofCalls.getAsLong() * FOR_LARGE_READS)),
             this::relieve,
             requests.budget().clock());
-    this.lasting = new MemoryBudget(() -> (long) (limit.getAsLong() * FOR_LASTING));
     this.requests = requests;
     this.lastRelief = new AtomicLong(calls.clock().getAsLong());
   }
@@ -133,7 +164,29 @@ public final class ClientMemory {
 
   /// The most bytes that clients can hold now, except those of large requests.
   public long limit() {
-    return calls.limit() + lasting.limit();
+    return Math.min(limit.getAsLong(), calls.limit() + lasting.limit());
+  }
+
+  /// The value of [#held] at which the first call, stream or watcher would be rejected.
+  public long nearestLimit() {
+    boolean hasHeavy = owners.values().stream().anyMatch(bytes -> bytes > MODEST_BYTES);
+    // Less room than for one stream is none.
+    long forStreams = lastingLimit(hasHeavy) - CALL_BYTES;
+    return Math.min(forStreams + calls.held(), calls.tightLimit() + lasting.held());
+  }
+
+  /// The most bytes of lasting things with which a connection gets another stream or watcher.
+  long lastingLimit(boolean isHeavy) {
+    return (long) (lasting.limit() * (isHeavy ? FOR_HEAVY : 1 - FOR_CONNECTIONS));
+  }
+
+  /// Whether the rest of the memory of lasting things is kept for connections that hold little.
+  public boolean isLastingTight() {
+    return lasting.held() > lastingLimit(true);
+  }
+
+  public CallReserve reserve() {
+    return reserve;
   }
 
   /// Whether a connection that holds this much is served while memory is tight.
@@ -183,11 +236,34 @@ public final class ClientMemory {
   ///
   /// @return whether there was enough; if not, the caller returns the memory as soon as it can
   public boolean takeLasting(long bytes) {
-    return lasting.take(bytes) && lasting.held() <= lasting.limit() * (1 - FOR_CONNECTIONS);
+    return takeLasting(bytes, null);
+  }
+
+  /// As [#takeLasting(long)], within the share of a connection.
+  ///
+  /// @param owner the remote address of the connection; null within this process
+  public boolean takeLasting(long bytes, @Nullable Object owner) {
+    boolean isHeavy = count(owner, bytes) > MODEST_BYTES;
+    return lasting.take(bytes) && lasting.held() <= lastingLimit(isHeavy);
+  }
+
+  /// Adds to the bytes of a connection, and returns their sum.
+  private long count(@Nullable Object owner, long bytes) {
+    if (owner == null || bytes == 0) {
+      return 0;
+    }
+    Long sum = owners.merge(owner, bytes, (held, more) -> held + more == 0 ? null : held + more);
+    return sum == null ? 0 : sum;
   }
 
   /// Returns what [#takeLasting] has taken.
   public void giveBackLasting(long bytes) {
+    giveBackLasting(bytes, null);
+  }
+
+  /// Returns what [#takeLasting] has taken for a connection.
+  public void giveBackLasting(long bytes, @Nullable Object owner) {
+    var _ = count(owner, -bytes);
     lasting.giveBack(bytes);
   }
 

@@ -293,6 +293,11 @@ public final class MemoryBudget {
     return held >= limit() * TIGHT;
   }
 
+  /// The bytes from which on the budget is tight.
+  long tightLimit() {
+    return (long) (limit() * TIGHT);
+  }
+
   /// Whether a claim waits for the memory of other connections, and not only for its own share.
   synchronized boolean isContended() {
     return !turns.isEmpty();

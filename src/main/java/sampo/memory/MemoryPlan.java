@@ -72,9 +72,12 @@ public record MemoryPlan(Config config, long heap, long direct) {
   /// The most memory that clients keep when the index is beyond its limit.
   private static final long FLOOR_FOR_CLIENTS = 32L << 20;
 
+  /// The part of the memory of clients that connections, streams and watchers may take.
+  private static final double MAX_LASTING = 0.75;
+
   // -- shares of the direct memory
 
-  private static final double DIRECT_FOR_CLIENTS = 0.5;
+  private static final double DIRECT_FOR_CALLS = 0.375;
   private static final double DIRECT_FOR_UNFINISHED_REQUESTS = 0.25;
   private static final double DIRECT_FOR_REQUESTS = 0.1;
 
@@ -196,10 +199,10 @@ public record MemoryPlan(Config config, long heap, long direct) {
     long unfinished = (long) (Math.min(direct, heap) * DIRECT_FOR_UNFINISHED_REQUESTS);
     long heapShare = shared();
     long floor = floorForClients();
-    long directShare = (long) (direct * DIRECT_FOR_CLIENTS);
+    long directShare = (long) (direct * DIRECT_FOR_CALLS);
     long responses = config.getLong(LARGE_READS);
-    LongSupplier all = () -> Math.min(Math.max(floor, heapShare - index.getAsLong()), directShare);
+    LongSupplier all = () -> Math.max(floor, heapShare - index.getAsLong());
     var budget = new MemoryBudget(limit, limit, () -> {}, time::nanoTime);
-    return new ClientMemory(all, responses, new RequestMemory(budget, unfinished, timeout));
+    return new ClientMemory(all, MAX_LASTING, directShare, responses, new RequestMemory(budget, unfinished, timeout));
   }
 }

@@ -6,6 +6,7 @@
 /// | [MemoryPlan] | how the heap and the direct memory are divided |
 /// | [HeapNeed] | the heap and the machine that an index needs |
 /// | [ClientMemory] | the account of all clients; closes stalled connections |
+/// | [CallReserve] | which renewals and reports are served beyond the limits |
 /// | [MemoryBudget] | one limit: memory is taken at once, or claimed and waited for |
 /// | [RequestMemory] | the limits of requests that arrive in several parts |
 /// | [Uploads] | when a client may send such a request, and when it expires |

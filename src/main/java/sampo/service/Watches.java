@@ -1,5 +1,6 @@
 package sampo.service;
 
+import sampo.memory.ClientMemory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -79,8 +80,8 @@ public final class Watches implements AutoCloseable {
   /// @param wait the time to wait for events
   public CompletableFuture<WatchResponse> next(
       WatchCreateRequest request, Duration wait, Caller caller) {
-    if (!member.memory().beginCall(true)) {
-      member.memory().endCall(true, 0);
+    if (!member.memory().takeLasting(ClientMemory.CALL_BYTES, caller.address())) {
+      member.memory().giveBackLasting(ClientMemory.CALL_BYTES, caller.address());
       return CompletableFuture.failedFuture(EtcdError.TOO_MANY_REQUESTS.exception());
     }
     var poll = new EventPoll(member, headers, hub, caller);
@@ -90,7 +91,7 @@ public final class Watches implements AutoCloseable {
         .whenComplete(
             (_, _) -> {
               end.cancel();
-              member.memory().endCall(true, 0);
+              member.memory().giveBackLasting(ClientMemory.CALL_BYTES, caller.address());
             });
   }
 

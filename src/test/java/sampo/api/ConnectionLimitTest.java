@@ -1,5 +1,7 @@
 package sampo.api;
 
+import sampo.fixture.ManualTime;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -69,5 +71,35 @@ final class ConnectionLimitTest {
   @CsvSource({"100000, 10000", "6000, 4500", "1024, 256", "2, 1"})
   void theFilesOfTheMemberComeFirst(long files, int connections) {
     assertThat(ConnectionLimit.leaving(10_000, 1500, files)).isEqualTo(connections);
+  }
+
+  private EmbeddedChannel connect() {
+    var connection = new EmbeddedChannel();
+    assertThat(limit.admit(connection).isAccepted()).isTrue();
+    return connection;
+  }
+
+  @Test
+  void idleConnectionsYieldTheirPlacesInTheReserve() {
+    limit.withReserve(new ManualTime());
+    var served = Stream.generate(this::connect).limit(2).toList();
+    var probe = connect();
+    assertThat(limit.allows(probe, "/livez?exclude=disk")).isTrue();
+    var idle = Stream.generate(this::connect).limit(1000).toList();
+    assertThat(idle).filteredOn(EmbeddedChannel::isOpen).hasSize(ConnectionReserve.PLACES - 1);
+    assertThat(probe.isOpen()).isTrue();
+    assertThat(limit.allows(probe, "/v3/kv/put")).isFalse();
+    served.getFirst().close();
+    assertThat(limit.allows(probe, "/v3/kv/put")).isTrue();
+    assertThat(limit.allows(connect(), "/v3/kv/put")).isFalse();
+  }
+
+  @Test
+  void theReserveLimitsTheRateOfHandshakes() {
+    var time = new ManualTime();
+    limit.withReserve(time);
+    assertThat(Stream.generate(this::connect).limit(100).filter(limit::admitTls)).hasSize(2 + ConnectionReserve.HANDSHAKES_PER_SECOND);
+    time.jump(Duration.ofSeconds(1));
+    assertThat(limit.admitTls(connect())).isTrue();
   }
 }

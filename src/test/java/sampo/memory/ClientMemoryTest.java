@@ -62,4 +62,15 @@ final class ClientMemoryTest {
     memory.calls().take(third);
     assertThat(memory.unclaimedBytes(100_000)).isEqualTo(ClientMemory.TINY_BYTES);
   }
+
+  @Test
+  void connectionsThatExhaustTheReserveLeaveAPlaceToEachOther() {
+    for (int connection = 0; connection < 100; connection++) {
+      while (memory.reserve().tryTake(connection)) {}
+    }
+    assertThat(memory.reserve().tryTake("other")).isTrue();
+    assertThat(memory.reserve().tryTake("other")).isFalse();
+    memory.reserve().giveBack(0);
+    assertThat(memory.reserve().tryTake("other")).isTrue();
+  }
 }

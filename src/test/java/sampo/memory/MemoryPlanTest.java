@@ -24,9 +24,39 @@ final class MemoryPlanTest {
   private static final Config CONFIG = ApplicationConf.load();
   private static final int LARGEST = 2 << 20;
 
+  /// With a key of 50 bytes.
+private static final int WATCHER_BYTES = 450;
+
   private static MemoryPlan plan(int mebibytes) {
     long heap = (long) mebibytes << 20;
     return MemoryPlan.of(CONFIG, heap, heap);
+  }
+
+  /// With the direct memory that `ops/sampo` allows.
+  private static MemoryPlan launched(int mebibytes) {
+    long heap = (long) mebibytes << 20;
+    return MemoryPlan.of(CONFIG, heap, Math.max(256 << 20, heap / 2));
+  }
+
+  /// The clients with a TLS connection, a stream of renewals and a watch.
+  private static long sessions(ClientMemory memory) {
+    long each = ClientMemory.CONNECTION_BYTES + ClientMemory.TLS_BYTES + 2 * ClientMemory.CALL_BYTES + WATCHER_BYTES;
+    return Math.min(10_000, memory.lastingLimit(false) / each / 100 * 100);
+  }
+
+  private static long watchers(ClientMemory memory) {
+    return memory.lastingLimit(true) / WATCHER_BYTES / 1000 * 1000;
+  }
+
+  @Test
+  void theHeapOfTheChartServesManyClientsWithMemoryBorrowedFromCalls() {
+    var plan = launched(512);
+    var memory = clients(plan, 0);
+    assertThat(sessions(memory)).isGreaterThan(5000);
+    assertThat(watchers(memory)).isGreaterThan(200_000);
+    while (memory.takeConnection()) {}
+    memory.giveBackConnection();
+    assertThat(memory.calls().limit()).isBetween(plan.shared() / 4, plan.shared() - memory.held());
   }
 
   private static ClientMemory clients(MemoryPlan plan, long index) {
@@ -36,17 +66,18 @@ final class MemoryPlanTest {
   @ParameterizedTest
   @ValueSource(ints = {256, 512, 1024, 4096})
   void theDocumentationListsTheParts(int heap) throws IOException {
-    var plan = plan(heap);
+    var plan = launched(heap);
     var clients = clients(plan, 0);
+    var besideFullIndex = clients(plan, plan.indexLimit());
     var row =
         String.format(
             Locale.ROOT,
-            "| %,d MB | %,d MB | %,d MB | %,d MB | %,d |",
+            "| %,d MB | %,d MB | %,d MB | %,d MB | %,d (%,d) | %,d (%,d) |",
             heap,
             plan.indexLimit() >> 20,
             plan.shared() >> 20,
             clients.calls().claimLimit() >> 20,
-            Math.min(10_000, clients.maxConnections() / 100 * 100));
+            sessions(clients), sessions(besideFullIndex), watchers(clients), watchers(besideFullIndex));
     assertThat(Files.readString(Path.of("docs", "guides", "sizing.md"))).contains(row);
   }
 

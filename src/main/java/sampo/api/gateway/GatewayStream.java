@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.api.Rpc;
 import sampo.api.http.StreamEndpoint;
 import sampo.etcd.EtcdError;
+import sampo.memory.ClientMemory;
 import sampo.memory.MemoryBudget;
 
 /// A streaming call of the gateway, which forwards JSON requests to a gRPC method and its responses
@@ -80,7 +81,7 @@ final class GatewayStream<Q extends Message, R extends Message> extends ClientCa
     taken += more;
     if (more < 0) {
       memory.giveBack(-more);
-    } else if (more > 0 && !memory.take(more)) {
+    } else if (more > 0 && !memory.take(more) && taken > ClientMemory.TINY_BYTES) {
       fail(Status.RESOURCE_EXHAUSTED.withDescription(EtcdError.TOO_MANY_REQUESTS.text()));
     }
   }

@@ -112,7 +112,7 @@ public final class GrpcServer implements AutoCloseable {
     var rows = new ArrayList<>(Rpcs.all());
     Optional.ofNullable(reports).map(Rpcs::report).ifPresent(rows::add);
     var definitions = new ArrayList<>(GrpcServices.of(rows, context));
-    definitions.add(HealthService.create(health));
+    definitions.add(HealthService.create(health, member.memory()));
     var boss = eventLoops(1, "client-port");
     var workers = eventLoops(port.workers(), "client-connections");
     List<Server> servers = new ArrayList<>();

@@ -1,5 +1,9 @@
 package sampo.api.grpc;
 
+import sampo.api.grpc.call.CallAdmission;
+import sampo.memory.ClientMemory;
+import sampo.etcd.EtcdError;
+import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -31,12 +35,29 @@ final class HealthService {
 
   private HealthService() {}
 
-  static ServerServiceDefinition create(HealthStatusManager health) {
+  static ServerServiceDefinition create(HealthStatusManager health, ClientMemory memory) {
     var service = health.getHealthService().bindService();
     var tolerant = ServerServiceDefinition.builder(HealthGrpc.SERVICE_NAME);
     add(HealthGrpc.getCheckMethod(), service, tolerant);
     add(HealthGrpc.getWatchMethod(), service, tolerant);
-    return ServerInterceptors.intercept(tolerant.build(), new Refusal());
+    return ServerInterceptors.intercept(tolerant.build(), new Refusal(), new Counting(memory));
+  }
+
+  /// Counts each call as a stream, because a client may keep it open.
+  private record Counting(ClientMemory memory) implements ServerInterceptor {
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      var admission = new CallAdmission(memory, call, headers, true);
+      if (!admission.admitStream()) {
+        admission.release();
+        call.close(Status.RESOURCE_EXHAUSTED.withDescription(EtcdError.TOO_MANY_REQUESTS.text()), new Metadata());
+        return new ServerCall.Listener<>() {};
+      }
+      // gRPC cancels the context at any end of the call.
+      Context.current().addListener(_ -> admission.release(), Runnable::run);
+      return next.startCall(call, headers);
+    }
   }
 
   private static <R> void add(

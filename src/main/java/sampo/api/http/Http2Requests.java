@@ -1,5 +1,6 @@
 package sampo.api.http;
 
+import sampo.api.EssentialPaths;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -28,6 +29,9 @@ import sampo.memory.ClientMemory;
 final class Http2Requests extends Http2FrameListenerDecorator {
 
   private static final AsciiString GRPC = AsciiString.cached("application/grpc");
+
+  /// A connection with more exchanges leaves the last memory to others.
+  private static final int FEW_EXCHANGES = 16;
 
   private final Http2ConnectionHandler handler;
   private final ClientMemory memory;
@@ -109,7 +113,8 @@ final class Http2Requests extends Http2FrameListenerDecorator {
       reset(context, stream, Http2Error.PROTOCOL_ERROR);
       return;
     }
-    if (!memory.takeConnection()) {
+    boolean fits = memory.takeConnection() && (open < FEW_EXCHANGES || !memory.isLastingTight());
+if (!fits && !(EssentialPaths.contains(head.uri()) && memory.reserve().tryTake(handler))) {
       memory.giveBackConnection();
       reset(context, stream, Http2Error.REFUSED_STREAM);
       return;
@@ -118,6 +123,9 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     stream.setProperty(exchangeKey, exchange);
     open++;
     exchange.closeFuture().addListener(_ -> memory.giveBackConnection());
+if (!fits) {
+exchange.closeFuture().addListener(_ -> memory.reserve().giveBack(handler));
+}
     var _ = context.channel().eventLoop().register(exchange);
     setUp.accept(exchange.pipeline());
     exchange.receive(head, isLast);

@@ -92,7 +92,7 @@ public final class HttpPorts implements AutoCloseable {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    if (limit.admit(channel) == ConnectionLimit.Admission.SERVED) {
+                    if (tls == null ? limit.admit(channel).isAccepted() : limit.admitTls(channel)) {
                       setUp(channel, tls, connections, limit);
                     } else {
                       ConnectionTime.set(channel, connections.time());
@@ -129,6 +129,7 @@ public final class HttpPorts implements AutoCloseable {
       channel.pipeline().addLast(new NoHttp2());
     }
     connections.accept(channel.pipeline());
+ReservedRequests.install(channel, limit);
   }
 
   /// Logs a failed handshake. A connection that is closed before or during the handshake is not an

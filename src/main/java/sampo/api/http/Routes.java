@@ -1,8 +1,8 @@
 package sampo.api.http;
 
+import sampo.api.EssentialPaths;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -12,8 +12,6 @@ import sampo.monitoring.metrics.Metrics;
 
 /// Selects the endpoint for a request by its path.
 public final class Routes implements Endpoint {
-
-  private static final Set<String> MONITORING = Set.of("metrics", "health", "livez", "readyz");
 
   private final Map<String, Endpoint> byPath;
   private final Map<String, Endpoint> byPrefix;
@@ -64,7 +62,7 @@ public final class Routes implements Endpoint {
   /// Returns only the routes for monitoring: the ones that a port for metrics serves.
   public Routes observing() {
     var paths = new LinkedHashMap<>(byPath);
-    paths.keySet().removeIf(path -> !MONITORING.contains(path.split("/", -1)[1]));
+    paths.keySet().removeIf(path -> !EssentialPaths.MONITORING.contains(path.split("/", -1)[1]));
     return new Routes(paths, Map.of());
   }
 

@@ -67,8 +67,8 @@ public final class MemberMetrics {
         "sampo_client_memory_bytes", "Bytes of the heap that clients hold.", memory::held);
     metrics.gauge(
         "sampo_client_memory_limit_bytes",
-        "Bytes of the heap that clients may hold.",
-        memory::limit);
+        "Bytes of the heap that clients may hold before the first is rejected.",
+        memory::nearestLimit);
   }
 
   /// Registers the sizes of the store.
@@ -149,6 +149,7 @@ public final class MemberMetrics {
 
   /// Registers the state of the watchers.
   public static void register(Metrics metrics, Hub watches) {
+metrics.gauge("sampo_watch_fullest_stream_ratio", "Watchers of the stream that has most, as a part of sampo.watch.max-watchers-per-stream.", watches::fullestStream);
     metrics.gauge(
         "etcd_debugging_mvcc_watch_stream_total", "Watch streams that are open.", watches::streams);
     metrics.gauge(

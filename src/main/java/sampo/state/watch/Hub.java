@@ -166,6 +166,12 @@ public final class Hub {
     return sum(stream -> stream.watchers());
   }
 
+  /// The watchers of the stream that has most, as a part of the most that it may have.
+  public synchronized double fullestStream() {
+    long most = streams.stream().mapToLong(stream -> stream.lag().watchers()).max().orElse(0);
+    return (double) most / limits.watchersPerStream();
+  }
+
   /// The number of watchers that have not been sent all their events.
   public long slowWatchers() {
     return sum(stream -> stream.slow());

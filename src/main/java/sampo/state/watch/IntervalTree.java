@@ -2,7 +2,6 @@ package sampo.state.watch;
 
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -31,7 +30,7 @@ final class IntervalTree<T> {
   /// A range with its values.
   private static final class Node<T> {
     final KeyRange.Span span;
-    final Set<T> values = new LinkedHashSet<>();
+    Set<T> values = Set.of();
 
     /// The priority of the node in the treap, not below that of its children.
     final int height;
@@ -69,12 +68,12 @@ final class IntervalTree<T> {
   private Node<T> add(@Nullable Node<T> node, KeyRange.Span span, T value) {
     if (node == null) {
       var leaf = new Node<T>(span, heights.nextInt());
-      leaf.values.add(value);
+      leaf.values = Set.of(value);
       return leaf;
     }
     int order = ORDER.compare(span, node.span);
     if (order == 0) {
-      node.values.add(value);
+      node.values = SmallSets.with(node.values, value);
       return node;
     }
     if (order < 0) {
@@ -114,7 +113,7 @@ final class IntervalTree<T> {
     } else if (order > 0) {
       node.right = remove(node.right, span, value);
     } else {
-      node.values.remove(value);
+      node.values = SmallSets.without(node.values, value);
       if (node.values.isEmpty()) {
         return joined(node.left, node.right);
       }

@@ -1,5 +1,6 @@
 package sampo.state.watch;
 
+import sampo.fairness.Flow;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +46,7 @@ final class StreamWatchers {
   private static final long ID_BYTES = 100;
 
   private final Hub hub;
+private final Flow flow;
   private final ResponseSink sink;
   private final WatchResponses responses;
   private final StreamMark mark;
@@ -78,7 +80,8 @@ final class StreamWatchers {
       WatchResponses responses,
       StreamMark mark,
       CatchUpScheduler.CatchUp catchUp,
-      WatchPermission permission) {
+      WatchPermission permission, Flow flow) {
+this.flow = flow;
     this.hub = hub;
     this.sink = sink;
     this.responses = responses;
@@ -103,7 +106,7 @@ final class StreamWatchers {
   ///
   /// @return false if there is too little
   boolean takeMemory(KeyRange keys) {
-    boolean enough = hub.memory().takeLasting(Watcher.bytes(keys));
+    boolean enough = hub.memory().takeLasting(Watcher.bytes(keys), flow.connection());
     if (!enough) {
       giveBackMemory(keys);
     }
@@ -112,7 +115,7 @@ final class StreamWatchers {
 
   /// Gives back the memory of a watcher that was refused or removed.
   void giveBackMemory(KeyRange keys) {
-    hub.memory().giveBackLasting(Watcher.bytes(keys));
+    hub.memory().giveBackLasting(Watcher.bytes(keys), flow.connection());
   }
 
   /// Adds a watcher that has its memory.
@@ -125,7 +128,7 @@ final class StreamWatchers {
   /// Adds a watcher whose first revision is compacted, which cancels it at once.
   void addCompacted(long id, long compactRevision) {
     compacted.add(id);
-    var _ = hub.memory().takeLasting(ID_BYTES);
+    var _ = hub.memory().takeLasting(ID_BYTES, flow.connection());
     responses.compacted(id, compactRevision);
   }
 
@@ -137,7 +140,7 @@ final class StreamWatchers {
       responses.canceled(id, hub.store().view().revision());
       publishLag();
     } else if (compacted.remove(id)) {
-      hub.memory().giveBackLasting(ID_BYTES);
+      hub.memory().giveBackLasting(ID_BYTES, flow.connection());
       responses.canceled(id, hub.store().view().revision());
     }
   }
@@ -179,7 +182,7 @@ final class StreamWatchers {
       giveBackMemory(watcher.keys);
     }
     watchers.clear();
-    hub.memory().giveBackLasting(ID_BYTES * compacted.size());
+    hub.memory().giveBackLasting(ID_BYTES * compacted.size(), flow.connection());
     compacted.clear();
   }
 

@@ -64,7 +64,7 @@ public final class WatchStream {
     this.permission = permission;
     this.thread = thread;
     this.catchUp = hub.catchUps().forStream(flow, thread, this::run, this::fail);
-    this.watchers = new StreamWatchers(hub, sink, responses, mark, catchUp, permission);
+    this.watchers = new StreamWatchers(hub, sink, responses, mark, catchUp, permission, flow);
     hub.open(mark);
   }
 

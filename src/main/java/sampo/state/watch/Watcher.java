@@ -8,8 +8,10 @@ import sampo.etcd.mvccpb.Event;
 /// A watcher of a stream: its request and its cursor.
 final class Watcher {
 
-  private static final long OBJECT_BYTES = 700;
-  private static final long KEY_COPIES = 3;
+  private static final long OBJECT_BYTES = 400;
+
+  /// Each of two indexes may keep the equal key of a watcher that has ended. That is rare, so only the bytes beyond this size count three times.
+  private static final long USUAL_KEY_BYTES = 128;
 
   final long id;
   final KeyRange keys;
@@ -40,13 +42,12 @@ final class Watcher {
 
   /// The approximate memory of a watcher for some keys, with its places in the indexes.
   static long bytes(KeyRange keys) {
-    return OBJECT_BYTES
-        + switch (keys) {
-          case KeyRange.OneKey(var key) -> KEY_COPIES * key.size();
-          case KeyRange.Span(var from, var to) ->
-              KEY_COPIES * ((long) from.size() + (to == null ? 0 : to.size()));
-        };
-  }
+long size = switch (keys) {
+case KeyRange.OneKey(var key) -> key.size();
+case KeyRange.Span(var from, var to) -> (long) from.size() + (to == null ? 0 : to.size());
+};
+return OBJECT_BYTES + size + 2 * Math.max(0, size - USUAL_KEY_BYTES);
+}
 
   Watcher(long id, StreamMark stream, KeyRange keys, long next, WatchCreateRequest request) {
     this.id = id;

@@ -2,7 +2,6 @@ package sampo.state.watch;
 
 import com.google.protobuf.ByteString;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -21,7 +20,7 @@ final class WatcherIndex<T> {
   void add(KeyRange keys, T value) {
     switch (keys) {
       case KeyRange.OneKey(var key) ->
-          ones.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(value);
+          ones.put(key, SmallSets.with(ones.getOrDefault(key, Set.of()), value));
       case KeyRange.Span span -> tree.add(span, value);
     }
   }
@@ -30,9 +29,11 @@ final class WatcherIndex<T> {
   void remove(KeyRange keys, T value) {
     switch (keys) {
       case KeyRange.OneKey(var key) -> {
-        var values = ones.get(key);
-        if (values != null && values.remove(value) && values.isEmpty()) {
+        var values = SmallSets.without(ones.getOrDefault(key, Set.of()), value);
+        if (values.isEmpty()) {
           ones.remove(key);
+        } else {
+          ones.put(key, values);
         }
       }
       case KeyRange.Span span -> tree.remove(span, value);

@@ -1,5 +1,6 @@
 package sampo.api.grpc;
 
+import sampo.api.ConnectionLimit;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -46,6 +47,7 @@ public final class ClientPort implements AutoCloseable {
   public static final Duration TIMEOUT = Member.TIMEOUT.multipliedBy(2);
 
   private final JvmMember member;
+private final ConnectionLimit connections;
   private final Metrics metrics = new Metrics();
   private final GrpcMetrics grpcMetrics;
   private final Reports reports = new Reports();
@@ -127,6 +129,16 @@ public final class ClientPort implements AutoCloseable {
       @Nullable LiveTls tls,
       SlowCalls slow,
       boolean withHttp) {
+    this(member, timeout, access, tls, slow, withHttp, new ConnectionLimit(10_000));
+  }
+
+  /// A member with its own limits for memory and connections.
+  ClientPort(ClientMemory memory, ConnectionLimit connections) {
+    this(JvmMember.start(memory), TIMEOUT, AccessRules.OPEN, null, SlowCalls.NONE, true, connections);
+  }
+
+  private ClientPort(JvmMember member, Duration timeout, AccessRules access, @Nullable LiveTls tls, SlowCalls slow, boolean withHttp, ConnectionLimit connections) {
+    this.connections = connections;
     this.member = member;
     inFlight = new InFlightCalls(member.context().time());
     grpcMetrics = new GrpcMetrics(metrics, true, slow);
@@ -203,7 +215,7 @@ public final class ClientPort implements AutoCloseable {
               port.pingAfter(),
               port.pingTimeout(),
               timeout,
-              port.connections()),
+              connections),
           member.context(),
           member.services(),
           grpcMetrics,

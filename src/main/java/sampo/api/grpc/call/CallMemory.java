@@ -11,6 +11,7 @@ import sampo.memory.Uploads;
 final class CallMemory {
 
   private final ClientMemory memory;
+  private final CallAdmission admission;
   private final @Nullable GrpcConnection connection;
 
   /// A call that may wait without limit must not hold the memory that others wait for.
@@ -22,15 +23,14 @@ final class CallMemory {
   /// The memory of calls that this one takes besides [ClientMemory#CALL_BYTES].
   private long taken;
 
-  private long takenLasting;
-
   /// The bytes of the requests that have needed no claim.
   private int unclaimed;
 
   private boolean isReleased;
   private @Nullable Runnable ofService;
 
-  CallMemory(ClientMemory memory, @Nullable GrpcConnection connection, boolean isEndless) {
+  CallMemory(ClientMemory memory, @Nullable GrpcConnection connection, boolean isEndless, CallAdmission admission) {
+ this.admission = admission;
     this.memory = memory;
     this.connection = connection;
     this.isEndless = isEndless;
@@ -39,8 +39,9 @@ final class CallMemory {
   /// Takes the memory of the call itself, and returns whether there was enough.
   boolean admit() {
     hold(ClientMemory.CALL_BYTES);
-    if (memory.beginCall(isEndless)
-        && !(memory.calls().isTight() && connection != null && connection.isHeavy())) {
+    boolean fits = isEndless ? admission.takeLasting(ClientMemory.CALL_BYTES) : memory.beginCall(false);
+    boolean yields = memory.calls().isTight() && connection != null && connection.isHeavy();
+    if ((fits && !yields) || admission.takeReserve()) {
       return true;
     }
     isRejected = !isEndless;
@@ -56,11 +57,10 @@ final class CallMemory {
       return true;
     }
     if (isEndless) {
-      takenLasting += bytes;
       if (connection != null && stream != null) {
         connection.bodies().returnMemory(stream);
       }
-      return memory.takeLasting(bytes);
+      return admission.takeLasting(bytes);
     }
     take(bytes);
     // A burst of requests that need no claim must not overflow the queues either.
@@ -132,14 +132,12 @@ final class CallMemory {
   /// The response has left this process, or the call has failed.
   void release() {
     endWait();
-    memory.endCall(isEndless, taken);
+    memory.calls().giveBack(isEndless ? taken : ClientMemory.CALL_BYTES + taken);
     hold(-ClientMemory.CALL_BYTES - taken);
     if (connection != null && unclaimed > 0) {
       connection.bodies().uploads().countServed(-unclaimed);
     }
-    if (takenLasting > 0) {
-      memory.giveBackLasting(takenLasting);
-    }
+admission.release();
     if (isRejected) {
       memory.countRejected(-1);
     }

@@ -50,7 +50,7 @@ public final class Callers {
   }
 
   /// The address of the client. Calls within this process have that of the HTTP client in a header.
-  private static @Nullable SocketAddress address(ServerCall<?, ?> call, Metadata headers) {
+  static @Nullable SocketAddress address(ServerCall<?, ?> call, Metadata headers) {
     var address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     return address instanceof InProcessSocketAddress
         ? ClientAddress.parse(headers.get(HTTP_CLIENT))

@@ -35,6 +35,7 @@ final class StreamCall<Q extends Message, R extends Message>
   private final RequestListener<Q> listener;
   private final StreamTraces<Q> traces;
   private final Caller caller;
+private final CallAdmission admission;
   private boolean headersSent;
   private boolean ended;
   private boolean hasRequest;
@@ -56,7 +57,8 @@ final class StreamCall<Q extends Message, R extends Message>
       Rpc.Opener<Q, R> service,
       ServerCall<ReceivedRequest<Q>, R> call,
       Metadata headers,
-      long began) {
+      long began, CallAdmission admission) {
+this.admission = admission;
     this.began = began;
     this.method = method;
     this.call = call;
@@ -88,10 +90,11 @@ final class StreamCall<Q extends Message, R extends Message>
     var error = CallChecks.check(method, headers, method.rpc().emptyRequest());
     if (error == null
         || (error == EtcdError.NO_LEADER && method.context().diversion().awaitsRequest(headers))) {
-      if (method.member().memory().beginCall(true)) {
-        return new StreamCall<>(method, service, call, headers, began);
+      var admission = new CallAdmission(method.member().memory(), call, headers, method.rpc().isEssential());
+if (admission.admitStream()) {
+        return new StreamCall<>(method, service, call, headers, began, admission);
       }
-      method.member().memory().endCall(true, 0);
+      admission.release();
       error = EtcdError.TOO_MANY_REQUESTS;
     }
     var status = GrpcStatus.of(error);
@@ -161,7 +164,7 @@ final class StreamCall<Q extends Message, R extends Message>
     if (awaitsRoom) {
       var _ = method.member().memory().calls().cancel(roomFound);
     }
-    method.member().memory().endCall(true, 0);
+    admission.release();
     if (!method.rpc().isEndless()) {
       method.context().inFlight().end();
     }
@@ -193,7 +196,12 @@ final class StreamCall<Q extends Message, R extends Message>
 
   @Override
   public boolean isReady() {
-    return !ended && call.isReady() && hasMemory();
+    return !ended && call.isReady() && (isPromptRenewal() || hasMemory());
+  }
+
+  /// Renewals do not wait for memory, unless their connection leaves much unread on many streams.
+  private boolean isPromptRenewal() {
+    return method.rpc().isRenewal() && (connection == null || !connection.isHeavy());
   }
 
   /// Whether there is memory for another response. If not, the listener is told when there is. The

@@ -83,7 +83,7 @@ abstract class FirstBytesDecoder extends ByteToMessageDecoder {
 
   /// Whether this connection is one too many.
   final boolean isRefused(ChannelHandlerContext context) {
-    return connections.admit(context.channel()) != ConnectionLimit.Admission.SERVED;
+    return !connections.admit(context.channel()).isAccepted();
   }
 
   /// Answers bytes of another protocol with an HTTP/1.1 error and closes the connection.

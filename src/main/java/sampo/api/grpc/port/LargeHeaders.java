@@ -1,5 +1,6 @@
 package sampo.api.grpc.port;
 
+import java.net.SocketAddress;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
@@ -23,21 +24,23 @@ final class LargeHeaders extends Http2FrameListenerDecorator {
 
   private final Http2ConnectionHandler handler;
   private final ClientMemory memory;
+private final SocketAddress client;
   private final Http2Connection.PropertyKey takenKey;
 
   /// The highest id of a stream that has begun. Later headers are trailers, which nothing keeps.
   private int lastId;
 
-  private LargeHeaders(Http2ConnectionHandler handler, ClientMemory memory) {
+  private LargeHeaders(Http2ConnectionHandler handler, ClientMemory memory, SocketAddress client) {
     super(handler.decoder().frameListener());
     this.handler = handler;
     this.memory = memory;
+this.client = client;
     this.takenKey = handler.connection().newKey();
   }
 
   /// Puts itself in front of the listeners of a new connection.
-  static void install(Http2ConnectionHandler handler, ClientMemory memory) {
-    var headers = new LargeHeaders(handler, memory);
+  static void install(Http2ConnectionHandler handler, ClientMemory memory, SocketAddress client) {
+    var headers = new LargeHeaders(handler, memory, client);
     handler.decoder().frameListener(headers);
     handler
         .connection()
@@ -47,7 +50,7 @@ final class LargeHeaders extends Http2FrameListenerDecorator {
               public void onStreamClosed(Http2Stream stream) {
                 Long taken = stream.removeProperty(headers.takenKey);
                 if (taken != null) {
-                  memory.giveBackLasting(taken);
+                  memory.giveBackLasting(taken, client);
                 }
               }
             });
@@ -67,8 +70,8 @@ final class LargeHeaders extends Http2FrameListenerDecorator {
     long bytes = id > lastId ? sizeOf(headers) : 0;
     lastId = Math.max(id, lastId);
     if (bytes > USUAL_BYTES) {
-      if (!memory.takeLasting(bytes)) {
-        memory.giveBackLasting(bytes);
+      if (!memory.takeLasting(bytes, client)) {
+        memory.giveBackLasting(bytes, client);
         var _ =
             handler.resetStream(
                 context, id, Http2Error.REFUSED_STREAM.code(), context.newPromise());

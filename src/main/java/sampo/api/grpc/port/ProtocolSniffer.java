@@ -1,5 +1,6 @@
 package sampo.api.grpc.port;
 
+import sampo.api.http.ReservedRequests;
 import io.grpc.Attributes;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
@@ -73,6 +74,7 @@ final class ProtocolSniffer extends FirstBytesDecoder {
       removeGrpcHandlers(context.pipeline());
       if (http1 != null && isLetter(in.getByte(in.readerIndex()))) {
         http1.accept(context.pipeline());
+ReservedRequests.install(context.channel(), connections);
         context.pipeline().remove(this);
       } else {
         refuse(context, in, protocols);

@@ -54,7 +54,7 @@ final class TlsSniffer extends FirstBytesDecoder {
       context.pipeline().addAfter(context.name(), null, withoutTls);
       context.fireUserEventTriggered(negotiation());
       context.pipeline().remove(this);
-    } else if (isRefused(context)) {
+    } else if (!connections().admitTls(context.channel())) {
       // An error within TLS would need the handshake, which costs the most.
       in.skipBytes(in.readableBytes());
       context.close();
