@@ -1,6 +1,5 @@
 package actors.peers;
 
-import org.apache.pekko.remote.RemoteActorRef;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -8,6 +7,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.remote.RemoteActorRef;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.MemberId;
 import sampo.remoting.Capability;
@@ -68,9 +68,11 @@ public final class RemotePeers<M extends PeerMessage.Body> implements Peers<M> {
     return ref == null || ref.path().address().hasLocalScope() ? null : ref;
   }
 
-  /// Pekko removes the association with a system that has stopped. A reference that has used it drops all messages until it is resolved again.
+  /// Pekko removes the association with a system that has stopped. A reference that has used it
+  /// drops all messages until it is resolved again.
   private static boolean hasRemovedAssociation(ActorRef<?> ref) {
-    var association = Adapter.toClassic(ref) instanceof RemoteActorRef remote ? remote.cachedAssociation() : null;
+    var association =
+        Adapter.toClassic(ref) instanceof RemoteActorRef remote ? remote.cachedAssociation() : null;
     return association != null && association.isRemovedAfterQuarantined();
   }
 

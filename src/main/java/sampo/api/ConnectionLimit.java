@@ -1,9 +1,7 @@
 package sampo.api;
 
 import static java.util.Objects.requireNonNull;
-import sampo.monitoring.metrics.Metrics;
-import sampo.util.time.Time;
-import org.jspecify.annotations.Nullable;
+
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -14,10 +12,13 @@ import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.memory.ClientMemory;
+import sampo.monitoring.metrics.Metrics;
 import sampo.monitoring.metrics.RateLimit;
+import sampo.util.time.Time;
 
 /// Bounds the number of connections at several ports together. Each connection takes some memory
 /// and a file descriptor. The journal and the store need file descriptors too: a member that gets
@@ -109,7 +110,10 @@ public final class ConnectionLimit {
   /// Adds the number of connections and their limit to `metrics`.
   public void register(Metrics metrics) {
     metrics.gauge("sampo_client_connections", "Connections at the client ports.", served::get);
-    metrics.gauge("sampo_client_connections_limit", "Connections that the client ports serve if there is memory for them.", () -> max);
+    metrics.gauge(
+        "sampo_client_connections_limit",
+        "Connections that the client ports serve if there is memory for them.",
+        () -> max);
   }
 
   /// Counts a connection until it is closed. Further calls for it return its current state.
@@ -161,7 +165,8 @@ public final class ConnectionLimit {
     }
   }
 
-  /// Whether a request of an accepted connection is served. A connection leaves the reserve if there is room by now. To be called on its event loop.
+  /// Whether a request of an accepted connection is served. A connection leaves the reserve if
+  /// there is room by now. To be called on its event loop.
   public boolean allows(Channel connection, @Nullable CharSequence path) {
     if (reserve == null || admit(connection) == Admission.SERVED) {
       return true;
@@ -180,11 +185,12 @@ public final class ConnectionLimit {
 
   /// Whether a connection gets a TLS handshake. If so, the memory of TLS counts until it is closed.
   public boolean admitTls(Channel connection) {
-    boolean admitted = switch (admit(connection)) {
-      case SERVED -> true;
-      case RESERVED -> requireNonNull(reserve).allowsHandshake();
-      case REFUSED, DROPPED -> false;
-    };
+    boolean admitted =
+        switch (admit(connection)) {
+          case SERVED -> true;
+          case RESERVED -> requireNonNull(reserve).allowsHandshake();
+          case REFUSED, DROPPED -> false;
+        };
     if (admitted) {
       var _ = memory.takeLasting(ClientMemory.TLS_BYTES);
       connection.closeFuture().addListener(_ -> memory.giveBackLasting(ClientMemory.TLS_BYTES));

@@ -12,7 +12,8 @@ final class ConnectionReserve {
 
   static final int PLACES = 128;
 
-  /// A client connects again at once if it was rejected after its TLS handshake, but backs off if the handshake has failed.
+  /// A client connects again at once if it was rejected after its TLS handshake, but backs off if
+  /// the handshake has failed.
   static final int HANDSHAKES_PER_SECOND = 32;
 
   private final Time time;

@@ -3,8 +3,8 @@ package sampo.api;
 import io.grpc.health.v1.HealthGrpc;
 import java.util.HashSet;
 import java.util.Set;
-import sampo.monitoring.insight.wire.ReportsGrpc;
 import org.jspecify.annotations.Nullable;
+import sampo.monitoring.insight.wire.ReportsGrpc;
 
 /// The requests that a member serves at its limits, by their paths in HTTP and gRPC: probes,
 /// metrics, and the [essential][Rpc#isEssential] methods.
@@ -13,7 +13,8 @@ public final class EssentialPaths {
   /// The first segments of the paths of probes and metrics.
   public static final Set<String> MONITORING = Set.of("metrics", "health", "livez", "readyz");
 
-  private static final Set<String> SERVICES = Set.of(HealthGrpc.SERVICE_NAME, ReportsGrpc.SERVICE_NAME);
+  private static final Set<String> SERVICES =
+      Set.of(HealthGrpc.SERVICE_NAME, ReportsGrpc.SERVICE_NAME);
   private static final Set<String> METHODS = methods();
 
   private EssentialPaths() {}
@@ -34,6 +35,8 @@ public final class EssentialPaths {
   public static boolean contains(@Nullable CharSequence target) {
     String path = String.valueOf(target).split("\\?", 2)[0];
     String[] segments = path.split("/", 3);
-    return METHODS.contains(path) || (segments.length > 1 && (MONITORING.contains(segments[1]) || SERVICES.contains(segments[1])));
+    return METHODS.contains(path)
+        || (segments.length > 1
+            && (MONITORING.contains(segments[1]) || SERVICES.contains(segments[1])));
   }
 }

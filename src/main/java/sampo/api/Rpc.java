@@ -120,7 +120,8 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
     return this;
   }
 
-  /// Marks a method that is served at the limits of memory and connections: clients need it to keep their leases, or operators to find the cause.
+  /// Marks a method that is served at the limits of memory and connections: clients need it to keep
+  /// their leases, or operators to find the cause.
   Rpc<Q, R> essential() {
     isEssential = true;
     return this;
@@ -180,8 +181,8 @@ public abstract sealed class Rpc<Q extends Message, R extends Message> {
   }
 
   public boolean isEssential() {
-return isEssential;
-}
+    return isEssential;
+  }
 
   public boolean isRenewal() {
     return isRenewal;

@@ -98,7 +98,8 @@ public final class Rpcs {
         .at("lease/revoke", "kv/lease/revoke")
         .audited(r -> about(hex(r.getID())));
     stream(LeaseGrpc.getLeaseKeepAliveMethod(), ENDLESS, s -> s.leases()::keepAlive)
-        .at("lease/keepalive").essential()
+        .at("lease/keepalive")
+        .essential()
         .asRenewal();
     unary(LeaseGrpc.getLeaseTimeToLiveMethod(), s -> s.leases()::timeToLive)
         .at("lease/timetolive", "kv/lease/timetolive");
@@ -132,7 +133,8 @@ public final class Rpcs {
 
   private static void cluster() {
     unary(ClusterGrpc.getMemberListMethod(), s -> s.members()::list)
-        .at("cluster/member/list").essential()
+        .at("cluster/member/list")
+        .essential()
         .servedWhenWithdrawn(r -> !r.getLinearizable());
     unary(ClusterGrpc.getMemberAddMethod(), s -> s.members()::add)
         .at("cluster/member/add")
@@ -151,7 +153,8 @@ public final class Rpcs {
   /// These methods are about the member that is called, so no other could serve them.
   private static void maintenance() {
     unary(MaintenanceGrpc.getStatusMethod(), s -> (_, caller) -> s.maintenance().status(caller))
-        .at("maintenance/status").essential()
+        .at("maintenance/status")
+        .essential()
         .servedByLearners(_ -> true)
         .servedWhenWithdrawn(_ -> true);
     unary(MaintenanceGrpc.getAlarmMethod(), s -> s.maintenance()::alarm)
@@ -201,7 +204,8 @@ public final class Rpcs {
   /// The row of the reports, which a member serves only together with its web page. A call may wait
   /// for another member. Being endless, it is no load: `sampo top` would show its own polling.
   public static Rpc<?, ?> report(Interceptor.Method<ReportRequest, ReportResponse> reports) {
-    return new Rpc.Unary<>(ReportsGrpc.getReportMethod(), ENDLESS, _ -> reports).essential()
+    return new Rpc.Unary<>(ReportsGrpc.getReportMethod(), ENDLESS, _ -> reports)
+        .essential()
         .servedByLearners(_ -> true)
         .servedWhenWithdrawn(_ -> true);
   }
@@ -215,7 +219,8 @@ public final class Rpcs {
         .audited(_ -> about(""));
     unary(AuthGrpc.getAuthStatusMethod(), s -> s.auth()::status).at("auth/status");
     unary(AuthGrpc.getAuthenticateMethod(), s -> s.auth()::authenticate)
-        .at("auth/authenticate").essential()
+        .at("auth/authenticate")
+        .essential()
         .servedByLearners(r -> r.getAllowStale())
         .servedWhenWithdrawn(r -> r.getAllowStale())
         .audited(r -> about(r.getName()));

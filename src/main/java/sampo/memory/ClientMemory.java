@@ -1,14 +1,14 @@
 package sampo.memory;
 
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The account of all memory that clients make this member hold. Thread-safe.
 ///
@@ -23,12 +23,13 @@ import java.util.function.LongSupplier;
 /// | large request | half of its first window | its answer is taken | the client waits |
 ///
 /// The first four last as long as their clients like, so they have a part of the memory for
-/// themselves, and may borrow more from calls. As it fills, the member rejects first the streams and watchers of connections that
-/// hold much, then those of all, and last new connections. The [CallReserve] admits essential calls beyond that.
+/// themselves, and may borrow more from calls. As it fills, the member rejects first the streams
+/// and watchers of connections that hold much, then those of all, and last new connections. The
+/// [CallReserve] admits essential calls beyond that.
 ///
-/// When nothing of the rest is left, a connection is closed whose client holds much and
-/// has read nothing for [#STALL]. One whose client does read is closed only as a last resort: the
-/// responses to writes cannot wait, and may take the memory far above its limit.
+/// When nothing of the rest is left, a connection is closed whose client holds much and has read
+/// nothing for [#STALL]. One whose client does read is closed only as a last resort: the responses
+/// to writes cannot wait, and may take the memory far above its limit.
 public final class ClientMemory {
 
   /// A connection whose client may leave calls waiting: it does not send their requests, or does
@@ -125,14 +126,21 @@ public final class ClientMemory {
 
   /// @param maxLasting the part of the limit that lasting things may take, with what they borrow
   /// @param maxCalls the most bytes of calls, whose responses also need memory outside of the heap
-  ClientMemory(LongSupplier limit, double maxLasting, long maxCalls, long largeReads, RequestMemory requests) {
+  ClientMemory(
+      LongSupplier limit,
+      double maxLasting,
+      long maxCalls,
+      long largeReads,
+      RequestMemory requests) {
     this.limit = limit;
     this.lasting = new MemoryBudget(() -> (long) (limit.getAsLong() * maxLasting));
-    LongSupplier ofCalls = () -> {
-      long all = limit.getAsLong();
-      long ofLasting = Math.clamp(lasting.held(), (long) (all * FOR_LASTING), (long) (all * maxLasting));
-      return Math.min(maxCalls, all - ofLasting);
-    };
+    LongSupplier ofCalls =
+        () -> {
+          long all = limit.getAsLong();
+          long ofLasting =
+              Math.clamp(lasting.held(), (long) (all * FOR_LASTING), (long) (all * maxLasting));
+          return Math.min(maxCalls, all - ofLasting);
+        };
     this.calls =
         new MemoryBudget(
             ofCalls,

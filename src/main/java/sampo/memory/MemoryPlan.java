@@ -203,6 +203,7 @@ public record MemoryPlan(Config config, long heap, long direct) {
     long responses = config.getLong(LARGE_READS);
     LongSupplier all = () -> Math.max(floor, heapShare - index.getAsLong());
     var budget = new MemoryBudget(limit, limit, () -> {}, time::nanoTime);
-    return new ClientMemory(all, MAX_LASTING, directShare, responses, new RequestMemory(budget, unfinished, timeout));
+    return new ClientMemory(
+        all, MAX_LASTING, directShare, responses, new RequestMemory(budget, unfinished, timeout));
   }
 }

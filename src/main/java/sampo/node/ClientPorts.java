@@ -75,7 +75,7 @@ final class ClientPorts implements AutoCloseable {
     var http = HttpServices.open(parts, member, services, metrics, inFlight);
     var limit =
         limit(parts.config().file(), member.memory()).onlyIf(member.permissions()::servesClients);
-limit.withReserve(member.time()).register(parts.instruments().registry());
+    limit.withReserve(member.time()).register(parts.instruments().registry());
     var open = new CloseStack();
     open.add(http);
     try {

@@ -1,6 +1,5 @@
 package sampo.service;
 
-import sampo.memory.ClientMemory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -8,6 +7,7 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.memory.ClientMemory;
 import sampo.monitoring.insight.Trace;
 import sampo.service.request.Caller;
 import sampo.service.request.Headers;

@@ -1,9 +1,5 @@
 package actors.peers;
 
-import org.apache.pekko.remote.artery.ArteryTransport;
-import org.apache.pekko.actor.AddressFromURIString;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.remote.RemoteActorRefProvider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import actors.Guardian;
@@ -17,12 +13,16 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.event.Logging;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.artery.ArteryTransport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -95,12 +95,17 @@ final class BulkConnectionTest {
   @Test
   void aPeerIsReachedAfterRemotingHasRemovedItsAssociation() {
     var stopped = start(RECEIVER, Map.of());
-    var settings = Map.<String, Object>of("pekko.remote.artery.advanced.remove-quarantined-association-after", "200ms");
+    var settings =
+        Map.<String, Object>of(
+            "pekko.remote.artery.advanced.remove-quarantined-association-after", "200ms");
     var sender = systems.start(SENDER.value(), Behaviors.<Void>empty(), settings);
     Peers<Raft.Rpc> peers = RemotePeers.of(sender, systems.cluster(), Guardian.RAFT_PATH);
     awaitDelivery(peers, HEARTBEAT);
-    var provider = (RemoteActorRefProvider) ((ExtendedActorSystem) sender.classicSystem()).provider();
-    var association = ((ArteryTransport) provider.transport()).association(AddressFromURIString.parse(systems.address(2)));
+    var provider =
+        (RemoteActorRefProvider) ((ExtendedActorSystem) sender.classicSystem()).provider();
+    var association =
+        ((ArteryTransport) provider.transport())
+            .association(AddressFromURIString.parse(systems.address(2)));
     stopped.terminate();
     await(association::isRemovedAfterQuarantined);
     stopped.getWhenTerminated().toCompletableFuture().join();

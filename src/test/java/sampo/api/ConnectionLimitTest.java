@@ -1,15 +1,15 @@
 package sampo.api;
 
-import sampo.fixture.ManualTime;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sampo.api.ConnectionLimit.Admission;
+import sampo.fixture.ManualTime;
 import sampo.memory.ClientMemory;
 import sampo.memory.RequestMemory;
 
@@ -98,7 +98,8 @@ final class ConnectionLimitTest {
   void theReserveLimitsTheRateOfHandshakes() {
     var time = new ManualTime();
     limit.withReserve(time);
-    assertThat(Stream.generate(this::connect).limit(100).filter(limit::admitTls)).hasSize(2 + ConnectionReserve.HANDSHAKES_PER_SECOND);
+    assertThat(Stream.generate(this::connect).limit(100).filter(limit::admitTls))
+        .hasSize(2 + ConnectionReserve.HANDSHAKES_PER_SECOND);
     time.jump(Duration.ofSeconds(1));
     assertThat(limit.admitTls(connect())).isTrue();
   }

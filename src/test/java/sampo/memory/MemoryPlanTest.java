@@ -25,7 +25,7 @@ final class MemoryPlanTest {
   private static final int LARGEST = 2 << 20;
 
   /// With a key of 50 bytes.
-private static final int WATCHER_BYTES = 450;
+  private static final int WATCHER_BYTES = 450;
 
   private static MemoryPlan plan(int mebibytes) {
     long heap = (long) mebibytes << 20;
@@ -40,7 +40,11 @@ private static final int WATCHER_BYTES = 450;
 
   /// The clients with a TLS connection, a stream of renewals and a watch.
   private static long sessions(ClientMemory memory) {
-    long each = ClientMemory.CONNECTION_BYTES + ClientMemory.TLS_BYTES + 2 * ClientMemory.CALL_BYTES + WATCHER_BYTES;
+    long each =
+        ClientMemory.CONNECTION_BYTES
+            + ClientMemory.TLS_BYTES
+            + 2 * ClientMemory.CALL_BYTES
+            + WATCHER_BYTES;
     return Math.min(10_000, memory.lastingLimit(false) / each / 100 * 100);
   }
 
@@ -77,7 +81,10 @@ private static final int WATCHER_BYTES = 450;
             plan.indexLimit() >> 20,
             plan.shared() >> 20,
             clients.calls().claimLimit() >> 20,
-            sessions(clients), sessions(besideFullIndex), watchers(clients), watchers(besideFullIndex));
+            sessions(clients),
+            sessions(besideFullIndex),
+            watchers(clients),
+            watchers(besideFullIndex));
     assertThat(Files.readString(Path.of("docs", "guides", "sizing.md"))).contains(row);
   }
 

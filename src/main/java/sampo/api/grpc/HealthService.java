@@ -1,8 +1,5 @@
 package sampo.api.grpc;
 
-import sampo.api.grpc.call.CallAdmission;
-import sampo.memory.ClientMemory;
-import sampo.etcd.EtcdError;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -19,6 +16,9 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.io.InputStream;
+import sampo.api.grpc.call.CallAdmission;
+import sampo.etcd.EtcdError;
+import sampo.memory.ClientMemory;
 
 /// gRPC's health service (https://grpc.io/docs/guides/health-checking/), from gRPC's own library. A
 /// request that cannot be decoded is refused here, because the library would fail with an
@@ -47,11 +47,14 @@ final class HealthService {
   private record Counting(ClientMemory memory) implements ServerInterceptor {
 
     @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
       var admission = new CallAdmission(memory, call, headers, true);
       if (!admission.admitStream()) {
         admission.release();
-        call.close(Status.RESOURCE_EXHAUSTED.withDescription(EtcdError.TOO_MANY_REQUESTS.text()), new Metadata());
+        call.close(
+            Status.RESOURCE_EXHAUSTED.withDescription(EtcdError.TOO_MANY_REQUESTS.text()),
+            new Metadata());
         return new ServerCall.Listener<>() {};
       }
       // gRPC cancels the context at any end of the call.

@@ -1,6 +1,5 @@
 package sampo.api.http;
 
-import sampo.api.EssentialPaths;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -21,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import sampo.api.EssentialPaths;
 import sampo.memory.ClientMemory;
 
 /// Decides for each request of an HTTP/2 connection whether it is a call of gRPC, by its content
@@ -114,7 +114,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
       return;
     }
     boolean fits = memory.takeConnection() && (open < FEW_EXCHANGES || !memory.isLastingTight());
-if (!fits && !(EssentialPaths.contains(head.uri()) && memory.reserve().tryTake(handler))) {
+    if (!fits && !(EssentialPaths.contains(head.uri()) && memory.reserve().tryTake(handler))) {
       memory.giveBackConnection();
       reset(context, stream, Http2Error.REFUSED_STREAM);
       return;
@@ -123,9 +123,9 @@ if (!fits && !(EssentialPaths.contains(head.uri()) && memory.reserve().tryTake(h
     stream.setProperty(exchangeKey, exchange);
     open++;
     exchange.closeFuture().addListener(_ -> memory.giveBackConnection());
-if (!fits) {
-exchange.closeFuture().addListener(_ -> memory.reserve().giveBack(handler));
-}
+    if (!fits) {
+      exchange.closeFuture().addListener(_ -> memory.reserve().giveBack(handler));
+    }
     var _ = context.channel().eventLoop().register(exchange);
     setUp.accept(exchange.pipeline());
     exchange.receive(head, isLast);

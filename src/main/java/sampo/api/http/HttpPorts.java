@@ -129,7 +129,7 @@ public final class HttpPorts implements AutoCloseable {
       channel.pipeline().addLast(new NoHttp2());
     }
     connections.accept(channel.pipeline());
-ReservedRequests.install(channel, limit);
+    ReservedRequests.install(channel, limit);
   }
 
   /// Logs a failed handshake. A connection that is closed before or during the handshake is not an

@@ -9,7 +9,8 @@ import io.netty.util.ReferenceCountUtil;
 import sampo.api.ConnectionLimit;
 import sampo.api.LingeringClose;
 
-/// Ends an HTTP/1.1 connection above the [ConnectionLimit] at its first request that is not essential.
+/// Ends an HTTP/1.1 connection above the [ConnectionLimit] at its first request that is not
+/// essential.
 public final class ReservedRequests extends ChannelInboundHandlerAdapter {
 
   private final ConnectionLimit limit;
@@ -31,7 +32,9 @@ public final class ReservedRequests extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    if (!isRejected && message instanceof HttpRequest head && !limit.allows(context.channel(), head.uri())) {
+    if (!isRejected
+        && message instanceof HttpRequest head
+        && !limit.allows(context.channel(), head.uri())) {
       isRejected = true;
       codec.writeAndFlush(limit.httpRefusal()).addListener(new LingeringClose());
     }

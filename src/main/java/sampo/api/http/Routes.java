@@ -1,11 +1,11 @@
 package sampo.api.http;
 
-import sampo.api.EssentialPaths;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import sampo.api.EssentialPaths;
 import sampo.etcd.EtcdVersion;
 import sampo.monitoring.metrics.HealthMetrics;
 import sampo.monitoring.metrics.Metrics;

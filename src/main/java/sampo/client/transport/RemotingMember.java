@@ -117,7 +117,7 @@ public final class RemotingMember implements MemberConnection.Transport {
             + " (sampo.client.endpoints), or set hostname and port of remote.artery.canonical"
             + " and .bind below sampo.client.pekko. Otherwise one side is overloaded, or the"
             + " member has another host in --initial-advertise-peer-urls, or it has"
-+ " reached sampo.limits.max-remoting-clients")
+            + " reached sampo.limits.max-remoting-clients")
         .formatted(timeout.toMillis(), ownAddress);
   }
 

@@ -1,6 +1,5 @@
 package sampo.node.components;
 
-import sampo.remoting.peerport.RemotingClients;
 import actors.Applier;
 import actors.DiskWriter;
 import actors.Guardian;
@@ -31,6 +30,7 @@ import sampo.remoting.StalledConnections;
 import sampo.remoting.peerport.InboundFilter;
 import sampo.remoting.peerport.PeerContacts;
 import sampo.remoting.peerport.PeerTraffic;
+import sampo.remoting.peerport.RemotingClients;
 import sampo.remoting.peerport.UnansweredHeartbeats;
 
 /// The running actor system of a member.

@@ -149,7 +149,10 @@ public final class MemberMetrics {
 
   /// Registers the state of the watchers.
   public static void register(Metrics metrics, Hub watches) {
-metrics.gauge("sampo_watch_fullest_stream_ratio", "Watchers of the stream that has most, as a part of sampo.watch.max-watchers-per-stream.", watches::fullestStream);
+    metrics.gauge(
+        "sampo_watch_fullest_stream_ratio",
+        "Watchers of the stream that has most, as a part of sampo.watch.max-watchers-per-stream.",
+        watches::fullestStream);
     metrics.gauge(
         "etcd_debugging_mvcc_watch_stream_total", "Watch streams that are open.", watches::streams);
     metrics.gauge(

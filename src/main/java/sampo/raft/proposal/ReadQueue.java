@@ -54,8 +54,8 @@ public final class ReadQueue {
   /// @throws sampo.etcd.EtcdException TOO_MANY_REQUESTS if too many reads wait
   public void submit(DeferredRead<?> read) {
     long sent = inMailbox.get();
-boolean isStalled = sent >= maxTimedOut && sent - waiting.size() >= maxTimedOut;
-if (isStalled || !waiting.enter(read, numbers::incrementAndGet, nanoTime.getAsLong())) {
+    boolean isStalled = sent >= maxTimedOut && sent - waiting.size() >= maxTimedOut;
+    if (isStalled || !waiting.enter(read, numbers::incrementAndGet, nanoTime.getAsLong())) {
       throw EtcdError.TOO_MANY_REQUESTS.exception();
     }
     if (stopped) {

@@ -5,7 +5,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
-/// Ends a connection that begins with the handshake of an application for which [RemotingClients] has no place, before remoting takes memory for it. It leaves the pipeline of any other connection.
+/// Ends a connection that begins with the handshake of an application for which [RemotingClients]
+/// has no place, before remoting takes memory for it. It leaves the pipeline of any other
+/// connection.
 final class ClientGate extends ByteToMessageDecoder {
 
   private static final int FRAME_START = FrameCheck.PREAMBLE_BYTES + Integer.BYTES;

@@ -1,14 +1,14 @@
 package sampo.remoting.peerport;
 
-import org.apache.pekko.remote.ArteryControlFormats.HandshakeReq;
-import org.apache.pekko.actor.Address;
-import java.util.Optional;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.IntPredicate;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.protobufv3.internal.InvalidProtocolBufferException;
+import org.apache.pekko.remote.ArteryControlFormats.HandshakeReq;
 import org.apache.pekko.remote.ContainerFormats.SelectionEnvelope;
 
 /// Follows the frames in the bytes that one connection of Pekko remoting sends, and refuses those
@@ -187,7 +187,8 @@ final class FrameCheck {
         return Optional.empty();
       }
       var from = HandshakeReq.parseFrom(message(frame)).getFrom().getAddress();
-      return Optional.of(new Address(from.getProtocol(), from.getSystem(), from.getHostname(), from.getPort()));
+      return Optional.of(
+          new Address(from.getProtocol(), from.getSystem(), from.getHostname(), from.getPort()));
     } catch (InvalidProtocolBufferException | RuntimeException other) {
       return Optional.empty();
     }

@@ -41,7 +41,8 @@ record PeerChannels(
     @Nullable PeerTls tls,
     Predicate<InetSocketAddress> takesBulk,
     Consumer<InetSocketAddress> onBulkLost,
-    InboundLimits limits, RemotingClients clients,
+    InboundLimits limits,
+    RemotingClients clients,
     Refusals refusals) {
 
   /// One thread needs one arena. It grows in steps of 1 MiB, a quarter of Netty's default.
@@ -141,7 +142,7 @@ record PeerChannels(
                   tls.isDown(connect.remoteAddress());
                 }
               } else {
-              clients.connected(peer, channel);
+                clients.connected(peer, channel);
               }
             });
   }

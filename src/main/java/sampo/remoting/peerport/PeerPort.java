@@ -87,7 +87,8 @@ final class PeerPort extends AbstractActorWithTimers {
             tls,
             address -> filter != null && filter.takesBulk(address),
             filter == null ? _ -> {} : filter::noteBulkConnectionLost,
-            new InboundLimits(settings.config()), RemotingClients.of(getContext().getSystem()),
+            new InboundLimits(settings.config()),
+            RemotingClients.of(getContext().getSystem()),
             refusals);
     var system = getContext().getSystem();
     names = new PeerNames(host -> lookUp(system, host), SchedulerTime.of(system), sockets);
@@ -129,7 +130,7 @@ final class PeerPort extends AbstractActorWithTimers {
 
   private void onListening(Listening now) {
     listening = now;
-getTimers().startTimerWithFixedDelay(Sweep.class, new Sweep(), RemotingClients.SWEEP_INTERVAL);
+    getTimers().startTimerWithFixedDelay(Sweep.class, new Sweep(), RemotingClients.SWEEP_INTERVAL);
     now.server().tell(new Tcp.Bound((InetSocketAddress) now.port().localAddress()), getSelf());
   }
 
@@ -153,7 +154,7 @@ getTimers().startTimerWithFixedDelay(Sweep.class, new Sweep(), RemotingClients.S
   }
 
   private void onUnbind(ActorRef server) {
-getTimers().cancelAll();
+    getTimers().cancelAll();
     if (listening != null) {
       ActorRef self = getSelf();
       var _ = listening.port().close().addListener(_ -> server.tell(Tcp.Unbound$.MODULE$, self));

@@ -1,10 +1,10 @@
 package sampo.remoting.peerport;
 
-import java.util.HashMap;
 import actors.peers.PeerMessage;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -26,7 +26,12 @@ public final class PeerPortSettings {
   private static final Duration MIN_SILENCE = Duration.ofSeconds(3);
 
   /// See [RemotingClients]. The tables of compression would be most of an application's memory.
-  private static final Map<String, Object> FOR_CLIENTS = Map.of(ADVANCED + "compression.manifests.max", "off", ADVANCED + "remove-quarantined-association-after", RemotingClients.REMOVAL);
+  private static final Map<String, Object> FOR_CLIENTS =
+      Map.of(
+          ADVANCED + "compression.manifests.max",
+          "off",
+          ADVANCED + "remove-quarantined-association-after",
+          RemotingClients.REMOVAL);
 
   private PeerPortSettings() {}
 
@@ -36,27 +41,28 @@ public final class PeerPortSettings {
     Duration silence =
         longer(MIN_SILENCE, electionTimeout.multipliedBy(ELECTION_TIMEOUTS_OF_SILENCE));
     var settings = new HashMap<String, Object>(FOR_CLIENTS);
-settings.putAll(Map.of(
-        // TLS is below the transport (PeerTls).
-        "pekko.remote.artery.transport",
-        "tcp",
-        PeerDispatcher.SETTING,
-        PeerDispatcher.choose(file, Runtime.getRuntime().availableProcessors()),
-        FRAME_SIZE,
-        frame,
-        BULK_PATHS,
-        List.of(PeerMessage.Bulk.PATH + "/**"),
-        ADVANCED + "maximum-large-frame-size",
-        frame,
-        ADVANCED + "large-buffer-pool-size",
-        2,
-        ADVANCED + "outbound-large-message-queue-size",
-        file.getInt(QUEUE_SIZE),
-        CONNECT_TIMEOUT,
-        longer(file.getDuration(CONNECT_TIMEOUT), electionTimeout),
-        SILENCE_TIMEOUT,
-        isGiven(file) ? file.getDuration(SILENCE_TIMEOUT) : silence));
-return settings;
+    settings.putAll(
+        Map.of(
+            // TLS is below the transport (PeerTls).
+            "pekko.remote.artery.transport",
+            "tcp",
+            PeerDispatcher.SETTING,
+            PeerDispatcher.choose(file, Runtime.getRuntime().availableProcessors()),
+            FRAME_SIZE,
+            frame,
+            BULK_PATHS,
+            List.of(PeerMessage.Bulk.PATH + "/**"),
+            ADVANCED + "maximum-large-frame-size",
+            frame,
+            ADVANCED + "large-buffer-pool-size",
+            2,
+            ADVANCED + "outbound-large-message-queue-size",
+            file.getInt(QUEUE_SIZE),
+            CONNECT_TIMEOUT,
+            longer(file.getDuration(CONNECT_TIMEOUT), electionTimeout),
+            SILENCE_TIMEOUT,
+            isGiven(file) ? file.getDuration(SILENCE_TIMEOUT) : silence));
+    return settings;
   }
 
   /// The time after which a connection to a machine that acknowledges nothing is opened again; zero

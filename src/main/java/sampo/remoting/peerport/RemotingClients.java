@@ -8,9 +8,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import sampo.monitoring.metrics.Metrics;
-import scala.Option;
-import scala.jdk.javaapi.CollectionConverters;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -19,14 +16,20 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.artery.ArteryTransport;
 import org.apache.pekko.remote.artery.Association;
+import sampo.monitoring.metrics.Metrics;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
 
 /// Bounds the memory that Pekko remoting keeps for applications: one association for each actor
 /// system, which Pekko would keep for hours after its process has ended. A system with the name of
 /// the members' systems is no application.
 ///
 /// 1. Above the limit, [ClientGate] rejects the handshakes of further applications.
-/// 2. Remoting keeps a connection open to each application that runs, also to an idle or paused one. [#sweep] quarantines an association that has had none for some time, as the application's own shutdown does.
-/// 3. Pekko removes the association after [#REMOVAL]. An application that was only cut off then gets a new one with its next request.
+/// 2. Remoting keeps a connection open to each application that runs, also to an idle or paused
+///    one. [#sweep] quarantines an association that has had none for some time, as the
+///    application's own shutdown does.
+/// 3. Pekko removes the association after [#REMOVAL]. An application that was only cut off then
+///    gets a new one with its next request.
 public final class RemotingClients implements Extension {
 
   static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
@@ -62,7 +65,10 @@ public final class RemotingClients implements Extension {
   private RemotingClients(ExtendedActorSystem system) {
     var config = system.settings().config();
     this.system = system;
-    this.limit = config.hasPath(SETTING) && !config.getString(SETTING).equals("auto") ? config.getInt(SETTING) : Runtime.getRuntime().maxMemory() / HEAP_PER_CLIENT;
+    this.limit =
+        config.hasPath(SETTING) && !config.getString(SETTING).equals("auto")
+            ? config.getInt(SETTING)
+            : Runtime.getRuntime().maxMemory() / HEAP_PER_CLIENT;
   }
 
   public static RemotingClients of(ClassicActorSystemProvider system) {
@@ -71,8 +77,10 @@ public final class RemotingClients implements Extension {
 
   /// Adds the number of applications and their limit to `metrics`.
   public void register(Metrics metrics) {
-    metrics.gauge("sampo_remoting_clients", "Applications that use the peer port.", () -> clients().size());
-    metrics.gauge("sampo_remoting_clients_limit", "Applications that may use the peer port.", () -> limit);
+    metrics.gauge(
+        "sampo_remoting_clients", "Applications that use the peer port.", () -> clients().size());
+    metrics.gauge(
+        "sampo_remoting_clients_limit", "Applications that may use the peer port.", () -> limit);
   }
 
   /// Notes a connection of this member to another process, until it is closed.
@@ -93,7 +101,9 @@ public final class RemotingClients implements Extension {
   }
 
   String rejection() {
-    return "%d applications use remoting, the most that %s and the heap (SAMPO_HEAP) allow; connect others to the client port".formatted(limit, SETTING);
+    return ("%d applications use remoting, the most that %s and the heap (SAMPO_HEAP) allow;"
+            + " connect others to the client port")
+        .formatted(limit, SETTING);
   }
 
   /// To be called at each [#SWEEP_INTERVAL].
@@ -118,7 +128,8 @@ public final class RemotingClients implements Extension {
     missed = now;
   }
 
-  /// Pekko has one [#REMOVAL] for all, and must not remove the association of a member that is about to restart.
+  /// Pekko has one [#REMOVAL] for all, and must not remove the association of a member that is
+  /// about to restart.
   private void keepMembers() {
     var filter = InboundFilter.of(system);
     for (var address : CollectionConverters.asJava(transport().remoteAddresses())) {
@@ -145,7 +156,8 @@ public final class RemotingClients implements Extension {
 
   /// Another process may name any number as its port.
   private static InetSocketAddress socket(Address address) {
-    return InetSocketAddress.createUnresolved(address.getHost().orElseThrow(), address.getPort().orElseThrow() & 0xFFFF);
+    return InetSocketAddress.createUnresolved(
+        address.getHost().orElseThrow(), address.getPort().orElseThrow() & 0xFFFF);
   }
 
   private ArteryTransport transport() {

@@ -3,7 +3,8 @@ package sampo.state.watch;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/// Sets in the order of insertion that need no hash table for one value, because most keys have one watcher. Each method returns the set that replaces its argument.
+/// Sets in the order of insertion that need no hash table for one value, because most keys have one
+/// watcher. Each method returns the set that replaces its argument.
 final class SmallSets {
 
   private SmallSets() {}

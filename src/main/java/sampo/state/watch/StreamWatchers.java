@@ -1,6 +1,5 @@
 package sampo.state.watch;
 
-import sampo.fairness.Flow;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.KeyRange;
+import sampo.fairness.Flow;
 import sampo.state.mvcc.EventHistory;
 
 /// The watchers of one stream, and the delivery of events to them.
@@ -46,7 +46,7 @@ final class StreamWatchers {
   private static final long ID_BYTES = 100;
 
   private final Hub hub;
-private final Flow flow;
+  private final Flow flow;
   private final ResponseSink sink;
   private final WatchResponses responses;
   private final StreamMark mark;
@@ -80,8 +80,9 @@ private final Flow flow;
       WatchResponses responses,
       StreamMark mark,
       CatchUpScheduler.CatchUp catchUp,
-      WatchPermission permission, Flow flow) {
-this.flow = flow;
+      WatchPermission permission,
+      Flow flow) {
+    this.flow = flow;
     this.hub = hub;
     this.sink = sink;
     this.responses = responses;

@@ -10,7 +10,8 @@ final class Watcher {
 
   private static final long OBJECT_BYTES = 400;
 
-  /// Each of two indexes may keep the equal key of a watcher that has ended. That is rare, so only the bytes beyond this size count three times.
+  /// Each of two indexes may keep the equal key of a watcher that has ended. That is rare, so only
+  /// the bytes beyond this size count three times.
   private static final long USUAL_KEY_BYTES = 128;
 
   final long id;
@@ -42,12 +43,13 @@ final class Watcher {
 
   /// The approximate memory of a watcher for some keys, with its places in the indexes.
   static long bytes(KeyRange keys) {
-long size = switch (keys) {
-case KeyRange.OneKey(var key) -> key.size();
-case KeyRange.Span(var from, var to) -> (long) from.size() + (to == null ? 0 : to.size());
-};
-return OBJECT_BYTES + size + 2 * Math.max(0, size - USUAL_KEY_BYTES);
-}
+    long size =
+        switch (keys) {
+          case KeyRange.OneKey(var key) -> key.size();
+          case KeyRange.Span(var from, var to) -> (long) from.size() + (to == null ? 0 : to.size());
+        };
+    return OBJECT_BYTES + size + 2 * Math.max(0, size - USUAL_KEY_BYTES);
+  }
 
   Watcher(long id, StreamMark stream, KeyRange keys, long next, WatchCreateRequest request) {
     this.id = id;

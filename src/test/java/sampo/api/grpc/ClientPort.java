@@ -1,6 +1,5 @@
 package sampo.api.grpc;
 
-import sampo.api.ConnectionLimit;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -18,6 +17,7 @@ import java.util.concurrent.FutureTask;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import process.fixture.Member;
+import sampo.api.ConnectionLimit;
 import sampo.api.dashboard.Dashboard;
 import sampo.api.dashboard.DashboardSettings;
 import sampo.api.dashboard.Reports;
@@ -47,7 +47,7 @@ public final class ClientPort implements AutoCloseable {
   public static final Duration TIMEOUT = Member.TIMEOUT.multipliedBy(2);
 
   private final JvmMember member;
-private final ConnectionLimit connections;
+  private final ConnectionLimit connections;
   private final Metrics metrics = new Metrics();
   private final GrpcMetrics grpcMetrics;
   private final Reports reports = new Reports();
@@ -134,10 +134,24 @@ private final ConnectionLimit connections;
 
   /// A member with its own limits for memory and connections.
   ClientPort(ClientMemory memory, ConnectionLimit connections) {
-    this(JvmMember.start(memory), TIMEOUT, AccessRules.OPEN, null, SlowCalls.NONE, true, connections);
+    this(
+        JvmMember.start(memory),
+        TIMEOUT,
+        AccessRules.OPEN,
+        null,
+        SlowCalls.NONE,
+        true,
+        connections);
   }
 
-  private ClientPort(JvmMember member, Duration timeout, AccessRules access, @Nullable LiveTls tls, SlowCalls slow, boolean withHttp, ConnectionLimit connections) {
+  private ClientPort(
+      JvmMember member,
+      Duration timeout,
+      AccessRules access,
+      @Nullable LiveTls tls,
+      SlowCalls slow,
+      boolean withHttp,
+      ConnectionLimit connections) {
     this.connections = connections;
     this.member = member;
     inFlight = new InFlightCalls(member.context().time());

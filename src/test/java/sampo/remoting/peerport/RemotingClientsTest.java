@@ -2,26 +2,28 @@ package sampo.remoting.peerport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.AfterEach;
+
 import actors.PeerSystems;
-import sampo.client.Application;
-import sampo.api.ask.AskProtocol;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import sampo.config.ApplicationConf;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.Identify;
-import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.pattern.Patterns;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import sampo.api.ask.AskProtocol;
+import sampo.client.Application;
+import sampo.config.ApplicationConf;
 
-/// Finds associations of Pekko that outlive their applications, or that keep a live one out. Pekko removes them in real time.
+/// Finds associations of Pekko that outlive their applications, or that keep a live one out. Pekko
+/// removes them in real time.
 @Tag("slow")
 final class RemotingClientsTest {
 
@@ -45,7 +47,7 @@ final class RemotingClientsTest {
     assertThat(clients.isNew(second.address())).isTrue();
     var peer = startMember(2);
     // The response arrives at the filter of the peer, which takes none.
-await().until(() -> !reaches(peer) && refusals(peer) > 0 && reaches(first));
+    await().until(() -> !reaches(peer) && refusals(peer) > 0 && reaches(first));
     first.terminate();
     await().until(() -> reaches(second));
   }
@@ -59,16 +61,19 @@ await().until(() -> !reaches(peer) && refusals(peer) > 0 && reaches(first));
     }
     assertThat(clients.isFull()).as("an idle application keeps its place").isTrue();
     var connections = member.classicSystem().actorSelection("/system/IO-TCP/connection-*");
-    await().until(() -> {
-      connections.tell(PoisonPill.getInstance(), ActorRef.noSender());
-      return !clients.isFull();
-    });
+    await()
+        .until(
+            () -> {
+              connections.tell(PoisonPill.getInstance(), ActorRef.noSender());
+              return !clients.isFull();
+            });
     await().until(() -> reaches(application));
     assertThat(clients.isFull()).isTrue();
   }
 
   private ActorSystem<Void> startMember(long id) {
-    var settings = new HashMap<>(PeerPortSettings.of(ApplicationConf.load(), 0, Duration.ofSeconds(1)));
+    var settings =
+        new HashMap<>(PeerPortSettings.of(ApplicationConf.load(), 0, Duration.ofSeconds(1)));
     settings.put("sampo.limits.max-remoting-clients", 1);
     var system = systems.start(id, Behaviors.<Void>empty(), settings);
     var _ = system.systemActorOf(Behaviors.ignore(), AskProtocol.NAME, Props.empty());
@@ -80,12 +85,22 @@ await().until(() -> !reaches(peer) && refusals(peer) > 0 && reaches(first));
     return applications.getLast();
   }
 
-private static double refusals(ActorSystem<?> member) {
-return member.classicSystem().settings().setup().get(InboundFilter.class).orElseThrow().refusals().total();
-}
+  private static double refusals(ActorSystem<?> member) {
+    return member
+        .classicSystem()
+        .settings()
+        .setup()
+        .get(InboundFilter.class)
+        .orElseThrow()
+        .refusals()
+        .total();
+  }
 
   private boolean reaches(ActorSystem<?> from) {
     var server = from.classicSystem().actorSelection(systems.address(1) + AskProtocol.PATH);
-    return Patterns.ask(server, new Identify("test"), Duration.ofSeconds(1)).handle((_, failure) -> failure == null).toCompletableFuture().join();
+    return Patterns.ask(server, new Identify("test"), Duration.ofSeconds(1))
+        .handle((_, failure) -> failure == null)
+        .toCompletableFuture()
+        .join();
   }
 }

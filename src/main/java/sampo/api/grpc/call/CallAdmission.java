@@ -3,8 +3,8 @@ package sampo.api.grpc.call;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import java.net.SocketAddress;
-import sampo.memory.ClientMemory;
 import org.jspecify.annotations.Nullable;
+import sampo.memory.ClientMemory;
 
 /// The place of one call in the share of its connection, or in the [sampo.memory.CallReserve]. Only
 /// the event loop uses an instance.
@@ -21,7 +21,8 @@ public final class CallAdmission {
   private boolean isReserved;
 
   /// @param isEssential whether the call may use the reserve
-  public CallAdmission(ClientMemory memory, ServerCall<?, ?> call, Metadata headers, boolean isEssential) {
+  public CallAdmission(
+      ClientMemory memory, ServerCall<?, ?> call, Metadata headers, boolean isEssential) {
     var grpc = GrpcConnection.of(call);
     this.memory = memory;
     this.client = Callers.address(call, headers);

@@ -29,8 +29,12 @@ final class CallMemory {
   private boolean isReleased;
   private @Nullable Runnable ofService;
 
-  CallMemory(ClientMemory memory, @Nullable GrpcConnection connection, boolean isEndless, CallAdmission admission) {
- this.admission = admission;
+  CallMemory(
+      ClientMemory memory,
+      @Nullable GrpcConnection connection,
+      boolean isEndless,
+      CallAdmission admission) {
+    this.admission = admission;
     this.memory = memory;
     this.connection = connection;
     this.isEndless = isEndless;
@@ -39,7 +43,8 @@ final class CallMemory {
   /// Takes the memory of the call itself, and returns whether there was enough.
   boolean admit() {
     hold(ClientMemory.CALL_BYTES);
-    boolean fits = isEndless ? admission.takeLasting(ClientMemory.CALL_BYTES) : memory.beginCall(false);
+    boolean fits =
+        isEndless ? admission.takeLasting(ClientMemory.CALL_BYTES) : memory.beginCall(false);
     boolean yields = memory.calls().isTight() && connection != null && connection.isHeavy();
     if ((fits && !yields) || admission.takeReserve()) {
       return true;
@@ -137,7 +142,7 @@ final class CallMemory {
     if (connection != null && unclaimed > 0) {
       connection.bodies().uploads().countServed(-unclaimed);
     }
-admission.release();
+    admission.release();
     if (isRejected) {
       memory.countRejected(-1);
     }

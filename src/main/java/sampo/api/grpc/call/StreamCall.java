@@ -35,7 +35,7 @@ final class StreamCall<Q extends Message, R extends Message>
   private final RequestListener<Q> listener;
   private final StreamTraces<Q> traces;
   private final Caller caller;
-private final CallAdmission admission;
+  private final CallAdmission admission;
   private boolean headersSent;
   private boolean ended;
   private boolean hasRequest;
@@ -57,8 +57,9 @@ private final CallAdmission admission;
       Rpc.Opener<Q, R> service,
       ServerCall<ReceivedRequest<Q>, R> call,
       Metadata headers,
-      long began, CallAdmission admission) {
-this.admission = admission;
+      long began,
+      CallAdmission admission) {
+    this.admission = admission;
     this.began = began;
     this.method = method;
     this.call = call;
@@ -90,8 +91,9 @@ this.admission = admission;
     var error = CallChecks.check(method, headers, method.rpc().emptyRequest());
     if (error == null
         || (error == EtcdError.NO_LEADER && method.context().diversion().awaitsRequest(headers))) {
-      var admission = new CallAdmission(method.member().memory(), call, headers, method.rpc().isEssential());
-if (admission.admitStream()) {
+      var admission =
+          new CallAdmission(method.member().memory(), call, headers, method.rpc().isEssential());
+      if (admission.admitStream()) {
         return new StreamCall<>(method, service, call, headers, began, admission);
       }
       admission.release();

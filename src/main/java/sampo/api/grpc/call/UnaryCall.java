@@ -50,8 +50,8 @@ final class UnaryCall<Q extends Message, R extends Message>
     this.connection = GrpcConnection.of(call);
     this.stream = connection == null ? null : connection.bodies().begin(this);
     var clients = method.member().memory();
-var admission = new CallAdmission(clients, call, headers, method.rpc().isEssential());
-this.memory = new CallMemory(clients, connection, method.rpc().isEndless(), admission);
+    var admission = new CallAdmission(clients, call, headers, method.rpc().isEssential());
+    this.memory = new CallMemory(clients, connection, method.rpc().isEndless(), admission);
     this.response = new CallResponse<>(method, call, headers, eventLoop, stream, memory);
     this.stop = method.rpc().isEndless() ? this::stop : null;
     // One more than expected, so that a second request is noticed and rejected.

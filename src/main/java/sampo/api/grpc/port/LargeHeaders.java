@@ -1,6 +1,5 @@
 package sampo.api.grpc.port;
 
-import java.net.SocketAddress;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
@@ -10,6 +9,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 import sampo.api.http.HttpLimits;
 import sampo.memory.ClientMemory;
@@ -24,7 +24,7 @@ final class LargeHeaders extends Http2FrameListenerDecorator {
 
   private final Http2ConnectionHandler handler;
   private final ClientMemory memory;
-private final SocketAddress client;
+  private final SocketAddress client;
   private final Http2Connection.PropertyKey takenKey;
 
   /// The highest id of a stream that has begun. Later headers are trailers, which nothing keeps.
@@ -34,7 +34,7 @@ private final SocketAddress client;
     super(handler.decoder().frameListener());
     this.handler = handler;
     this.memory = memory;
-this.client = client;
+    this.client = client;
     this.takenKey = handler.connection().newKey();
   }
 

@@ -119,7 +119,7 @@ public final class PortSharing implements InternalProtocolNegotiator.ProtocolNeg
       http.serveBesideGrpc(grpc, connection.bodies().uploads(), connection.waits());
     }
     LargeHeaders.install(grpc, memory, channel.remoteAddress());
-ReservedStreams.install(grpc, channel, connections);
+    ReservedStreams.install(grpc, channel, connections);
     return Attributes.newBuilder()
         .set(EventLoopExecutor.OF_CONNECTION, new EventLoopExecutor(channel.eventLoop(), time))
         .set(GrpcConnection.OF_CALL, connection)

@@ -1,6 +1,5 @@
 package sampo.api.grpc.port;
 
-import sampo.api.http.ReservedRequests;
 import io.grpc.Attributes;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
@@ -21,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ConnectionLimit;
+import sampo.api.http.ReservedRequests;
 import sampo.util.time.Time;
 
 /// Distinguishes HTTP/2 from HTTP/1 by the first bytes of a connection: the preface of HTTP/2
@@ -74,7 +74,7 @@ final class ProtocolSniffer extends FirstBytesDecoder {
       removeGrpcHandlers(context.pipeline());
       if (http1 != null && isLetter(in.getByte(in.readerIndex()))) {
         http1.accept(context.pipeline());
-ReservedRequests.install(context.channel(), connections);
+        ReservedRequests.install(context.channel(), connections);
         context.pipeline().remove(this);
       } else {
         refuse(context, in, protocols);

@@ -3,14 +3,16 @@ package sampo.api.grpc.port;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import sampo.api.ConnectionLimit;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import sampo.api.ConnectionLimit;
 
-/// Ends an HTTP/2 connection above the [ConnectionLimit] at its first request that is not essential. GOAWAY tells the client that nothing has served this request, so it may retry at another member.
+/// Ends an HTTP/2 connection above the [ConnectionLimit] at its first request that is not
+/// essential. GOAWAY tells the client that nothing has served this request, so it may retry at
+/// another member.
 final class ReservedStreams extends Http2FrameListenerDecorator {
 
   private final Http2ConnectionHandler handler;
@@ -33,7 +35,16 @@ final class ReservedStreams extends Http2FrameListenerDecorator {
   }
 
   @Override
-  public void onHeadersRead(ChannelHandlerContext context, int id, Http2Headers headers, int dependency, short weight, boolean exclusive, int padding, boolean isLast) throws Http2Exception {
+  public void onHeadersRead(
+      ChannelHandlerContext context,
+      int id,
+      Http2Headers headers,
+      int dependency,
+      short weight,
+      boolean exclusive,
+      int padding,
+      boolean isLast)
+      throws Http2Exception {
     if (id <= lastId || limit.allows(context.channel(), headers.path())) {
       lastId = Math.max(id, lastId);
       listener.onHeadersRead(context, id, headers, dependency, weight, exclusive, padding, isLast);
