@@ -34,6 +34,15 @@ public interface Backend extends AutoCloseable {
   /// compaction. Takes long; reads and writes continue.
   void compact(byte[] from, byte[] to);
 
+  /// Whether files may remain that [#compact] has replaced, and whose reader has ended since.
+  default boolean hasObsoleteFiles() {
+    return false;
+  }
+
+  /// Deletes the replaced files that no reader uses any more, without copying the others. It may
+  /// wait for a background compaction; reads and writes continue.
+  default void deleteObsoleteFiles() {}
+
   /// The approximate size of the files between two keys, in bytes, with the deleted rows that still
   /// need disk space. Rows of the last seconds may be missing.
   long fileBytes(byte[] from, byte[] to);

@@ -82,7 +82,7 @@ final class GuardedDb extends DbImpl {
     var tables = new OpenTables(directory, openTables, new InternalUserComparator(order));
     var versions = new GuardedVersions(directory, tables, order);
     versions.recover();
-    // The first change begins a new manifest, which LevelDbImage expects to stay.
+    // The first change begins a new manifest.
     versions.logAndApply(new VersionEdit());
     Directories.sync(directory.toPath());
     old.getTableCache().close();

@@ -35,7 +35,7 @@ public final class JavaLevelDb {
         JavaLevelDb::openFiles, directory, DbOptions.of(openTables), JavaLevelDb::compact);
   }
 
-  private static DB openFiles(File directory, Options options) throws IOException {
+  static DB openFiles(File directory, Options options) throws IOException {
     Preflight.forJava(directory.toPath());
     return GuardedDb.open(directory, options);
   }

@@ -1,5 +1,9 @@
 package sampo.storage;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import com.google.protobuf.MessageLite;
 import java.io.File;
 import java.io.FileNotFoundException;
@@ -29,6 +33,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The lock only protects against closing: a call into a closed native database would crash the
 /// process.
+///
+/// Only opening a database begins new [MetadataFiles], so it is reopened when they are large:
+///
+/// 1. It has no cursor and no requested compaction. Otherwise a later write retries.
+/// 2. Writes wait, and the rows of the log become a table. So no row depends on the recovery of a
+///    log, which skips what is corrupt.
+/// 3. New reads wait. Unless the running ones end soon, a later write retries.
+/// 4. The database is closed and opened. A crash here is like one during a startup.
 final class LevelDb implements Backend {
 
   private static final ReadOptions SCAN = new ReadOptions().fillCache(false).verifyChecksums(true);
@@ -40,6 +52,12 @@ final class LevelDb implements Backend {
   /// On macOS a sync of the native library leaves the data in the cache of the drive. That of Java
   /// empties the cache.
   private static final boolean IS_MAC = System.getProperty("os.name", "").startsWith("Mac");
+
+  /// The bytes that are written between two checks of the [MetadataFiles].
+  private static final long CHECK_BYTES = 16 << 20;
+
+  /// How long a reopening waits for running reads.
+  private static final long DRAIN_MILLIS = 50;
 
   /// Opens or creates a database with one of the implementations.
   interface Factory {
@@ -53,15 +71,28 @@ final class LevelDb implements Backend {
   }
 
   private final Path directory;
-  private final DB db;
+  private final DbHandle.@Nullable Opener opener;
   private final Compactor compactor;
   private final UnsyncedLogs logs;
-  private final @Nullable ManifestGuard guard;
   private final WriteStalls stalls = new WriteStalls();
   private final StampedLock closing = new StampedLock();
   private final Set<DbCursor> cursors = ConcurrentHashMap.newKeySet();
   private volatile Consumer<BackendException> failures = _ -> {};
   private boolean closed;
+  private volatile DbHandle handle;
+
+  /// Held during a write and during a reopening.
+  private final Object writing = new Object();
+
+  /// Held while new calls must wait. Those would overtake a thread that waits for [#closing].
+  private final ReentrantLock draining = new ReentrantLock();
+
+  private final AtomicInteger runningCompactions = new AtomicInteger();
+  private final AtomicLong endedCompactions = new AtomicLong();
+  private volatile boolean hasObsoleteFiles;
+
+  /// The value of [#writtenBytes] at the last check of the [MetadataFiles].
+  private long checkedBytes;
 
   /// The failure of a write. The log may then end with a part of a record, or lack bytes that a
   /// later sync does not write again, so no write may follow.
@@ -74,41 +105,87 @@ final class LevelDb implements Backend {
   /// one log, that is about the length of the log.
   private long writtenBytes;
 
+  /// A database that is never reopened.
   LevelDb(Path directory, DB db, Compactor compactor) {
-    this(directory, db, compactor, null);
+    this(directory, new DbHandle(db, null, new MetadataFiles(directory, 0)), compactor, null);
   }
 
-  private LevelDb(Path directory, DB db, Compactor compactor, @Nullable ManifestGuard guard) {
-    this.guard = guard;
+  private LevelDb(Path directory, DbHandle handle, Compactor compactor, DbHandle.@Nullable Opener opener) {
     this.directory = directory;
-    this.db = db;
+    this.handle = handle;
+    this.opener = opener;
     this.compactor = compactor;
     this.logs = new UnsyncedLogs(directory);
   }
 
   static LevelDb open(Factory factory, Path directory, Options options, Compactor compactor) {
+    return open(factory, directory, options, compactor, MetadataFiles.GROWTH_BYTES);
+  }
+
+  /// @param growthBytes as [MetadataFiles#GROWTH_BYTES]
+  static LevelDb open(Factory factory, Path directory, Options options, Compactor compactor, long growthBytes) {
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new BackendException(directory + " is not a directory");
     }
     try {
       Directories.create(directory);
-      Preflight.requireReadableLogs(directory);
-      DB db = factory.open(directory.toFile(), options);
-      try {
-        // LevelDB has created a new log, and does not sync its entry.
-        Directories.sync(directory);
-        var guard = db instanceof JniDB ? ManifestGuard.of(directory) : null;
-        return new LevelDb(directory, db, compactor, guard);
-      } catch (IOException e) {
-        db.close();
-        throw e;
-      }
+      DbHandle.Opener opener = () -> DbHandle.open(factory, directory, options, growthBytes);
+      return new LevelDb(directory, opener.open(), compactor, opener);
     } catch (IOException | RuntimeException e) {
       throw BackendException.of(directory, e);
     }
   }
 
+  private void reopenIfDue() {
+    synchronized (writing) {
+      checkedBytes = writtenBytes;
+      boolean isFree = cursors.isEmpty() && runningCompactions.get() == 0;
+      if (opener == null || writeFailure != null || !isFree || !handle.metadata().needReopening()) {
+        return;
+      }
+      stalls.begin();
+      try {
+        deleteObsoleteFiles();
+        reopen(opener);
+      } catch (BackendException e) {
+        writeFailure = e;
+        throw e;
+      } finally {
+        stalls.end();
+      }
+    }
+  }
+
+  private void reopen(DbHandle.Opener with) {
+    long stamp = 0;
+    draining.lock();
+    try {
+      stamp = closing.tryWriteLock(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+      if (stamp != 0 && !closed && cursors.isEmpty()) {
+        handle.checkCompactions();
+        closed = true;
+        handle.close();
+        handle.checkManifest();
+        handle = with.open();
+        closed = false;
+      }
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException e) {
+      throw failed(e);
+    } finally {
+      if (stamp != 0) {
+        closing.unlockWrite(stamp);
+      }
+      draining.unlock();
+    }
+  }
+
   private long enter() {
+    if (draining.isLocked()) {
+      draining.lock();
+      draining.unlock();
+    }
     long stamp = closing.readLock();
     if (closed) {
       closing.unlockRead(stamp);
@@ -155,7 +232,7 @@ final class LevelDb implements Backend {
     byte[] stored;
     long stamp = enter();
     try {
-      stored = fromCurrentFiles(() -> db.get(key));
+      stored = fromCurrentFiles(() -> handle.db().get(key));
     } catch (RuntimeException e) {
       throw failed(e);
     } finally {
@@ -181,11 +258,20 @@ final class LevelDb implements Backend {
 
   @Override
   public void write(Rows rows, boolean sync) {
+    synchronized (writing) {
+      if (writtenBytes - checkedBytes >= CHECK_BYTES) {
+        reopenIfDue();
+      }
+      writeRows(rows, sync);
+    }
+  }
+
+  private void writeRows(Rows rows, boolean sync) {
     if (writeFailure != null) {
       throw writeFailure;
     }
     long stamp = enter();
-    try (WriteBatch batch = db.createWriteBatch()) {
+    try (WriteBatch batch = handle.db().createWriteBatch()) {
       var sink = new BatchSink(batch);
       rows.into(sink);
       write(batch, sink.bytes, sync);
@@ -197,13 +283,12 @@ final class LevelDb implements Backend {
   }
 
   private void write(WriteBatch batch, long bytes, boolean sync) {
+    DB db = handle.db();
     writtenBytes += bytes;
     var options = new WriteOptions().sync(sync);
     stalls.begin();
     try {
-      if (guard != null) {
-        guard.check();
-      }
+      handle.checkManifest();
       if (bytes < PrefilledPages.UNIT_BYTES) {
         db.write(batch, options);
       } else {
@@ -257,20 +342,29 @@ final class LevelDb implements Backend {
   @Override
   public void scan(byte[] from, Visitor visitor) {
     long stamp = enter();
+    long compactions = endedCompactions.get();
     try (DBIterator rows = iterator()) {
       seek(rows, from);
       boolean unused = visit(rows, visitor);
     } catch (IOException e) {
       throw failed(e);
     } finally {
+      readerEnded(compactions);
       closing.unlockRead(stamp);
+    }
+  }
+
+  /// @param compactions the value of [#endedCompactions] before the reader began
+  private void readerEnded(long compactions) {
+    if (compactions != endedCompactions.get()) {
+      hasObsoleteFiles = true;
     }
   }
 
   /// LevelDB in Java opens tables for an iterator.
   private DBIterator iterator() {
     try {
-      return db.iterator(SCAN);
+      return handle.db().iterator(SCAN);
     } catch (RuntimeException e) {
       throw failed(e);
     }
@@ -308,7 +402,7 @@ final class LevelDb implements Backend {
   public Cursor cursor() {
     long stamp = enter();
     try {
-      var cursor = new DbCursor(iterator());
+      var cursor = new DbCursor();
       cursors.add(cursor);
       return cursor;
     } finally {
@@ -319,8 +413,32 @@ final class LevelDb implements Backend {
   @Override
   public void compact(byte[] from, byte[] to) {
     long stamp = enter();
+    runningCompactions.incrementAndGet();
     try {
-      compactor.compact(db, from, to);
+      compactor.compact(handle.db(), from, to);
+    } catch (RuntimeException e) {
+      throw failed(e);
+    } finally {
+      runningCompactions.decrementAndGet();
+      endedCompactions.incrementAndGet();
+      // Even the read of one row keeps files, if it runs as they are replaced.
+      hasObsoleteFiles = true;
+      closing.unlockRead(stamp);
+    }
+    reopenIfDue();
+  }
+
+  @Override
+  public boolean hasObsoleteFiles() {
+    return hasObsoleteFiles;
+  }
+
+  @Override
+  public void deleteObsoleteFiles() {
+    hasObsoleteFiles = false;
+    long stamp = enter();
+    try {
+      handle.flush();
     } catch (RuntimeException e) {
       throw failed(e);
     } finally {
@@ -332,7 +450,7 @@ final class LevelDb implements Backend {
   public long fileBytes(byte[] from, byte[] to) {
     long stamp = enter();
     try {
-      return fromCurrentFiles(() -> db.getApproximateSizes(new Range(from, to))[0]);
+      return fromCurrentFiles(() -> handle.db().getApproximateSizes(new Range(from, to))[0]);
     } catch (RuntimeException e) {
       throw failed(e);
     } finally {
@@ -342,11 +460,8 @@ final class LevelDb implements Backend {
 
   /// An iterator of LevelDB, which shows the rows as they were when it was created.
   private final class DbCursor implements Cursor {
-    private final DBIterator rows;
-
-    DbCursor(DBIterator rows) {
-      this.rows = rows;
-    }
+    private final long compactions = endedCompactions.get();
+    private final DBIterator rows = iterator();
 
     @Override
     public void seek(byte[] key) {
@@ -384,6 +499,7 @@ final class LevelDb implements Backend {
       if (cursors.remove(this)) {
         try {
           rows.close();
+          readerEnded(compactions);
         } catch (IOException e) {
           throw failed(e);
         }
@@ -398,9 +514,7 @@ final class LevelDb implements Backend {
       if (!closed) {
         closed = true;
         cursors.forEach(DbCursor::release);
-        try (guard) {
-          db.close();
-        }
+        handle.close();
       }
     } catch (IOException e) {
       throw failed(e);

@@ -40,10 +40,12 @@ public final class LevelDbImage {
 
   private final Path database;
   private final Path links;
-  private final String manifest;
   private final Set<String> linked = new HashSet<>();
 
-  private final Manifest content = new Manifest();
+  /// The name of the manifest, which changes when the database is reopened.
+  private String manifest;
+
+  private Manifest content = new Manifest();
 
   /// The length of each log of the image, by its number.
   private final NavigableMap<Long, Long> logs = new TreeMap<>();
@@ -53,7 +55,11 @@ public final class LevelDbImage {
   public LevelDbImage(Path database, Path links) throws IOException {
     this.database = database;
     this.links = links;
-    this.manifest = Files.readString(database.resolve(Filename.currentFileName())).strip();
+    this.manifest = currentManifest();
+  }
+
+  private String currentManifest() throws IOException {
+    return Files.readString(database.resolve(Filename.currentFileName())).strip();
   }
 
   /// Links the tables that exist now, so that [#take] has little to do. Writes may continue.
@@ -105,9 +111,21 @@ public final class LevelDbImage {
     return files;
   }
 
-  /// @return false if the manifest has bytes after its last whole record
+  /// @return false if the manifest has bytes after its last whole record, or was just replaced
   private boolean readManifest() throws IOException {
-    return content.read(database.resolve(manifest));
+    String current = currentManifest();
+    if (!current.equals(manifest)) {
+      manifest = current;
+      content = new Manifest();
+    }
+    try {
+      return content.read(database.resolve(manifest)) && manifest.equals(currentManifest());
+    } catch (NoSuchFileException missing) {
+      if (manifest.equals(currentManifest())) {
+        throw missing;
+      }
+      return false;
+    }
   }
 
   /// @return false if a table is missing

@@ -60,6 +60,11 @@ final class ManifestGuard implements AutoCloseable {
     return guard;
   }
 
+  /// Whether this process has a guarded database open, which its file lock does not show.
+  static boolean isOpen(Path directory) throws IOException {
+    return ALL.containsKey(directory.toFile().getCanonicalPath());
+  }
+
   /// LevelDB calls this, on the thread that writes the manifest; an exception would end the
   /// process. A file that stays is deleted after the next compaction.
   @SuppressWarnings({"unused", "restricted"}) // called by the library

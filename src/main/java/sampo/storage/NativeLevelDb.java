@@ -28,9 +28,11 @@ public final class NativeLevelDb {
         NativeLevelDb::openFiles, directory, DbOptions.of(openTables), DB::compactRange);
   }
 
-  private static DB openFiles(File directory, Options options) throws IOException {
+  static DB openFiles(File directory, Options options) throws IOException {
     Path files = directory.toPath();
-    if (!Preflight.isOfNativeLibrary(files)) {
+    if (MetadataFiles.hasLargeManifest(files) && !ManifestGuard.isOpen(files)) {
+      var _ = Preflight.forNativeLibrary(files);
+    } else if (!Preflight.isOfNativeLibrary(files)) {
       var _ = prepares(files);
     }
     try {

@@ -28,6 +28,7 @@ import org.iq80.leveldb.util.Slices;
 /// - A power cut may tear the last record of the manifest, which both libraries call corrupt. The
 ///   record is dropped only if all files of the state before it exist, so that no row is lost.
 /// - A power cut may leave a new database with an empty manifest. It has no rows, and begins anew.
+/// - The native library keeps all records of a manifest in memory, also those of deleted tables.
 /// - LevelDB in Java records each table of a compaction as four bytes longer than it is. The native
 ///   library looks for the end of a table by that size.
 /// - After a crash, LevelDB in Java may number its new log below a log that it has recovered. It
@@ -112,7 +113,7 @@ final class Preflight {
       Files.deleteIfExists(directory.resolve(NATIVE_LOG));
       cutTornHeaders();
       widenLevel0();
-    } else if (isWhole && !hadExcess) {
+    } else if (isWhole && !hadExcess && !MetadataFiles.hasLargeManifest(directory)) {
       return false;
     }
     replaceManifest();

@@ -1,5 +1,7 @@
 package sampo.node.datadir;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +40,7 @@ public final class StoreFiles {
   private final Path directory;
   private final CompletableFuture<BackendException> failure = new CompletableFuture<>();
   private volatile Consumer<Boolean> stalls = _ -> {};
+  private volatile @Nullable Backend opened;
 
   /// Negative before the first measurement.
   private long size = -1;
@@ -68,7 +71,13 @@ public final class StoreFiles {
             : JavaLevelDb.open(directory, tables);
     backend.onFailure(this::note);
     backend.onStall(file.getDuration("sampo.journal.stall-after"), lasts -> stalls.accept(lasts));
+    opened = backend;
     return backend;
+  }
+
+  /// The last result of [#open].
+  public Backend backend() {
+    return Objects.requireNonNull(opened, "the store is not open");
   }
 
   /// Sets the receiver of the stalls of the open store, see [Backend#onStall].

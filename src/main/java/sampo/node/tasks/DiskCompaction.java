@@ -1,5 +1,6 @@
 package sampo.node.tasks;
 
+import sampo.storage.Backend;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -32,6 +33,7 @@ public final class DiskCompaction implements Runnable {
   private static final Throttle GENTLE = Throttle.of(0.5);
 
   private final Store store;
+  private final Backend backend;
   private final LongSupplier onDisk;
   private final long minDeletedBytes;
   private final Maintenance.WorkTimes times;
@@ -39,18 +41,26 @@ public final class DiskCompaction implements Runnable {
   private final AtomicBoolean underWay = new AtomicBoolean();
 
   /// The deleted data, in bytes, that the last compaction could not free, for example because a
-  /// backup reads them.
+  /// backup reads them. Each tick lowers it to what the files still show.
   private volatile long left;
+
+  /// The value of [Store#removedBytes] before the last compaction chose its revisions.
+  private volatile long removedBefore;
+
+  /// Whether obsolete files are being deleted, which is no compaction for the metrics.
+  private volatile boolean isDeleting;
 
   /// @param onDisk the size of the files in bytes
   /// @param times receives the duration of each compaction
   DiskCompaction(
       Store store,
+ Backend backend,
       LongSupplier onDisk,
       long minDeletedBytes,
       Maintenance.WorkTimes times,
       Time time) {
     this.store = store;
+ this.backend = backend;
     this.onDisk = onDisk;
     this.minDeletedBytes = minDeletedBytes;
     this.times = times;
@@ -62,7 +72,7 @@ public final class DiskCompaction implements Runnable {
     var state = parts.state();
     var compaction =
         new DiskCompaction(
-            state.store(),
+            state.store(), state.files().backend(),
             parts::bytesOnDisk,
             MIN_DELETED_BYTES,
             parts.instruments().applied(),
@@ -88,11 +98,34 @@ public final class DiskCompaction implements Runnable {
   /// Compacts the files up to the last compaction of revisions, if that frees at least as much as
   /// it copies. Must be called regularly.
   public void tick() {
+    if (isUnderWay() || isDeleting) {
+      return;
+    }
     long deleted = deleted();
+    left = Math.min(left, notFreed(deleted));
     long last = store.view().compactRevision();
     if (deleted - left > minDeletedBytes && deleted - left >= store.fileBytes(0, last) - deleted) {
-      start(() -> store.defragment(last, GENTLE));
+      start(() -> store.defragment(store.view().compactRevision(), GENTLE));
+    } else if (backend.hasObsoleteFiles()) {
+      isDeleting = true;
+      Threads.named("space-return").newThread(this::deleteObsoleteFiles).start();
     }
+  }
+
+  /// LevelDB would keep the files of a reader that has ended until its next compaction.
+  private void deleteObsoleteFiles() {
+    try {
+      backend.deleteObsoleteFiles();
+    } catch (BackendException closed) {
+      LOGGER.debug("obsolete files stay: {}", closed.getMessage());
+    } finally {
+      isDeleting = false;
+    }
+  }
+
+  /// The part of the deleted bytes that was deleted before the last compaction.
+  private long notFreed(long deleted) {
+    return Math.max(0, deleted - (store.removedBytes() - removedBefore));
   }
 
   boolean isUnderWay() {
@@ -111,11 +144,10 @@ public final class DiskCompaction implements Runnable {
 
   private void giveBack(Runnable compaction) {
     long begun = time.nanoTime();
-    long removed = store.removedBytes();
+    removedBefore = store.removedBytes();
     try {
       compaction.run();
-      // With many writes, much of the rest was deleted during the compaction.
-      left = Math.max(0, deleted() - (store.removedBytes() - removed));
+      left = notFreed(deleted());
     } catch (BackendException closed) {
       LOGGER.info("disk space was not all given back: {}", closed.getMessage());
     } finally {

@@ -1,5 +1,8 @@
 package sampo.node.tasks;
 
+import java.util.function.BooleanSupplier;
+import sampo.storage.Backend;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -43,12 +46,10 @@ final class DiskCompactionTest {
       var store = Store.open(backend, StoreLimits.defaults());
       var files = new StoreFiles(folder);
       LongSupplier size = () -> files.size(time.nanoTime());
-      var compaction = new DiskCompaction(store, size, MEGABYTE, (_, _) -> {}, time);
+      var compaction = new DiskCompaction(store, backend, size, MEGABYTE, (_, _) -> {}, time);
       fill(store);
       compaction.tick();
       assertThat(size.getAsLong()).isGreaterThan(REVISIONS * VALUE_BYTES);
-      // A compaction that began after the deletions would count them as data that it cannot free.
-      Awaitility.await().until(() -> !compaction.isUnderWay());
       compactRevisions(store);
       Awaitility.await()
           .until(
@@ -58,6 +59,60 @@ final class DiskCompactionTest {
                 return size.getAsLong() < 20 * MEGABYTE;
               });
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true"})
+  void theSpaceThatAReaderKeptReturnsAfterItWithoutAnotherCompaction(boolean isNative, boolean isCursor) {
+    try (var backend = isNative ? NativeLevelDb.open(folder) : JavaLevelDb.open(folder)) {
+      var store = Store.open(backend, StoreLimits.defaults());
+      LongSupplier size = () -> new StoreFiles(folder).size(0);
+      var ended = new AtomicInteger();
+      var compaction = new DiskCompaction(store, backend, size, 10 * MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
+      fill(store);
+      Backend.Visitor meanwhile = (_, _) -> {
+        compactRevisions(store);
+        tickUntil(compaction, () -> ended.get() == 1);
+        backend.deleteObsoleteFiles();
+        return false;
+      };
+      if (isCursor) {
+        try (var cursor = backend.cursor()) {
+          cursor.seek(new byte[1]);
+          cursor.visit(meanwhile);
+          var rows = new AtomicInteger();
+          cursor.visit((_, _) -> rows.incrementAndGet() > 0);
+          assertThat(rows).hasValueGreaterThanOrEqualTo(REVISIONS);
+        }
+      } else {
+        backend.scan(new byte[1], meanwhile);
+      }
+      tickUntil(compaction, () -> size.getAsLong() < 5 * MEGABYTE);
+      assertThat(ended).hasValue(1);
+    }
+  }
+
+  @Test
+  void spaceThatHasReturnedLateDoesNotDelayTheNextCompaction() {
+    var backend = new MemoryBackend();
+    try (var store = Store.open(backend, StoreLimits.defaults())) {
+      var size = new AtomicInteger(300 * MEGABYTE);
+      var ended = new AtomicInteger();
+      var compaction = new DiskCompaction(store, backend, size::get, MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
+      tickUntil(compaction, () -> !compaction.isUnderWay());
+      size.set(0);
+      compaction.tick();
+      size.set(100 * MEGABYTE);
+      tickUntil(compaction, () -> !compaction.isUnderWay());
+      assertThat(ended).hasValue(2);
+    }
+  }
+
+  private static void tickUntil(DiskCompaction compaction, BooleanSupplier condition) {
+    Awaitility.await().until(() -> {
+      compaction.tick();
+      return condition.getAsBoolean();
+    });
   }
 
   /// Otherwise the files would grow by the deleted data of each compaction.
@@ -77,7 +132,8 @@ final class DiskCompactionTest {
   /// @return the number of compactions
   private int compactions(Consumer<Store> meanwhile) {
     var ended = new AtomicInteger();
-    try (var store = Store.open(new MemoryBackend(), StoreLimits.defaults())) {
+    var backend = new MemoryBackend();
+    try (var store = Store.open(backend, StoreLimits.defaults())) {
       fill(store);
       // Each compaction asks for the size before it begins and at its end.
       var calls = new AtomicInteger();
@@ -89,7 +145,7 @@ final class DiskCompactionTest {
             return 3L * REVISIONS * VALUE_BYTES;
           };
       var compaction =
-          new DiskCompaction(store, size, MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
+          new DiskCompaction(store, backend, size, MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
       for (int i = 0; i < 2; i++) {
         compaction.tick();
         Awaitility.await().until(() -> !compaction.isUnderWay());
