@@ -2,6 +2,7 @@ package sampo;
 
 import actors.RaftStatus;
 import java.io.IOException;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +12,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +24,15 @@ import sampo.config.InvalidSettings;
 import sampo.config.Libraries;
 import sampo.config.SampoVersion;
 import sampo.config.Settings;
+import sampo.etcd.EtcdError;
+import sampo.etcd.EtcdException;
 import sampo.etcd.EtcdVersion;
 import sampo.node.Core;
 import sampo.node.ForcedCluster;
 import sampo.node.Frontend;
 import sampo.node.MemberStartup;
 import sampo.node.PortCheck;
+import sampo.node.RepairLimit;
 import sampo.service.Kv;
 import sampo.service.Leases;
 import sampo.util.threads.Threads;
@@ -57,13 +60,26 @@ public final class SampoNode implements AutoCloseable {
 
   private static final Duration LEAVING_PAUSE = Duration.ofMillis(500);
 
-  /// After this many repairs of damaged data the member stops, because its disk must be broken.
-  private static final int MAX_REPAIRS = 3;
+  private sealed interface State {}
+
+  /// The member restarts, or has failed to.
+  ///
+  /// @param ended still tells callers that the member has stopped, until the next index needs the
+  ///   memory of its index
+  private record Restarting(SoftReference<Running> ended, RaftStatus status, Duration stopGrace)
+      implements State {}
+
+  /// The result of one attempt to start the components.
+  private sealed interface Attempt {}
+
+  /// @param repairs how often corrupt data may still be replaced
+  private record Retry(Settings settings, int repairs) implements Attempt {}
 
   /// The parts of the member from one start to its end.
   ///
   /// @param settings those with the decision of the startup
-  private record Running(Settings settings, Core core, Frontend frontend) {
+  private record Running(Settings settings, Core core, Frontend frontend)
+      implements State, Attempt {
 
     void close(Duration grace) {
       frontend.close(grace);
@@ -80,15 +96,12 @@ public final class SampoNode implements AutoCloseable {
 
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
-  private volatile Running running;
-
-  /// The parts that end because the member starts again; null before the first time.
-  private volatile @Nullable Core replaced;
+  private volatile State state;
 
   /// The thread that is in [#findCluster].
   private volatile @Nullable Thread searching;
 
-  private final AtomicInteger repairs = new AtomicInteger();
+  private final RepairLimit repairs = new RepairLimit();
 
   /// Whether the member has left its cluster before it stopped.
   private volatile boolean left;
@@ -98,7 +111,7 @@ public final class SampoNode implements AutoCloseable {
 
   private SampoNode(Settings settings, Running running) {
     this.settings = settings;
-    this.running = running;
+    this.state = running;
   }
 
   /// Starts a member, and returns once its ports are open. It may not have found a leader yet; see
@@ -150,8 +163,13 @@ public final class SampoNode implements AutoCloseable {
     return node;
   }
 
+  /// A loop, so that no stack frame keeps the index of an earlier attempt.
   private static Running run(Settings settings) throws InterruptedException {
-    return run(settings, MAX_REPAIRS);
+    Attempt last = new Retry(settings, RepairLimit.MAX_REPAIRS);
+    while (last instanceof Retry retry) {
+      last = attempt(retry.settings(), retry.repairs());
+    }
+    return (Running) last;
   }
 
   /// Starts the parts of the member. If the store lacks entries, the parts serve no clients, but
@@ -159,7 +177,7 @@ public final class SampoNode implements AutoCloseable {
   /// started again with a new one.
   ///
   /// @param repairs how often damaged data may be replaced
-  private static Running run(Settings settings, int repairs) throws InterruptedException {
+  private static Attempt attempt(Settings settings, int repairs) throws InterruptedException {
     Core core = Core.start(settings);
     try {
       core.awaitRecovery();
@@ -181,15 +199,15 @@ public final class SampoNode implements AutoCloseable {
     } catch (RuntimeException failed) {
       core.close(TERMINATION);
       if (core.isInWrongCluster()) {
-        return run(MemberStartup.afterRejection(settings), repairs);
+        return new Retry(MemberStartup.afterRejection(settings), repairs);
       }
       if (repairs == 0 || !core.prepareRepair()) {
         throw core.status().reasonOf(failed);
       }
-      return run(settings, repairs - 1);
+      return new Retry(settings, repairs - 1);
     }
     core.close(TERMINATION);
-    return run(settings, repairs);
+    return new Retry(settings, repairs);
   }
 
   /// Observes the parts of the member from now on.
@@ -235,9 +253,8 @@ public final class SampoNode implements AutoCloseable {
         return;
       }
       LOGGER.info("{} starts again {}", settings.name(), why);
-      replaced = running.core();
-      running.close(GRACE_AFTER_FAILURE);
-      running = run(running.core().isInWrongCluster() ? findCluster() : running.settings());
+      Running running = run(stopForRestart());
+      state = running;
       watch(running);
     } catch (InterruptedException | RuntimeException failed) {
       if (closing.compareAndSet(false, true)) {
@@ -248,6 +265,30 @@ public final class SampoNode implements AutoCloseable {
     } finally {
       changing.unlock();
     }
+  }
+
+  /// @return the settings of the next startup
+  private Settings stopForRestart() throws InterruptedException {
+    Running old = running();
+    Core core = old.core();
+    var ended = new SoftReference<>(old);
+    state = new Restarting(ended, core.status().status(), core.stopGrace());
+    old.close(GRACE_AFTER_FAILURE);
+    state = new Restarting(ended, core.status().status(), core.stopGrace());
+    return core.isInWrongCluster() ? findCluster() : old.settings();
+  }
+
+  /// The current components, or during a restart those that have ended.
+  private Running running() {
+    Running last =
+        switch (state) {
+          case Running running -> running;
+          case Restarting restarting -> restarting.ended().get();
+        };
+    if (last == null) {
+      throw EtcdError.STOPPED.exception();
+    }
+    return last;
   }
 
   /// May wait for other members without an end, so [#close] interrupts it.
@@ -265,18 +306,23 @@ public final class SampoNode implements AutoCloseable {
 
   /// The last status that the Raft actor of this member has published.
   public RaftStatus status() {
-    return running.core().status().status();
+    return switch (state) {
+      case Running running -> running.core().status().status();
+      case Restarting restarting -> restarting.status();
+    };
   }
 
   /// etcd's KV service of this member, called without a network. To be asked for again when it says
   /// that the member has stopped: the member may have started again in the meantime.
+  ///
+  /// @throws EtcdException with that error, during a restart that is long or short of memory
   public Kv kv() {
-    return running.frontend().services().kv();
+    return running().frontend().services().kv();
   }
 
   /// etcd's Lease service of this member, called without a network. See [#kv].
   public Leases leases() {
-    return running.frontend().services().leases();
+    return running().frontend().services().leases();
   }
 
   /// Waits until the member has stopped.
@@ -289,20 +335,21 @@ public final class SampoNode implements AutoCloseable {
 
   /// 1 if a failure has stopped the member, otherwise 0.
   public int exitCode() {
-    return !left && (broken || (running.core() != replaced && running.core().status().hasFailed()))
+    return !left
+            && (broken || (state instanceof Running running && running.core().status().hasFailed()))
         ? 1
         : 0;
   }
 
   private void onTerminated(Core core) {
-    if (core == replaced) {
+    if (!(state instanceof Running running) || running.core() != core) {
       return;
     }
     if (core.isInWrongCluster()) {
       startAgainLater("to ask the others for its cluster");
       return;
     }
-    if (core.prepareRepair() && repairs.incrementAndGet() <= MAX_REPAIRS) {
+    if (core.prepareRepair() && repairs.tryAcquire(System.nanoTime())) {
       startAgainLater("to replace damaged data: " + core.status().explainFailure());
       return;
     }
@@ -322,10 +369,10 @@ public final class SampoNode implements AutoCloseable {
     long deadline = System.nanoTime() + LEAVING.toNanos();
     while (!left) {
       try {
-        var _ = running.frontend().services().members().leave().join();
+        var _ = running().frontend().services().members().leave().join();
         left = true;
-      } catch (CompletionException refused) {
-        left = running.core().wasRemoved();
+      } catch (CompletionException | EtcdException refused) {
+        left = state instanceof Running running && running.core().wasRemoved();
         if (!left && System.nanoTime() > deadline) {
           LOGGER.warn(
               "{} stops, but stays a member: {}. Remove it with \"sampo member remove {}\"",
@@ -355,9 +402,14 @@ public final class SampoNode implements AutoCloseable {
   @Override
   public void close() {
     if (closing.compareAndSet(false, true)) {
-      running.core().status().candidacy().noteStopping();
-      running.core().transferLeadership();
-      close(running.core().stopGrace());
+      switch (state) {
+        case Restarting restarting -> close(restarting.stopGrace());
+        case Running running -> {
+          running.core().status().candidacy().noteStopping();
+          running.core().transferLeadership();
+          close(running.core().stopGrace());
+        }
+      }
     }
     try {
       ended.await();
@@ -373,7 +425,7 @@ public final class SampoNode implements AutoCloseable {
     }
     changing.lock();
     try {
-      if (running.core() != replaced) {
+      if (state instanceof Running running) {
         running.close(grace);
       }
     } finally {

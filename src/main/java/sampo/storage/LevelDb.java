@@ -1,9 +1,5 @@
 package sampo.storage;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import com.google.protobuf.MessageLite;
 import java.io.File;
 import java.io.FileNotFoundException;
@@ -15,6 +11,10 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -110,7 +110,8 @@ final class LevelDb implements Backend {
     this(directory, new DbHandle(db, null, new MetadataFiles(directory, 0)), compactor, null);
   }
 
-  private LevelDb(Path directory, DbHandle handle, Compactor compactor, DbHandle.@Nullable Opener opener) {
+  private LevelDb(
+      Path directory, DbHandle handle, Compactor compactor, DbHandle.@Nullable Opener opener) {
     this.directory = directory;
     this.handle = handle;
     this.opener = opener;
@@ -123,7 +124,8 @@ final class LevelDb implements Backend {
   }
 
   /// @param growthBytes as [MetadataFiles#GROWTH_BYTES]
-  static LevelDb open(Factory factory, Path directory, Options options, Compactor compactor, long growthBytes) {
+  static LevelDb open(
+      Factory factory, Path directory, Options options, Compactor compactor, long growthBytes) {
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new BackendException(directory + " is not a directory");
     }

@@ -91,22 +91,44 @@ public final class LiveTls implements AutoCloseable {
   /// @throws InvalidTls if the files cannot be used
   public static LiveTls open(
       String side, TlsSettings settings, Path folder, List<String> hosts, Options options) {
-    var material = material(settings, folder, hosts);
-    var tls = new LiveTls(side, settings, material, options, InstantSource.system());
+    return open(side, settings, folder, hosts, options, InstantSource.system());
+  }
+
+  static LiveTls open(
+      String side,
+      TlsSettings settings,
+      Path folder,
+      List<String> hosts,
+      Options options,
+      InstantSource clock) {
+    var material = material(settings, folder, hosts, clock);
+    var tls = new LiveTls(side, settings, material, options, clock);
     tls.logSecrets();
     tls.watchFiles(options.reloadInterval());
+    if (settings.source() instanceof CertificateSource.SelfSigned self) {
+      // Not before the expiry, because clients may trust this very certificate.
+      var _ =
+          tls.reloader.every(
+              "the renewal of the " + side + " certificate",
+              options.reloadInterval(),
+              () -> {
+                if (tls.contexts.expiry().isBefore(clock.instant())) {
+                  var _ = SelfSigned.in(folder, hosts, self.years(), clock);
+                }
+              });
+    }
     return tls;
   }
 
-  private static Material material(TlsSettings settings, Path folder, List<String> hosts) {
+  private static Material material(
+      TlsSettings settings, Path folder, List<String> hosts, InstantSource clock) {
     var source = settings.source();
     if (source instanceof CertificateSource.Files given) {
       return Material.of(settings, given);
     } else if (source instanceof CertificateSource.Secret secret) {
       return Material.of(secret);
     } else if (source instanceof CertificateSource.SelfSigned self) {
-      return Material.of(
-          settings, SelfSigned.in(folder, hosts, self.years(), InstantSource.system()));
+      return Material.of(settings, SelfSigned.in(folder, hosts, self.years(), clock));
     }
     throw new InvalidTls("https needs a certificate and a key");
   }

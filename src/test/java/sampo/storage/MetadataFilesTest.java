@@ -44,7 +44,9 @@ final class MetadataFilesTest {
             throw new IOException("the disk fails");
           }
           openings.incrementAndGet();
-          return isNative ? NativeLevelDb.openFiles(files, options) : JavaLevelDb.openFiles(files, options);
+          return isNative
+              ? NativeLevelDb.openFiles(files, options)
+              : JavaLevelDb.openFiles(files, options);
         },
         directory,
         DbOptions.of(DbOptions.OPEN_TABLES),
@@ -105,10 +107,12 @@ final class MetadataFilesTest {
         cursor.visit((_, value) -> values.add(value));
         assertThat(values).containsExactly(KEY);
       }
-      backend.scan(KEY, (_, _) -> {
-        putAndCompact(backend, KEY, 3);
-        return false;
-      });
+      backend.scan(
+          KEY,
+          (_, _) -> {
+            putAndCompact(backend, KEY, 3);
+            return false;
+          });
       assertThat(openings).hasValue(1);
       putAndCompact(backend, KEY, 4);
       assertThat(openings).hasValue(2);
@@ -120,13 +124,15 @@ final class MetadataFilesTest {
   void concurrentCallsSeeEachWrite(boolean isNative) {
     var isDone = new AtomicBoolean();
     try (var backend = open(isNative, ALWAYS)) {
-      var calls = CompletableFuture.runAsync(() -> {
-        for (byte i = 0; !isDone.get(); i++) {
-          byte[] value = {i};
-          backend.write(sink -> sink.put(KEY, value), false);
-          assertThat(backend.get(KEY)).isEqualTo(value);
-        }
-      });
+      var calls =
+          CompletableFuture.runAsync(
+              () -> {
+                for (byte i = 0; !isDone.get(); i++) {
+                  byte[] value = {i};
+                  backend.write(sink -> sink.put(KEY, value), false);
+                  assertThat(backend.get(KEY)).isEqualTo(value);
+                }
+              });
       for (int i = 0; i < 100 && openings.get() < 10; i++) {
         backend.compact(KEY, LAST);
       }

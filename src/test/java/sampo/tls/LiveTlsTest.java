@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
@@ -232,6 +234,22 @@ final class LiveTlsTest {
             ((X509Certificate) client.getSession().getPeerCertificates()[0])
                 .getIssuerX500Principal())
         .hasToString("O=sampo");
+  }
+
+  @Test
+  void aSelfSignedCertificateThatExpiresIsRenewedWithoutARestart() {
+    var settings =
+        new TlsSettings(
+            new CertificateSource.SelfSigned(1),
+            false,
+            List.of(),
+            List.of(),
+            TlsProtocols.defaults());
+    var now = new AtomicReference<>(Instant.now().minus(Duration.ofDays(364)));
+    var tls =
+        opened(LiveTls.open("client", settings, folder, List.of("localhost"), options(), now::get));
+    now.updateAndGet(created -> created.plus(Duration.ofDays(366)));
+    await(() -> assertThat(tls.secondsToExpiry()).isGreaterThan(364 * 86_400));
   }
 
   /// A power cut may leave a file that was not synced empty, or with zeros.

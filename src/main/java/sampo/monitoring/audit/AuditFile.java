@@ -1,6 +1,6 @@
 package sampo.monitoring.audit;
 
-import java.io.Closeable;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.FileAlreadyExistsException;
@@ -10,18 +10,13 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /// The file of the audit log, which only its owner can read. When it is full, it is renamed to
-/// `NAME.1`, the one before to `NAME.2` and so on. Not thread-safe.
-final class AuditFile implements Closeable {
+/// `NAME.1`, the one before to `NAME.2` and so on. It is opened for each write, so that another
+/// program may truncate, rename or delete it, and no failure outlasts its cause. Not thread-safe.
+final class AuditFile {
 
   private final Path path;
   private final long maxBytes;
   private final int files;
-
-  /// Unlike a channel it stays open when its thread is interrupted.
-  private RandomAccessFile file;
-
-  /// The size of all whole lines.
-  private long size;
 
   /// @param files the most files, this one included
   /// @throws IOException if the file cannot be written
@@ -33,12 +28,13 @@ final class AuditFile implements Closeable {
     if (folder != null) {
       Files.createDirectories(folder);
     }
-    this.file = open();
-    this.size = file.length();
+    open().close();
   }
 
-  private RandomAccessFile open() throws IOException {
-    if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+  /// Unlike a channel, a stream stays open when its thread is interrupted.
+  private FileOutputStream open() throws IOException {
+    if (Files.notExists(path)
+        && path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       try {
         Files.createFile(
             path,
@@ -47,45 +43,45 @@ final class AuditFile implements Closeable {
         // Its permissions stay as the operator has set them.
       }
     }
-    return new RandomAccessFile(path.toFile(), "rw");
+    return new FileOutputStream(path.toFile(), true);
   }
 
   /// Appends whole lines, all or none.
   ///
   /// @throws IOException if the disk is full, for example
   void write(byte[] lines) throws IOException {
+    long size = path.toFile().length();
     if (size > 0 && size + lines.length > maxBytes) {
       rotate();
+      size = 0;
     }
-    try {
-      file.seek(size);
+    var file = open();
+    try (file) {
       file.write(lines);
-      size += lines.length;
     } catch (IOException failed) {
-      file.setLength(size);
+      try (var torn = new RandomAccessFile(path.toFile(), "rw")) {
+        torn.setLength(Math.min(size, torn.length()));
+      }
       throw failed;
     }
   }
 
   private void rotate() throws IOException {
-    file.close();
-    for (int i = files - 1; i > 0; i--) {
+    // Only the files before the first free number move, so that retries push none out.
+    int free = Math.min(1, files - 1);
+    while (free < files - 1 && Files.exists(numbered(free))) {
+      free++;
+    }
+    for (int i = free; i > 0; i--) {
       var from = i == 1 ? path : numbered(i - 1);
       if (Files.exists(from)) {
         Files.move(from, numbered(i), StandardCopyOption.REPLACE_EXISTING);
       }
     }
     Files.deleteIfExists(path);
-    file = open();
-    size = 0;
   }
 
   private Path numbered(int number) {
     return path.resolveSibling(path.getFileName() + "." + number);
-  }
-
-  @Override
-  public void close() throws IOException {
-    file.close();
   }
 }

@@ -142,7 +142,7 @@ public final class AuditLog implements AutoCloseable {
     return lost;
   }
 
-  /// Writes the lines that wait, and closes the file.
+  /// Writes the lines that wait.
   @Override
   public void close() {
     if (file == null || worker == null) {
@@ -150,10 +150,5 @@ public final class AuditLog implements AutoCloseable {
     }
     worker.close();
     write();
-    try {
-      file.close();
-    } catch (IOException unwritten) {
-      LOGGER.warn("the audit log was not closed", unwritten);
-    }
   }
 }

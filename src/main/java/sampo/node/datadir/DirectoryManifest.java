@@ -40,7 +40,14 @@ record DirectoryManifest(
   static final String FILE = "manifest";
 
   /// The names that a folder without data may contain.
-  private static final Set<String> NO_DATA = Set.of(DirectoryLock.FILE, FILE, "lost+found");
+  private static final Set<String> NO_DATA =
+      Set.of(
+          DirectoryLock.FILE,
+          FILE,
+          "lost+found",
+          "last-scan",
+          "last-comparison",
+          "last-compact-hash");
 
   /// The layout of the folder, to be raised with every change that an older program cannot read.
   private static final String FIRST_LINE = "sampo data folder, layout 1";

@@ -3,10 +3,12 @@ package sampo.node.tasks;
 import actors.Applier;
 import actors.exchange.HashExchange;
 import actors.peers.RemotePeers;
+import com.google.common.collect.Comparators;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
@@ -44,6 +46,9 @@ public final class CorruptionChecks implements AutoCloseable {
 
   /// Time between two looks for an alarm that names this member.
   private static final Duration ALARM_INTERVAL = Duration.ofSeconds(1);
+
+  /// The longest time from a startup, an election or a failure to a check that is due.
+  private static final Duration DUE_INTERVAL = Duration.ofMinutes(1);
 
   private final MemberComponents parts;
   private final StoreHashes hashes;
@@ -141,18 +146,25 @@ public final class CorruptionChecks implements AutoCloseable {
   public void startPeriodicChecks(CorruptionWatch.Alarms alarms) {
     var limits = parts.config().file().getConfig("sampo.integrity");
     var scans = limits.getDuration("scan-interval");
-    every(hashing, scans, scans, this::scan);
+    whenDue(
+        hashing, "scan", scans, () -> true, () -> parts.state().store().verify(throttle(parts)));
     var watch =
         new CorruptionWatch(comparison(hashes), alarms, limits.getDuration("answer-timeout"));
     every(comparing, ALARM_INTERVAL, ALARM_INTERVAL, () -> reviewOwnAlarm(watch));
     IntegritySettings settings = parts.settings().service().integrity();
     Duration interval = settings.corruptCheckTime();
-    every(comparing, interval, interval, withPeers(watch::compareStores));
+    whenDue(comparing, "comparison", interval, alarms.leads(), withPeers(watch::compareStores));
     every(comparing, REFUSAL_INTERVAL, REFUSAL_INTERVAL, withPeers(watch::compareAfterRefusal));
     Duration compactions = settings.compactHashCheckTime();
     if (settings.isOn(FeatureGate.CompactHashCheck) && !compactions.isZero()) {
-      every(hashing, compactions, COMPACTION_INTERVAL, withPeers(hashes::keep));
-      every(comparing, compactions, compactions, withPeers(watch::compareCompactions));
+      every(
+          hashing,
+          Comparators.min(compactions, DUE_INTERVAL),
+          COMPACTION_INTERVAL,
+          withPeers(hashes::keep));
+      BooleanSupplier canCompare = () -> alarms.leads().getAsBoolean() && !hashes.kept().isEmpty();
+      whenDue(
+          comparing, "compact-hash", compactions, canCompare, withPeers(watch::compareCompactions));
     }
   }
 
@@ -169,12 +181,30 @@ public final class CorruptionChecks implements AutoCloseable {
     parts.state().files().note(new BackendException(what, IoFailure.DAMAGED));
   }
 
-  private void scan() {
-    try {
-      parts.state().store().verify(throttle(parts));
-    } catch (BackendException reported) {
-      LOGGER.debug("the scan of the store has ended: {}", reported.getMessage());
-    }
+  /// Runs a check once in each interval, however often the member restarts or the leader changes.
+  private void whenDue(
+      Worker thread, String name, Duration interval, BooleanSupplier canRun, Worker.Task check) {
+    Path file = parts.config().memberDir().resolve("last-" + name);
+    var due =
+        interval.compareTo(DUE_INTERVAL) > 0
+            ? new DurableInterval(file, interval, parts.time())
+            : null;
+    Duration step = Comparators.min(interval, DUE_INTERVAL);
+    every(
+        thread,
+        step,
+        step,
+        () -> {
+          try {
+            if (due == null) {
+              check.run();
+            } else if (canRun.getAsBoolean()) {
+              due.runIfDue(check);
+            }
+          } catch (BackendException reported) {
+            LOGGER.debug("the {} of the store has ended: {}", name, reported.getMessage());
+          }
+        });
   }
 
   private static void every(Worker thread, Duration first, Duration interval, Worker.Task check) {

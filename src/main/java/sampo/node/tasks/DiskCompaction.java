@@ -1,6 +1,5 @@
 package sampo.node.tasks;
 
-import sampo.storage.Backend;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -10,6 +9,7 @@ import sampo.node.components.MemberComponents;
 import sampo.service.Maintenance;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.Throttle;
+import sampo.storage.Backend;
 import sampo.storage.BackendException;
 import sampo.util.threads.Threads;
 import sampo.util.time.Time;
@@ -54,13 +54,13 @@ public final class DiskCompaction implements Runnable {
   /// @param times receives the duration of each compaction
   DiskCompaction(
       Store store,
- Backend backend,
+      Backend backend,
       LongSupplier onDisk,
       long minDeletedBytes,
       Maintenance.WorkTimes times,
       Time time) {
     this.store = store;
- this.backend = backend;
+    this.backend = backend;
     this.onDisk = onDisk;
     this.minDeletedBytes = minDeletedBytes;
     this.times = times;
@@ -72,7 +72,8 @@ public final class DiskCompaction implements Runnable {
     var state = parts.state();
     var compaction =
         new DiskCompaction(
-            state.store(), state.files().backend(),
+            state.store(),
+            state.files().backend(),
             parts::bytesOnDisk,
             MIN_DELETED_BYTES,
             parts.instruments().applied(),

@@ -181,10 +181,9 @@ final class AuditLogTest {
   @Test
   void fullFilesAreKeptUpToTheirNumber() throws Exception {
     var path = folder.resolve("audit.json");
-    try (var file = new AuditFile(path, 10, 3)) {
-      for (var line : List.of("1 line\n", "2 line\n", "3 line\n", "4 line\n")) {
-        file.write(line.getBytes());
-      }
+    var file = new AuditFile(path, 10, 3);
+    for (var line : List.of("1 line\n", "2 line\n", "3 line\n", "4 line\n")) {
+      file.write(line.getBytes());
     }
     assertThat(path).hasContent("4 line");
     assertThat(folder.resolve("audit.json.1")).hasContent("3 line");
@@ -192,6 +191,19 @@ final class AuditLogTest {
     assertThat(folder.resolve("audit.json.3")).doesNotExist();
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
         .isEqualTo("rw-------");
+  }
+
+  @Test
+  void anotherProgramMayTruncateOrRenameTheFile() throws Exception {
+    var path = folder.resolve("audit.json");
+    var file = new AuditFile(path, 100, 3);
+    file.write("1 line\n".getBytes());
+    Files.write(path, new byte[0]);
+    file.write("2 line\n".getBytes());
+    var renamed = Files.move(path, folder.resolve("renamed"));
+    file.write("3 line\n".getBytes());
+    assertThat(renamed).hasContent("2 line");
+    assertThat(path).hasContent("3 line");
   }
 
   @Test

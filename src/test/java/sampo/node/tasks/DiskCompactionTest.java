@@ -1,8 +1,5 @@
 package sampo.node.tasks;
 
-import java.util.function.BooleanSupplier;
-import sampo.storage.Backend;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -10,12 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -24,6 +23,7 @@ import sampo.node.datadir.StoreFiles;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
+import sampo.storage.Backend;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.MemoryBackend;
 import sampo.storage.NativeLevelDb;
@@ -63,19 +63,23 @@ final class DiskCompactionTest {
 
   @ParameterizedTest
   @CsvSource({"true,true", "true,false", "false,true"})
-  void theSpaceThatAReaderKeptReturnsAfterItWithoutAnotherCompaction(boolean isNative, boolean isCursor) {
+  void theSpaceThatAReaderKeptReturnsAfterItWithoutAnotherCompaction(
+      boolean isNative, boolean isCursor) {
     try (var backend = isNative ? NativeLevelDb.open(folder) : JavaLevelDb.open(folder)) {
       var store = Store.open(backend, StoreLimits.defaults());
       LongSupplier size = () -> new StoreFiles(folder).size(0);
       var ended = new AtomicInteger();
-      var compaction = new DiskCompaction(store, backend, size, 10 * MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
+      var compaction =
+          new DiskCompaction(
+              store, backend, size, 10 * MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
       fill(store);
-      Backend.Visitor meanwhile = (_, _) -> {
-        compactRevisions(store);
-        tickUntil(compaction, () -> ended.get() == 1);
-        backend.deleteObsoleteFiles();
-        return false;
-      };
+      Backend.Visitor meanwhile =
+          (_, _) -> {
+            compactRevisions(store);
+            tickUntil(compaction, () -> ended.get() == 1);
+            backend.deleteObsoleteFiles();
+            return false;
+          };
       if (isCursor) {
         try (var cursor = backend.cursor()) {
           cursor.seek(new byte[1]);
@@ -98,7 +102,9 @@ final class DiskCompactionTest {
     try (var store = Store.open(backend, StoreLimits.defaults())) {
       var size = new AtomicInteger(300 * MEGABYTE);
       var ended = new AtomicInteger();
-      var compaction = new DiskCompaction(store, backend, size::get, MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
+      var compaction =
+          new DiskCompaction(
+              store, backend, size::get, MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
       tickUntil(compaction, () -> !compaction.isUnderWay());
       size.set(0);
       compaction.tick();
@@ -109,10 +115,12 @@ final class DiskCompactionTest {
   }
 
   private static void tickUntil(DiskCompaction compaction, BooleanSupplier condition) {
-    Awaitility.await().until(() -> {
-      compaction.tick();
-      return condition.getAsBoolean();
-    });
+    Awaitility.await()
+        .until(
+            () -> {
+              compaction.tick();
+              return condition.getAsBoolean();
+            });
   }
 
   /// Otherwise the files would grow by the deleted data of each compaction.
@@ -145,7 +153,8 @@ final class DiskCompactionTest {
             return 3L * REVISIONS * VALUE_BYTES;
           };
       var compaction =
-          new DiskCompaction(store, backend, size, MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
+          new DiskCompaction(
+              store, backend, size, MEGABYTE, (_, _) -> ended.incrementAndGet(), time);
       for (int i = 0; i < 2; i++) {
         compaction.tick();
         Awaitility.await().until(() -> !compaction.isUnderWay());
