@@ -44,7 +44,7 @@ final class BackupYearTest {
   private final ArchivedLog log = new ArchivedLog();
   private Instant now = Instant.parse("2024-01-01T00:00:00Z");
 
-  /// What is on disk at the end of a week, and the work of its last day.
+  /// The files at the end of a week, and the work of its last day.
   private record Week(long files, long bytes, long requests, long listed) {}
 
   BackupYearTest() throws IOException {}
