@@ -107,13 +107,13 @@ public final class LiveTls implements AutoCloseable {
     tls.watchFiles(options.reloadInterval());
     if (settings.source() instanceof CertificateSource.SelfSigned self) {
       // Not before the expiry, because clients may trust this very certificate.
-      var _ =
+      var unusedTimer =
           tls.reloader.every(
               "the renewal of the " + side + " certificate",
               options.reloadInterval(),
               () -> {
                 if (tls.contexts.expiry().isBefore(clock.instant())) {
-                  var _ = SelfSigned.in(folder, hosts, self.years(), clock);
+                  var unused = SelfSigned.in(folder, hosts, self.years(), clock);
                 }
               });
     }
