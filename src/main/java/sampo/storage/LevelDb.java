@@ -183,6 +183,7 @@ final class LevelDb implements Backend {
     }
   }
 
+  @SuppressWarnings("LockNotBeforeTry") // it only waits for the holder
   private long enter() {
     if (draining.isLocked()) {
       draining.lock();
