@@ -2,7 +2,6 @@ package sampo;
 
 import actors.RaftStatus;
 import java.io.IOException;
-import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +32,7 @@ import sampo.node.Frontend;
 import sampo.node.MemberStartup;
 import sampo.node.PortCheck;
 import sampo.node.RepairLimit;
+import sampo.node.StoppedServices;
 import sampo.service.Kv;
 import sampo.service.Leases;
 import sampo.util.threads.Threads;
@@ -63,10 +63,7 @@ public final class SampoNode implements AutoCloseable {
   private sealed interface State {}
 
   /// The member restarts, or has failed to.
-  ///
-  /// @param ended still tells callers that the member has stopped, until the next index needs the
-  ///   memory of its index
-  private record Restarting(SoftReference<Running> ended, RaftStatus status, Duration stopGrace)
+  private record Restarting(StoppedServices services, RaftStatus status, Duration stopGrace)
       implements State {}
 
   /// The result of one attempt to start the components.
@@ -271,24 +268,19 @@ public final class SampoNode implements AutoCloseable {
   private Settings stopForRestart() throws InterruptedException {
     Running old = running();
     Core core = old.core();
-    var ended = new SoftReference<>(old);
+    var ended = StoppedServices.like(core);
     state = new Restarting(ended, core.status().status(), core.stopGrace());
     old.close(GRACE_AFTER_FAILURE);
     state = new Restarting(ended, core.status().status(), core.stopGrace());
     return core.isInWrongCluster() ? findCluster() : old.settings();
   }
 
-  /// The current components, or during a restart those that have ended.
+  /// @throws EtcdException STOPPED during a restart
   private Running running() {
-    Running last =
-        switch (state) {
-          case Running running -> running;
-          case Restarting restarting -> restarting.ended().get();
-        };
-    if (last == null) {
-      throw EtcdError.STOPPED.exception();
-    }
-    return last;
+    return switch (state) {
+      case Running running -> running;
+      case Restarting _ -> throw EtcdError.STOPPED.exception();
+    };
   }
 
   /// May wait for other members without an end, so [#close] interrupts it.
@@ -314,15 +306,19 @@ public final class SampoNode implements AutoCloseable {
 
   /// etcd's KV service of this member, called without a network. To be asked for again when it says
   /// that the member has stopped: the member may have started again in the meantime.
-  ///
-  /// @throws EtcdException with that error, during a restart that is long or short of memory
   public Kv kv() {
-    return running().frontend().services().kv();
+    return switch (state) {
+      case Running running -> running.frontend().services().kv();
+      case Restarting restarting -> restarting.services().kv();
+    };
   }
 
   /// etcd's Lease service of this member, called without a network. See [#kv].
   public Leases leases() {
-    return running().frontend().services().leases();
+    return switch (state) {
+      case Running running -> running.frontend().services().leases();
+      case Restarting restarting -> restarting.services().leases();
+    };
   }
 
   /// Waits until the member has stopped.

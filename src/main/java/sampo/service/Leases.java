@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import sampo.etcd.EtcdError;
+import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantResponse;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
@@ -177,10 +178,12 @@ public final class Leases {
       LeaseKeepAliveRequest request, Caller caller) {
     // The header is created before the renewal, so that its revision does not include later changes
     // of the keys.
-    var response =
-        LeaseKeepAliveResponse.newBuilder()
-            .setHeader(headers.at(member.views().get().revision()))
-            .setID(request.getID());
+    var response = LeaseKeepAliveResponse.newBuilder().setID(request.getID());
+    try {
+      response.setHeader(headers.at(member.views().get().revision()));
+    } catch (EtcdException stopped) {
+      return CompletableFuture.failedFuture(stopped);
+    }
     return renew(request.getID(), caller)
         .thenApply(
             answer ->
