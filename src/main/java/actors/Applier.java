@@ -113,8 +113,8 @@ public final class Applier extends ExtensibleBehavior<Message> {
 
   private static final int COMPACT_SLICE_ROWS = 1000;
 
-  /// A batch ends with the entry at which its proposals and responses reach this size, so that
-  /// their memory is bounded.
+  /// A batch ends with the entry at which its proposals, changes and responses reach this size, so
+  /// that their memory is bounded.
   private static final long BATCH_BYTES = 16 << 20;
 
   private final ActorRef<Message> self;
@@ -205,7 +205,7 @@ public final class Applier extends ExtensibleBehavior<Message> {
     long bytes = 0;
     int next = first;
     try {
-      while (next < entries.size() && bytes + batch.responseBytes() < BATCH_BYTES) {
+      while (next < entries.size() && bytes + batch.heldBytes() < BATCH_BYTES) {
         Entry entry = entries.get(next++);
         bytes += entry.data().size();
         apply(batch, entry);

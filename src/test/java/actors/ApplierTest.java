@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
+import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.raft.Entry;
@@ -114,6 +116,24 @@ final class ApplierTest implements Applier.Listener {
     CompletableFuture<Long> seen = replies.register(proposal, this::revisionAt);
     apply(proposal.build().toByteString());
     assertThat(seen).isCompletedWithValue(2L);
+  }
+
+  @Test
+  void aBatchEndsAfterASmallEntryThatChangesManyKeys() {
+    apply(
+        IntStream.range(0, 50_000)
+            .mapToObj(i -> put("k" + i).build().toByteString())
+            .toArray(ByteString[]::new));
+    var all =
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("k"))
+            .setRangeEnd(ByteString.copyFromUtf8("l"));
+    var deletion = Proposal.newBuilder().setDeleteRange(all);
+    CompletableFuture<Long> keysAtItsCommit = replies.register(deletion, _ -> store.view().keys());
+
+    apply(deletion.build().toByteString(), put("later").build().toByteString());
+
+    assertThat(keysAtItsCommit).isCompletedWithValue(0L);
   }
 
   @Test

@@ -185,7 +185,7 @@ final class PrefixLimits {
                     view.current().bytesBelow(prefix),
                     quotas.getOrDefault(prefix, 0L),
                     runaways.contains(prefix),
-                    writers.get(prefix) instanceof Writer known ? known.flow : null))
+                    writers.containsKey(prefix) ? writers.get(prefix).flow : null))
         .toList();
   }
 }

@@ -127,11 +127,6 @@ public final class Batch {
     }
   }
 
-  /// The size of the pairs in the responses so far, in bytes.
-  public long responseBytes() {
-    return responseBytes;
-  }
-
   /// The approximate memory of the responses and the changes so far, without their proposals. A
   /// small proposal can delete many keys.
   public long heldBytes() {
