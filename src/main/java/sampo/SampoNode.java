@@ -345,7 +345,7 @@ public final class SampoNode implements AutoCloseable {
       startAgainLater("to ask the others for its cluster");
       return;
     }
-    if (core.prepareRepair() && repairs.tryAcquire(System.nanoTime())) {
+    if (core.prepareRepair() && repairs.tryAcquire(core.nanoTime())) {
       startAgainLater("to replace damaged data: " + core.status().explainFailure());
       return;
     }

@@ -171,6 +171,11 @@ public final class Core {
     return parts;
   }
 
+  /// The member's monotonic clock.
+  public long nanoTime() {
+    return parts.time().nanoTime();
+  }
+
   MemberActors actors() {
     return actors;
   }

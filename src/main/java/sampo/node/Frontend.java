@@ -20,7 +20,6 @@ import sampo.api.EventLoops;
 import sampo.api.MemberServices;
 import sampo.api.pekko.AskServer;
 import sampo.backup.file.EtcdBackup;
-import sampo.backup.history.WallClock;
 import sampo.config.ThreadCount;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.Member;
@@ -367,7 +366,7 @@ public final class Frontend {
             parts.config().retention(),
             services.kv()::compact,
             parts.time()::nanoTime,
-            WallClock.SYSTEM::read);
+            parts.time()::millis);
     return RequestTimeouts.start(requests, parts.leaderHistory(), TIMEOUT_CHECKS)
         .with("the check for impairments", new ImpairmentChecks(parts, core.actors())::tick)
         .with("the transfer of leadership", transfers::observe)

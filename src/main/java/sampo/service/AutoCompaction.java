@@ -6,7 +6,6 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.backup.history.ClockReading;
@@ -63,7 +62,8 @@ public final class AutoCompaction {
   private final MemberContext member;
   private final Function<CompactionRequest, CompletableFuture<?>> compact;
   private final LongSupplier nanoTime;
-  private final Supplier<ClockReading> wallClock;
+  private final LongSupplier millis;
+  private final long beganMillis;
   private final Retention retention;
   private final Deque<Long> samples = new ArrayDeque<>();
   private final long began;
@@ -73,13 +73,15 @@ public final class AutoCompaction {
 
   /// @param compact requests a compaction
   /// @param nanoTime the clock, in the units of [System#nanoTime]
+  /// @param millis the wall clock
   public AutoCompaction(
       MemberContext member,
       Retention retention,
       Function<CompactionRequest, CompletableFuture<?>> compact,
       LongSupplier nanoTime,
-      Supplier<ClockReading> wallClock) {
-    this.wallClock = wallClock;
+      LongSupplier millis) {
+    this.millis = millis;
+    this.beganMillis = millis.getAsLong();
     this.member = member;
     this.retention = retention;
     this.compact = compact;
@@ -133,16 +135,19 @@ public final class AutoCompaction {
     if (now - began >= period.toNanos()) {
       compactTo(samples.getFirst(), now);
     } else if (samples.size() > 1) { // watchers that the restart has interrupted resume first
-      compactTo(recorded(period), now);
+      compactTo(recorded(period, now), now);
     }
   }
 
   /// The revision that the store had one period ago; 0 if its times do not tell, or it is
   /// compacted.
-  private long recorded(Duration period) {
+  private long recorded(Duration period, long now) {
+    // If the wall clock has stepped since the startup, the earlier reading keeps more.
+    long wall =
+        Math.min(millis.getAsLong(), beganMillis + Duration.ofNanos(now - began).toMillis());
     var view = member.views().get();
     try {
-      long revision = view.times().find(new Moment.Ago(period), wallClock.get()).revision();
+      long revision = view.times().find(new Moment.Ago(period), ClockReading.of(wall)).revision();
       return revision > view.compactRevision() ? revision : 0;
     } catch (HistoryException unknown) {
       return 0;

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import sampo.backup.history.ClockReading;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fixture.JvmMember;
@@ -38,7 +37,7 @@ final class AutoCompactionTest {
           return answer;
         },
         () -> now,
-        () -> ClockReading.of(wallMillis));
+        () -> wallMillis);
   }
 
   private void pass(AutoCompaction compaction, Duration time, Duration step) {
@@ -113,6 +112,18 @@ final class AutoCompactionTest {
     }
 
     assertThat(compacted).containsExactly(3L);
+  }
+
+  @Test
+  void aStepOfTheWallClockCompactsNothing() {
+    write();
+    wallMillis = member.store().times().lastMillis();
+    var compaction = keeping(new AutoCompaction.Since(Duration.ofDays(3)));
+
+    wallMillis += Duration.ofDays(10).toMillis();
+    pass(compaction, Duration.ofDays(1), Duration.ofMinutes(1));
+
+    assertThat(compacted).isEmpty();
   }
 
   @Test

@@ -69,12 +69,15 @@ final class MetadataFilesTest {
   void theFilesStayBoundedWhileTheDatabaseIsOpen(boolean isNative) throws IOException {
     byte[] key = new byte[isNative ? 30_000 : 15_000];
     key[0] = 2;
+    // After a test that has used the Java library directly, it maps its files in steps of 1 MiB.
+    // Without a reopening, its manifest reaches 12 MB here.
+    long limit = (isNative ? 5 : 9) << 20;
     try (var backend = isNative ? NativeLevelDb.open(directory) : JavaLevelDb.open(directory)) {
       for (int i = 0; i < 40; i++) {
         putAndCompact(backend, key, i);
         assertThat(backend.get(key)).containsExactly(i);
         try (var files = Files.list(directory)) {
-          assertThat(files.mapToLong(file -> file.toFile().length()).sum()).isLessThan(5 << 20);
+          assertThat(files.mapToLong(file -> file.toFile().length()).sum()).isLessThan(limit);
         }
       }
     }

@@ -115,12 +115,15 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
       // Not [Quota#check]: it would raise the alarm if the store has grown since.
       return quota.checkMachine(write.request, cost);
     }
-    wanted = cost;
     if (mayWait(cost, write.sinceNanos)) {
       var turn = enqueue(cost, write.sinceNanos);
       compact(write.requests);
+      if (quota.fits(cost)) {
+        release(write.requests); // a compaction has ended before this write was in the queue
+      }
       return turn.thenCompose(_ -> checkAgain(write));
     }
+    wanted = cost;
     // The rest of the reserve still serves smaller writes, which the alarm would stop.
     return prefixes.runaways(view()).isEmpty()
         ? quota.check(write.requests, write.request, write.flow)
@@ -144,6 +147,7 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
       var error = isStopped ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS;
       return CompletableFuture.failedFuture(error.exception());
     }
+    wanted = Math.max(wanted, cost);
     waiters.add(new Waiter(cost, sinceNanos, new CompletableFuture<>()));
     return waiters.getLast().turn;
   }
