@@ -64,6 +64,7 @@ final class FullStoreTest {
           .hasMessageContaining(EtcdError.PREFIX_FULL.text());
 
       assertThat(sampo(member, "doctor")).contains("\"/jobs/\"", "127.0.0.1:");
+      await("the line in the log").until(() -> !member.logLines("fills the store, and").isEmpty());
       assertThat(sampo(member, "get", "/app/large", "--rev=" + first)).contains("compacted");
       String undo = sampo(member, "undo", "/app/", "--to=" + first, "--revert-changed", "--yes");
       assertThat(sampo(member, "get", "/app/large")).as(undo).contains("1111");

@@ -102,7 +102,7 @@ public final class FlagNames implements IParameterPreprocessor {
   }
 
   /// Writes each flag once, as `--name=value`. If it was given more than once, the last value
-  /// counts, as in Go; the values of feature gates add up.
+  /// counts, as in Go; feature gates and the quotas of prefixes add up.
   @Override
   public boolean preprocess(
       Stack<String> arguments, CommandSpec command, ArgSpec argument, Map<String, Object> info) {
@@ -137,8 +137,8 @@ public final class FlagNames implements IParameterPreprocessor {
   }
 
   private static Flag later(Flag earlier, Flag later) {
-    return later.name().equals(GATES)
-        ? new Flag(GATES, earlier.value() + "," + later.value())
+    return later.name().equals(GATES) || later.name().equals("prefix-quota")
+        ? new Flag(later.name(), earlier.value() + "," + later.value())
         : later;
   }
 }

@@ -15,19 +15,25 @@ import sampo.fairness.Flow;
 /// @param bytes of its keys and values, without history
 /// @param quota 0 if it has none
 /// @param rejected the client that this member has rejected most; null if it has rejected none
+/// @param isRecent whether this member has rejected a client in the last minute
 public record LimitedPrefix(
     ByteString prefix,
     long keys,
     long bytes,
     long quota,
     boolean hasRunAway,
-    @Nullable Flow rejected) {
+    @Nullable Flow rejected,
+    boolean isRecent) {
 
   /// The fraction of a quota from which it is reported, as by the alert.
   private static final double ALMOST = 0.9;
 
-  /// The prefix as text, with escapes if it has control characters or is not UTF-8.
   public String name() {
+    return name(prefix);
+  }
+
+  /// A prefix as text, with escapes if it has control characters or is not UTF-8.
+  public static String name(ByteString prefix) {
     String text = prefix.toStringUtf8();
     return prefix.isValidUtf8() && text.chars().noneMatch(Character::isISOControl)
         ? text
@@ -61,7 +67,7 @@ public record LimitedPrefix(
                   + " go on.%s Stop the writer and delete its keys, or raise the limit.")
               .formatted(name(), size, writer),
           command);
-    } else if (bytes > quota * ALMOST) {
+    } else if (quota > 0 && (isRecent || bytes > quota * ALMOST)) {
       found.add(
           "prefix-quota",
           warning,

@@ -25,6 +25,7 @@ import sampo.etcd.EtcdVersion;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.memory.HeapNeed;
 import sampo.monitoring.insight.BackupState;
+import sampo.monitoring.insight.ClientLimits;
 import sampo.monitoring.insight.Delays;
 import sampo.monitoring.insight.Diagnosis;
 import sampo.monitoring.insight.Health;
@@ -251,6 +252,7 @@ final class HealthChecks {
     found.delays(delays.clients());
     found.audit(parts.insight().audit().lost());
     var metrics = parts.instruments().registry();
+    ClientLimits.addTo(found, name -> metrics.value(name).orElse(Double.NaN));
     found.rejectedEntries((long) metrics.value("sampo_refused_entries").orElse(0));
     found.backups(name -> (long) metrics.value(name).orElse(-1), backups().orElse(null));
     return found;

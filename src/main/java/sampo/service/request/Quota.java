@@ -240,6 +240,20 @@ public final class Quota implements RaftRequests.SpaceCheck {
             .setAction(action)
             .setMemberID(alarm.getMemberID())
             .setAlarm(alarm.getAlarm());
-    return raftRequests.propose(Proposal.newBuilder().setFoundAlarm(request), Function.identity());
+    var applied =
+        raftRequests.propose(Proposal.newBuilder().setFoundAlarm(request), Function.identity());
+    var _ = applied.thenRun(() -> log(action, Long.toHexString(alarm.getMemberID())));
+    return applied;
+  }
+
+  private static void log(AlarmAction action, String memberId) {
+    if (action == AlarmAction.ACTIVATE) {
+      LOGGER.warn(
+          "raised the NOSPACE alarm of member {}: its store or its index is full, and writes that"
+              + " add data are rejected",
+          memberId);
+    } else {
+      LOGGER.info("disarmed the NOSPACE alarm of member {}: there is room again", memberId);
+    }
   }
 }

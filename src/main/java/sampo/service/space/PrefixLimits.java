@@ -1,6 +1,7 @@
 package sampo.service.space;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
@@ -18,6 +21,7 @@ import sampo.monitoring.insight.LimitedPrefix;
 import sampo.raft.proposal.wire.ProposalOrBuilder;
 import sampo.state.mvcc.View;
 import sampo.state.mvcc.read.Resource;
+import sampo.util.time.Time;
 
 /// The prefixes that get no new keys: those at their `--prefix-quota`, and the [Runaways]. History
 /// does not count, so a deletion makes room at once. Thread-safe.
@@ -32,26 +36,38 @@ final class PrefixLimits {
   /// The change of the level after which a sample is outdated.
   private static final double RESAMPLE = 0.002;
 
+  /// For so long after a rejection, a prefix is reported however far it is from its quota.
+  private static final Duration RECENT = Duration.ofMinutes(1);
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.quota");
+
   private final Space space;
+  private final Time time;
   private final Map<ByteString, Long> quotas;
   private final List<Reserve> reserves;
   private final Map<ByteString, Writer> writers = new HashMap<>();
 
+  /// The runaways that the log has named.
+  private List<ByteString> logged = List.of();
+
   /// The client with the majority of a prefix's recent rejections (Boyer and Moore's vote).
-  private record Writer(Flow flow, int lead) {
+  ///
+  /// @param lastNanos the time of the last rejection of any client
+  private record Writer(Flow flow, int lead, long lastNanos) {
 
     private static final int MAX_LEAD = 100;
 
     Writer and(Writer next) {
       if (flow.equals(next.flow)) {
-        return new Writer(flow, Math.min(MAX_LEAD, lead + 1));
+        return new Writer(flow, Math.min(MAX_LEAD, lead + 1), next.lastNanos);
       }
-      return lead > 1 ? new Writer(flow, lead - 1) : next;
+      return lead > 1 ? new Writer(flow, lead - 1, next.lastNanos) : next;
     }
   }
 
-  PrefixLimits(Space space, boolean findsRunaways, Map<ByteString, Long> quotas) {
+  PrefixLimits(Space space, boolean findsRunaways, Map<ByteString, Long> quotas, Time time) {
     this.space = space;
+    this.time = time;
     this.quotas = quotas;
     this.reserves =
         findsRunaways ? Stream.of(Resource.values()).map(Reserve::new).toList() : List.of();
@@ -100,6 +116,25 @@ final class PrefixLimits {
     var outermost = all.stream().distinct().filter(prefix -> !hasParent(prefix, all)).toList();
     long keys = outermost.stream().mapToLong(view.current()::countBelow).sum();
     return keys < view.keys() ? outermost : List.of();
+  }
+
+  /// Logs the changes of the runaways since the last call.
+  synchronized void logRunaways(View view) {
+    var now = runaways(view);
+    for (var prefix : now) {
+      if (!logged.contains(prefix)) {
+        LOGGER.warn(
+            "the prefix \"{}\" fills the store, and gets no new keys; sampo doctor names its"
+                + " writer",
+            LimitedPrefix.name(prefix));
+      }
+    }
+    for (var prefix : logged) {
+      if (!now.contains(prefix)) {
+        LOGGER.info("the prefix \"{}\" is no runaway any more", LimitedPrefix.name(prefix));
+      }
+    }
+    logged = now;
   }
 
   private static boolean hasParent(ByteString prefix, Collection<ByteString> others) {
@@ -168,7 +203,7 @@ final class PrefixLimits {
   }
 
   synchronized void rejected(ByteString prefix, Flow flow) {
-    writers.merge(prefix, new Writer(flow, 1), Writer::and);
+    writers.merge(prefix, new Writer(flow, 1, time.nanoTime()), Writer::and);
   }
 
   /// The runaways, and all prefixes with a quota.
@@ -177,15 +212,19 @@ final class PrefixLimits {
     return Stream.concat(runaways.stream(), quotas.keySet().stream())
         .distinct()
         .sorted(ByteString.unsignedLexicographicalComparator())
-        .map(
-            prefix ->
-                new LimitedPrefix(
-                    prefix,
-                    view.current().countBelow(prefix),
-                    view.current().bytesBelow(prefix),
-                    quotas.getOrDefault(prefix, 0L),
-                    runaways.contains(prefix),
-                    writers.containsKey(prefix) ? writers.get(prefix).flow : null))
+        .map(prefix -> report(prefix, runaways.contains(prefix), view))
         .toList();
+  }
+
+  private LimitedPrefix report(ByteString prefix, boolean hasRunAway, View view) {
+    Writer writer = writers.get(prefix);
+    return new LimitedPrefix(
+        prefix,
+        view.current().countBelow(prefix),
+        view.current().bytesBelow(prefix),
+        quotas.getOrDefault(prefix, 0L),
+        hasRunAway,
+        writer == null ? null : writer.flow,
+        writer != null && time.nanoTime() - writer.lastNanos < RECENT.toNanos());
   }
 }

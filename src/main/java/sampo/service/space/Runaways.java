@@ -1,8 +1,9 @@
 package sampo.service.space;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,10 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
   /// The most keys by which two samples of the same prefix differ by rounding.
   private static final int NOISE = 2;
 
+  /// The most keys of a tiny prefix in a sample. Rounding hides some growth of prefixes of just
+  /// this size, and the more, the more of them fit into a sample.
+  private static final int TINY = 5;
+
   /// @param keys each stands for the fraction `step` of the limit
   /// @param fill the fraction of the limit that is in use, without history
   record Sample(List<ByteString> keys, double step, double fill) {}
@@ -58,20 +63,22 @@ record Runaways(Sample before, Sample now, Set<ByteString> known) {
   }
 
   List<ByteString> find() {
-    var sizes = new HashMap<ByteString, Integer>();
-    now.keys.forEach(key -> sizes.merge(KeyPrefix.of(key), 1, Integer::sum));
+    var all = new Keys(before.keys, now.keys);
+    var usual = all.by(KeyPrefix::of);
     var found = new ArrayList<ByteString>();
-    new Keys(before.keys, now.keys)
-        .by(key -> kind(key, sizes))
-        .forEach((prefix, keys) -> search(prefix, keys, found));
+    all.by(key -> kind(key, usual)).forEach((prefix, keys) -> search(prefix, keys, found));
     return found;
   }
 
-  /// Countless small prefixes, such as `/jobs/1/` and `/jobs/2/`, count as their parent.
-  private static ByteString kind(ByteString key, Map<ByteString, Integer> sizes) {
+  /// Prefixes that have an id as their last segment, such as `/jobs/1/` and `/jobs/2/`, count as
+  /// their parent. They are tiny, or else new and too small to be a runaway.
+  private ByteString kind(ByteString key, Map<ByteString, Keys> usual) {
     var prefix = KeyPrefix.of(key);
     var parent = child(ByteString.EMPTY, key);
-    return sizes.getOrDefault(prefix, 0) > NOISE || parent.isEmpty() ? prefix : parent;
+    Keys keys = requireNonNull(usual.get(prefix));
+    boolean isId =
+        keys.before.isEmpty() ? keys.now.size() * now.step < LEAST_ROOM : keys.now.size() <= TINY;
+    return isId && !parent.isEmpty() ? parent : prefix;
   }
 
   /// The prefix with the next segment of a key; empty if that is the last one.

@@ -69,7 +69,7 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
     this.space = space;
     this.protects = settings.protectsQuota();
     this.checksPrefixes = protects || !settings.prefixQuotas().isEmpty();
-    this.prefixes = new PrefixLimits(space, protects, settings.prefixQuotas());
+    this.prefixes = new PrefixLimits(space, protects, settings.prefixQuotas(), member.time());
     this.compaction = new SpaceCompaction(member.views(), swept, archived);
     this.lastRoomNanos = member.time().nanoTime();
   }
@@ -155,7 +155,7 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
   /// Must be called several times a second, in place of [Quota#tick].
   public void tick(RaftRequests requests) {
     if (protects) {
-      var _ = prefixes.runaways(view());
+      prefixes.logRunaways(view());
     }
     if (protects || quota.isAlarmed()) {
       release(requests);

@@ -276,6 +276,13 @@ final class ConfigurationTest {
   }
 
   @Test
+  void theQuotasOfRepeatedFlagsAllCount() {
+    var settings = parse("--prefix-quota=/a/=1,/b/=2", "--prefix-quota=/c/=3").settings();
+    assertThat(settings.service().space().prefixQuotas().values())
+        .containsExactlyInAnyOrder(1L, 2L, 3L);
+  }
+
+  @Test
   void tokensAreSimpleOrJwt() {
     var token = "--auth-token=jwt,pub-key=a.pem,priv-key=b.pem,sign-method=RS256,ttl=10m";
     assertThat(parse(token).settings().security().auth().token())

@@ -8,6 +8,8 @@ import static sampo.service.space.GuardedMember.VALUE;
 import static sampo.service.space.GuardedMember.outcome;
 import static sampo.service.space.GuardedMember.request;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.fixture.JvmMember;
 import sampo.monitoring.insight.Diagnosis;
+import sampo.monitoring.insight.Finding;
 import sampo.state.mvcc.read.Resource;
 
 /// Which prefixes get no new keys, and which writes go on.
@@ -60,6 +63,39 @@ final class PrefixLimitsTest {
     store.deleteBelow(prefix);
     assertThat(store.puts(100, i -> form.formatted(0, i), VALUE)).isEqualTo(OK);
     assertThat(store.runaways()).isEmpty();
+  }
+
+  /// Each job has some twentieths of a percent of the quota.
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 5, 7, 10, 11, 13, 20, 50})
+  void aRunawayThatCreatesPrefixesIsNamedByTheirParent(int keys) {
+    store.put(LEASE, 100);
+
+    assertThat(store.puts(MANY, i -> "/jobs/" + i / keys + "/" + i, VALUE / 10)).isEqualTo(FULL);
+
+    assertThat(store.runaways()).containsExactly("/jobs/");
+    assertThat(store.fill(Resource.QUOTA)).isLessThan(0.95);
+  }
+
+  @Test
+  void newResourcesThatRunAwayTogetherDoNotStopTheirSiblings() {
+    store.puts(172, i -> "/registry/pods/" + i, VALUE);
+    store.put("compact_rev_key", 1);
+
+    assertThat(store.puts(MANY, i -> "/registry/" + i % 2 + ".io/" + i, VALUE / 4)).isEqualTo(FULL);
+
+    assertThat(store.runaways()).isSubsetOf("/registry/0.io/", "/registry/1.io/");
+    assertThat(store.put(LEASE, 100)).isEqualTo(OK);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5, 10, 11, 12})
+  void manySteadyPrefixesAreNoRunaway(int keys) {
+    store.puts(1500, i -> "/users/" + i / keys + "/" + i, VALUE / 10);
+
+    runAway();
+
+    assertThat(store.runaways()).containsExactly("/jobs/");
   }
 
   @ParameterizedTest
@@ -153,11 +189,27 @@ final class PrefixLimitsTest {
     runAway();
     store.put("/jobs/new", 1);
     assertThat(outcome(store.kv.put(request("/jobs/other", 1)))).isEqualTo(FULL);
+
+    assertThat(findings(store).getFirst().text()).contains("\"/jobs/\"", "10.0.0.7:4711");
+  }
+
+  private static List<Finding> findings(GuardedMember guarded) {
     var found = new Diagnosis("m1");
+    guarded.guard.prefixes().forEach(prefix -> prefix.addTo(found));
+    return found.findings();
+  }
 
-    store.guard.prefixes().forEach(prefix -> prefix.addTo(found));
+  @Test
+  void aPrefixFarFromItsQuotaIsNamedForAMinuteAfterARejection() {
+    var tenants = new GuardedMember(member, false, "/a/=100kB", 1L << 30);
+    assertThat(tenants.put("/a/1", 60_000)).isEqualTo(OK);
+    assertThat(findings(tenants)).isEmpty();
 
-    assertThat(found.findings().getFirst().text()).contains("\"/jobs/\"", "10.0.0.7:4711");
+    assertThat(tenants.put("/a/2", 60_000)).isEqualTo(FULL);
+
+    assertThat(findings(tenants)).extracting(Finding::id).containsExactly("prefix-quota");
+    member.time().advance(Duration.ofMinutes(1));
+    assertThat(findings(tenants)).isEmpty();
   }
 
   @Test
