@@ -45,12 +45,14 @@ public final class ClientLimits {
     for (var one : LIMITS) {
       double used = metric.applyAsDouble(one.used) / metric.applyAsDouble(one.limit);
       if (Double.isFinite(used) && used >= ALMOST) {
-        String text = "%s is at %.0f %% of its limit, at which further ones are rejected. %s";
-        found.add(
-            one.id,
-            warning,
-            String.format(Locale.ROOT, text, one.subject, 100 * used, one.remedy),
-            "sampo top");
+        String text =
+            String.format(
+                Locale.ROOT,
+                "%s is at %.0f %% of its limit, at which further ones are rejected. %s",
+                one.subject,
+                100 * used,
+                one.remedy);
+        found.add(one.id, warning, text, "sampo top");
       }
     }
   }
