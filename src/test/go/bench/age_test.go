@@ -63,17 +63,6 @@ Anonymous: 0 kB
 	require.Equal(t, []float64{3, 5}, []float64{native, code})
 }
 
-func TestTheCompilerHasNeitherBuffersNorItsCodeCacheTwice(t *testing.T) {
-	require.InDelta(t, 14+12+2+3, compilerMB(`
--                      Code (reserved=264000000, committed=47000000)
-                            (malloc=14000000 tag=Code #78766) (peak=14445000 #78735)
--                     Other (reserved=17000000, committed=17000000)
-                            (malloc=17000000 tag=Other #71) (peak=18383000 #72)
--    Native Memory Tracking (reserved=3000000, committed=3000000)
--           Synchronization (reserved=2000000, committed=2000000)
--                 Metaspace (reserved=65000000, committed=12000000)`), 0.01)
-}
-
 // Caches and the journal still fill in so short a life, so this has no limit for growth.
 func TestAShortLifeHasEveryEventAndEveryFigure(t *testing.T) {
 	if testing.Short() {

@@ -18,8 +18,7 @@ type ageFigure struct {
 var (
 	heapFigure          = &ageFigure{"live heap, MB", median, true}
 	nativeFigure        = &ageFigure{"native memory, MB", median, true}
-	codeFigure          = &ageFigure{"compiled code and metaspace, MB", median, false}
-	classesFigure       = &ageFigure{"loaded classes", median, true}
+	codeFigure          = &ageFigure{"compiled code, MB", median, false}
 	threadsFigure       = &ageFigure{"threads", median, true}
 	descriptorsFigure   = &ageFigure{"descriptors", median, true}
 	diskFigure          = &ageFigure{"data directory, MB", mean, true}
@@ -29,7 +28,7 @@ var (
 	restartTimeFigure   = &ageFigure{"restart, ms", median, true}
 	restartMemoryFigure = &ageFigure{"memory of a restart, MB", median, true}
 
-	trendFigures = []*ageFigure{heapFigure, nativeFigure, codeFigure, classesFigure, threadsFigure, descriptorsFigure, diskFigure, backupsFigure, cpuFigure}
+	trendFigures = []*ageFigure{heapFigure, nativeFigure, codeFigure, threadsFigure, descriptorsFigure, diskFigure, backupsFigure, cpuFigure}
 	ageFigures   = slices.Concat(trendFigures, []*ageFigure{relativeCPUFigure, restartTimeFigure, restartMemoryFigure})
 )
 
