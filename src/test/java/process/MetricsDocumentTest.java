@@ -34,11 +34,14 @@ final class MetricsDocumentTest {
 
   @RegisterExtension static final Cluster cluster = Cluster.of(3).with("--metrics=extensive");
 
-  /// Metrics that are exported only with TLS, with `--backup-dir`, during a transfer, after a
-  /// recovery or after a client was delayed. The tests of those features check them.
+  /// Metrics that are exported only with TLS, with `--backup-dir`, with the flags of the quota,
+  /// during a transfer, after a recovery or after a client was delayed. The tests of those features
+  /// check them.
   private static final Set<String> CONDITIONAL =
       Set.of(
           "sampo_client_delay_seconds",
+          "sampo_runaway_prefix_bytes",
+          "sampo_prefix_quota_used_ratio",
           "sampo_recovery_age_seconds",
           "sampo_recovery_state_timestamp_seconds",
           "sampo_recovery_revision",
