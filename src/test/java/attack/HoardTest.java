@@ -18,6 +18,7 @@ import process.fixture.Cluster;
 import process.fixture.Etcdctl;
 import process.fixture.FailingCalls;
 import process.fixture.Member;
+import process.fixture.Scrape;
 import sampo.api.grpc.Hoard;
 import sampo.api.grpc.RawHttp2;
 import sampo.api.http.TestHttpClient;
@@ -115,6 +116,11 @@ final class HoardTest {
     for (var connection : connections) {
       connection.close();
     }
-    assertThat(member.isRunning()).isTrue();
+    Awaitility.await("the return of their memory")
+        .untilAsserted(
+            () ->
+                assertThat(Scrape.of(member).values("sampo_client_memory_bytes").values())
+                    .singleElement()
+                    .matches(bytes -> bytes < VALUE_BYTES));
   }
 }
