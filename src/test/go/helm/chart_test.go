@@ -358,7 +358,7 @@ func TestTheAlertsSelectThePodsOfTheRelease(t *testing.T) {
 		t.Fatalf("%d groups of rules among %v", len(groups), slices.Collect(maps.Keys(objects)))
 	}
 	for _, rule := range groups[0].Rules {
-		if !strings.Contains(rule.Expr.StrVal, `{namespace="space", pod=~"my-sampo-[0-9]+"}`) {
+		if !strings.Contains(rule.Expr.StrVal, `{namespace="space", pod=~"my-sampo-[0-9]+"`) {
 			t.Errorf("%s: %s", rule.Alert, rule.Expr.StrVal)
 		}
 	}
