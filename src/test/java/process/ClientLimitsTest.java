@@ -7,17 +7,17 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
-import process.fixture.Processes;
-import process.fixture.Program;
+import process.fixture.Scrape;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.StatusRequest;
+import sampo.monitoring.insight.ClientLimits;
+import sampo.monitoring.insight.Diagnosis;
+import sampo.monitoring.insight.Finding;
 
 /// Only this class finds a `doctor` that fails at a member which rejects clients, or calls it
 /// healthy.
@@ -26,16 +26,19 @@ final class ClientLimitsTest {
 
   private static final int MAX_CONNECTIONS = 20;
 
-  private static String doctor(Member member) {
-    var words = new ArrayList<>(Program.client());
-    words.addAll(List.of("doctor", "--endpoints=" + member.endpoint()));
-    words.addAll(List.of("--dial-timeout=60s", "--command-timeout=60s"));
-    var result = Processes.run(Map.of(), "", words);
-    return result.out() + result.err();
+  /// A rule whose metric is renamed would otherwise fall silent.
+  private static void assertAllRulesUseExportedMetrics(Scrape scrape) {
+    var exported = scrape.types().keySet();
+    var found = new Diagnosis("m1");
+    ClientLimits.addTo(found, name -> exported.contains(name) ? 1 : Double.NaN);
+    assertThat(found.findings())
+        .extracting(Finding::id)
+        .containsExactly("client-memory", "connections", "remoting-clients");
   }
 
   @Test
-  void doctorReportsTheLimitOfConnectionsWhileItIsReached(@TempDir Path directory) {
+  void doctorReportsTheLimitOfConnectionsWhileItIsReached(@TempDir Path directory)
+      throws Exception {
     var flags =
         MemberFlags.alone(directory, "m1")
             .with("-Dsampo.limits.max-connections=" + MAX_CONNECTIONS);
@@ -50,13 +53,15 @@ final class ClientLimitsTest {
                 .status(StatusRequest.getDefaultInstance());
       }
 
-      assertThat(doctor(member)).contains("connections is at 100 %", "(connections)");
+      assertThat(member.sampo("doctor")).contains("connections is at 100 %", "(connections)");
+
+      assertAllRulesUseExportedMetrics(Scrape.of(member));
 
       channels.forEach(ManagedChannel::shutdownNow);
       await()
           .untilAsserted(
               () ->
-                  assertThat(doctor(member))
+                  assertThat(member.sampo("doctor"))
                       .contains("(single-member)")
                       .doesNotContain("(connections)"));
     } finally {

@@ -6,17 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
-import process.fixture.Processes;
-import process.fixture.Program;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.PutRequest;
 
@@ -33,15 +28,6 @@ final class FullStoreTest {
             .setKey(ByteString.copyFromUtf8(key))
             .setValue(ByteString.copyFromUtf8(digit.repeat(VALUE_BYTES)));
     return member.kv(Member.TIMEOUT).put(put.build()).getHeader().getRevision();
-  }
-
-  private static String sampo(Member member, String... arguments) {
-    var words = new ArrayList<>(Program.client());
-    words.addAll(List.of(arguments));
-    words.addAll(
-        List.of("--endpoints=" + member.endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
-    var result = Processes.run(Map.of(), "", words);
-    return result.out() + result.err();
   }
 
   @Test
@@ -63,11 +49,11 @@ final class FullStoreTest {
       assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> put(member, "/jobs/" + i, "3")))
           .hasMessageContaining(EtcdError.PREFIX_FULL.text());
 
-      assertThat(sampo(member, "doctor")).contains("\"/jobs/\"", "127.0.0.1:");
+      assertThat(member.sampo("doctor")).contains("\"/jobs/\"", "127.0.0.1:");
       await("the line in the log").until(() -> !member.logLines("fills the store, and").isEmpty());
-      assertThat(sampo(member, "get", "/app/large", "--rev=" + first)).contains("compacted");
-      String undo = sampo(member, "undo", "/app/", "--to=" + first, "--revert-changed", "--yes");
-      assertThat(sampo(member, "get", "/app/large")).as(undo).contains("1111");
+      assertThat(member.sampo("get", "/app/large", "--rev=" + first)).contains("compacted");
+      String undo = member.sampo("undo", "/app/", "--to=" + first, "--revert-changed", "--yes");
+      assertThat(member.sampo("get", "/app/large")).as(undo).contains("1111");
     }
   }
 }

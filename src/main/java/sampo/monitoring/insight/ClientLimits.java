@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/// The findings of a member that rejects new clients, or soon will. They come from the metrics of
-/// the alerts, so that both agree.
+/// The findings of a member that rejects new clients, or soon will. They use the metrics of the
+/// alerts, which fire earlier.
 public final class ClientLimits {
 
   private static final double ALMOST = 0.95;

@@ -67,7 +67,7 @@ public record LimitedPrefix(
                   + " go on.%s Stop the writer and delete its keys, or raise the limit.")
               .formatted(name(), size, writer),
           command);
-    } else if (quota > 0 && (isRecent || bytes > quota * ALMOST)) {
+    } else if (isRecent || bytes > quota * ALMOST) {
       found.add(
           "prefix-quota",
           warning,
