@@ -36,7 +36,7 @@ func (l *life) examine(age int, compared bool) *examination {
 				e.add(m, diskFigure, m.diskMB())
 			}
 		}
-		l.measureRequests(e)
+		l.measureRequests(e, compared)
 		measured := compared || step == steps-1
 		if measured {
 			l.eventually("waiting for equal live data", l.hasOnlyLiveData)
@@ -72,7 +72,7 @@ func (l *life) hasOnlyLiveData(ctx context.Context) error {
 }
 
 // measureRequests also relates each CPU time to that of this process, which shows the speed of the machine meanwhile.
-func (l *life) measureRequests(e *examination) {
+func (l *life) measureRequests(e *examination, compared bool) {
 	self := &member{process: checked(os.FindProcess(os.Getpid()))}
 	measure := func(kind string, count int, step func(context.Context, int) error, processes ...*member) {
 		read := func(m *member) threadTimes { return readThreadTimes([]*member{m}) }
@@ -85,7 +85,11 @@ func (l *life) measureRequests(e *examination) {
 			e.add(m, relativeCPUFigure, 100*micros/reference)
 		}
 	}
-	for range 3 {
+	rounds := 3
+	if compared { // fewer rounds differ by more than the limit
+		rounds = 9
+	}
+	for range rounds {
 		measure(ageRequests, l.scaled(2000), l.putAndRead, l.elders[:]...)
 		for _, application := range l.applications {
 			measure(ageJavaRequests, l.scaled(600), func(ctx context.Context, _ int) error {
@@ -98,6 +102,8 @@ func (l *life) measureRequests(e *examination) {
 var (
 	classLine    = regexp.MustCompile(`(?m)^ *\d+: +\d+ +(?P<size>\d+) +(?P<name>\S+)`)
 	categoryLine = regexp.MustCompile(`(?m)^- +(?P<name>.+) \(reserved=\d+, committed=(?P<size>\d+)`)
+	codeDataLine = regexp.MustCompile(`\(malloc=(?P<size>\d+) tag=(?P<name>Code) `)
+	loadedLine   = regexp.MustCompile(`\(classes #(\d+)\)`)
 	heapLine     = regexp.MustCompile(`Heap address: (0x\w+), size: (\d+) MB`)
 	digits       = regexp.MustCompile(`[0-9a-f]{8,}|\d+`)
 )
@@ -116,8 +122,14 @@ func (l *life) measureProcesses(e *examination) {
 		l.must("reading the mappings", err)
 		begin := checked(strconv.ParseUint(heap[1], 0, 64))
 		native, code := anonymousMB(string(smaps), begin, begin+checked(strconv.ParseUint(heap[2], 10, 64))<<20)
-		e.add(m, nativeFigure, native)
+		ofCompiler, loaded := compilerMB(report), loadedLine.FindStringSubmatch(report)
+		if ofCompiler == 0 || loaded == nil {
+			l.must("jcmd of "+m.name, fmt.Errorf("no native memory tracking in: %.500s", report))
+		}
+		e.add(m, allNativeFigure, native)
+		e.add(m, nativeFigure, native-ofCompiler)
 		e.add(m, codeFigure, code)
+		e.add(m, classesFigure, checked(strconv.ParseFloat(loaded[1], 64)))
 		e.itemize(m, "memory of the JVM, kB", kilobytesByName(categoryLine, report))
 		e.add(m, threadsFigure, e.itemize(m, "threads", countByName(m.proc("task/*/comm"), os.ReadFile)))
 		e.add(m, descriptorsFigure, e.itemize(m, "descriptors", countByName(m.proc("fd/*"), os.Readlink)))
@@ -126,6 +138,14 @@ func (l *life) measureProcesses(e *examination) {
 		e.itemize(m, "data files, kB", kilobytesByFile(m.dataDir))
 		e.add(m, backupsFigure, e.itemize(m, "backup files, kB", kilobytesByFile(backupsOf(m)))/1000)
 	}
+}
+
+// compilerMB is what the JIT compiler takes outside its code cache, and grows until all methods are compiled: the
+// metadata of compiled methods, their profiles in the metaspace with a mutex each, and the tracking of these blocks.
+func compilerMB(report string) float64 {
+	categories := kilobytesByName(categoryLine, report)
+	return (kilobytesByName(codeDataLine, report)["Code"] + categories["Metaspace"] + categories["Synchronization"] +
+		categories["Native Memory Tracking"]) / 1000
 }
 
 func kilobytesByName(line *regexp.Regexp, report string) map[string]float64 {

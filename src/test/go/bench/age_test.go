@@ -31,6 +31,9 @@ func TestOnlyGrowthBeyondTheLimitFailsAnAge(t *testing.T) {
 		"mostly slow restarts":      {restartTimeFigure, []float64{30, 90, 40}, true},
 		"higher peaks of the files": {diskFigure, []float64{30, 90, 31}, true},
 		"compiled code":             {codeFigure, []float64{60}, false},
+		"a leak of classes":         {classesFigure, []float64{34}, true},
+		"fuller memtables":          {nativeFigure, []float64{20, 35, 35}, false},
+		"a native leak":             {nativeFigure, []float64{24, 39, 39}, true},
 		"a failed measurement":      {nativeFigure, []float64{0}, true},
 	} {
 		_, grown := compareAges(examinationWith(each.figure, 30), examinationWith(each.figure, each.old...), 10)
@@ -61,6 +64,17 @@ Rss: 2000 kB
 Anonymous: 0 kB
 `, 0xe0000000, 0x100000000)
 	require.Equal(t, []float64{3, 5}, []float64{native, code})
+}
+
+func TestTheCompilerHasNeitherBuffersNorItsCodeCacheTwice(t *testing.T) {
+	require.InDelta(t, 14+12+2+3, compilerMB(`
+-                      Code (reserved=264000000, committed=47000000)
+                            (malloc=14000000 tag=Code #78766) (peak=14445000 #78735)
+-                     Other (reserved=17000000, committed=17000000)
+                            (malloc=17000000 tag=Other #71) (peak=18383000 #72)
+-    Native Memory Tracking (reserved=3000000, committed=3000000)
+-           Synchronization (reserved=2000000, committed=2000000)
+-                 Metaspace (reserved=65000000, committed=12000000)`), 0.01)
 }
 
 // Caches and the journal still fill in so short a life, so this has no limit for growth.

@@ -17,8 +17,10 @@ type ageFigure struct {
 
 var (
 	heapFigure          = &ageFigure{"live heap, MB", median, true}
-	nativeFigure        = &ageFigure{"native memory, MB", median, true}
+	nativeFigure        = &ageFigure{"native memory without the JIT compiler's data, MB", mean, true}
+	allNativeFigure     = &ageFigure{"native memory, MB", mean, false}
 	codeFigure          = &ageFigure{"compiled code, MB", median, false}
+	classesFigure       = &ageFigure{"loaded classes", median, true}
 	threadsFigure       = &ageFigure{"threads", median, true}
 	descriptorsFigure   = &ageFigure{"descriptors", median, true}
 	diskFigure          = &ageFigure{"data directory, MB", mean, true}
@@ -28,7 +30,7 @@ var (
 	restartTimeFigure   = &ageFigure{"restart, ms", median, true}
 	restartMemoryFigure = &ageFigure{"memory of a restart, MB", median, true}
 
-	trendFigures = []*ageFigure{heapFigure, nativeFigure, codeFigure, threadsFigure, descriptorsFigure, diskFigure, backupsFigure, cpuFigure}
+	trendFigures = []*ageFigure{heapFigure, allNativeFigure, nativeFigure, codeFigure, classesFigure, threadsFigure, descriptorsFigure, diskFigure, backupsFigure, cpuFigure}
 	ageFigures   = slices.Concat(trendFigures, []*ageFigure{relativeCPUFigure, restartTimeFigure, restartMemoryFigure})
 )
 
