@@ -49,7 +49,9 @@ final class FullStoreTest {
       assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> put(member, "/jobs/" + i, "3")))
           .hasMessageContaining(EtcdError.PREFIX_FULL.text());
 
-      assertThat(member.sampo("doctor")).contains("\"/jobs/\"", "127.0.0.1:");
+      assertThat(member.sampo("doctor"))
+          .contains("\"/jobs/\"", "127.0.0.1:")
+          .doesNotContain("(space)");
       await("the line in the log").until(() -> !member.logLines("fills the store, and").isEmpty());
       assertThat(member.sampo("get", "/app/large", "--rev=" + first)).contains("compacted");
       String undo = member.sampo("undo", "/app/", "--to=" + first, "--revert-changed", "--yes");

@@ -62,6 +62,7 @@ final class Causes {
           new Rule("no-leader", info, true, Set.of("behind", "archive-lag", "delayed-client")),
           new Rule("index-memory", critical, false, Set.of("no-space")),
           new Rule("no-space", critical, false, Set.of("space")),
+          new Rule("runaway-prefix", critical, false, Set.of("space")),
           new Rule("no-leader", info, true, Set.of("backup-missing", "backup-unverified")),
           new Rule("backup-missing", warning, true, Set.of("backup-unverified", "auto-restore")),
           new Rule("archive-gap", warning, true, Set.of("old-backup", "backup-unverified")),

@@ -64,7 +64,8 @@ public record LimitedPrefix(
           "runaway-prefix",
           critical,
           ("The prefix \"%s\" fills the store: %s. Its new keys are rejected, and all other writes"
-                  + " go on.%s Stop the writer and delete its keys, or raise the limit.")
+                  + " go on.%s Stop the writer and delete its keys, or raise --quota-backend-bytes"
+                  + " (the heap, if the index is full).")
               .formatted(name(), size, writer),
           command);
     } else if (isRecent || bytes > quota * ALMOST) {
