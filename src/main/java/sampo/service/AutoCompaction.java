@@ -10,7 +10,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.backup.history.ClockReading;
 import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.CompactionRequest;
@@ -147,7 +146,7 @@ public final class AutoCompaction {
         Math.min(millis.getAsLong(), beganMillis + Duration.ofNanos(now - began).toMillis());
     var view = member.views().get();
     try {
-      long revision = view.times().find(new Moment.Ago(period), ClockReading.of(wall)).revision();
+      long revision = view.times().revisionOlderThan(period, ClockReading.of(wall));
       return revision > view.compactRevision() ? revision : 0;
     } catch (HistoryException unknown) {
       return 0;
