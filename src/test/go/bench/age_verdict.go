@@ -18,7 +18,7 @@ type ageFigure struct {
 var (
 	heapFigure          = &ageFigure{"live heap, MB", median, true}
 	nativeFigure        = &ageFigure{"native memory without the JIT compiler's data, MB", mean, true}
-	allNativeFigure     = &ageFigure{"native memory, MB", mean, false}
+	allNativeFigure     = &ageFigure{"native memory, MB", mean, true}
 	codeFigure          = &ageFigure{"compiled code, MB", median, false}
 	classesFigure       = &ageFigure{"loaded classes", median, true}
 	threadsFigure       = &ageFigure{"threads", median, true}
