@@ -30,7 +30,7 @@ final class CorruptionTest {
   void aCompactionRevealsADamagedMemberWhichReplacesItsStore() {
     damaged.put("of the compaction", "sound");
     Member victim = cluster.awaitFollower();
-    DamagedMembers.damage(victim, "of the compaction");
+    damaged.damage(victim, "of the compaction");
     cluster.heal();
     assertThat(damaged.hashes()).hasSize(2);
     damaged.compact(damaged.put("more", "1"));
@@ -42,7 +42,7 @@ final class CorruptionTest {
   void aLeaderWithOtherDataThanTheOthersReplacesItsStore() {
     damaged.put("of the leader", "sound");
     Member victim = cluster.awaitLeader();
-    DamagedMembers.damage(victim, "of the leader");
+    damaged.damage(victim, "of the leader");
     cluster.heal();
     cluster.moveLeadership(victim);
     damaged.compact(damaged.put("more", "1"));
@@ -53,7 +53,7 @@ final class CorruptionTest {
   void theInitialCheckLetsADamagedMemberReplaceItsStoreIfItMay() {
     damaged.put("of the start", "sound");
     Member victim = cluster.awaitFollower();
-    DamagedMembers.damage(victim, "of the start");
+    damaged.damage(victim, "of the start");
     MemberFlags checking = victim.flags().with("--feature-gates=InitialCorruptCheck=true");
     MemberFlags flags = checking.with("-Dsampo.store.self-repair=off");
     Processes.Result refused = Processes.run(Map.of(), "", Program.SAMPO.command(flags.words()));

@@ -47,7 +47,7 @@ final class PeriodicCheckTest {
     }
     damaged.put("damaged", "sound");
     Member victim = cluster.awaitFollower();
-    DamagedMembers.damage(victim, "damaged");
+    damaged.damage(victim, "damaged");
     cluster.heal();
     damaged.awaitRepair(victim);
     Awaitility.await("no alarm for a second")
