@@ -21,7 +21,8 @@ import sampo.util.threads.Failures;
 ///
 /// Only the leader requests compactions. The other members record revisions as well, so that a new
 /// leader knows which revision was current one period ago. A process that is younger than the
-/// period takes that revision from the times in the store. Not thread-safe.
+/// period takes that revision from the times in the store, on a thread for bulk reads. Only one
+/// thread may call [#tick], which does not block.
 public final class AutoCompaction {
 
   /// Determines which revisions are kept.
@@ -134,7 +135,8 @@ public final class AutoCompaction {
     if (now - began >= period.toNanos()) {
       compactTo(samples.getFirst(), now);
     } else if (samples.size() > 1) { // watchers that the restart has interrupted resume first
-      compactTo(recorded(period, now), now);
+      // Reads the disk. If two overlap, each finds a revision that is older than the period.
+      member.bulkReads().background().execute(() -> compactTo(recorded(period, now), now));
     }
   }
 

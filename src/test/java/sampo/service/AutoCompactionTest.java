@@ -3,16 +3,26 @@ package sampo.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sampo.backup.history.ClockReading;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fixture.JvmMember;
 import sampo.raft.MemberId;
+import sampo.service.request.BulkReads;
+import sampo.service.request.MemberContext;
+import sampo.state.mvcc.Store;
+import sampo.state.mvcc.StoreLimits;
+import sampo.storage.NativeLevelDb;
 
 /// Tests which revisions are compacted automatically, and when, in virtual time.
 final class AutoCompactionTest {
@@ -29,8 +39,13 @@ final class AutoCompactionTest {
   }
 
   private AutoCompaction keeping(AutoCompaction.Retention retention) {
+    member.readInline();
+    return keeping(retention, member.context());
+  }
+
+  private AutoCompaction keeping(AutoCompaction.Retention retention, MemberContext context) {
     return new AutoCompaction(
-        member.context(),
+        context,
         retention,
         request -> {
           compacted.add(request.getRevision());
@@ -112,6 +127,72 @@ final class AutoCompactionTest {
     }
 
     assertThat(compacted).containsExactly(3L);
+  }
+
+  /// The context of the member, with another store and other threads for bulk reads.
+  private MemberContext reading(Store store, Executor bulkReads) {
+    var own = member.context();
+    return new MemberContext(
+        own.clusterId(),
+        own.memberId(),
+        own.status(),
+        store::view,
+        new BulkReads(bulkReads, 1, own.time()),
+        own.limits(),
+        own.permissions(),
+        own.memory(),
+        own.insight(),
+        own.withdrawal(),
+        own.servesAsLearner(),
+        own.time());
+  }
+
+  @Test
+  void theThreadThatTicksDoesNotReadStoredTimes() {
+    write();
+    wallMillis = member.store().times().lastMillis() + Duration.ofDays(4).toMillis();
+    var reads = new ArrayList<Runnable>();
+    var compaction =
+        keeping(new AutoCompaction.Since(Duration.ofDays(3)), reading(member.store(), reads::add));
+
+    pass(compaction, Duration.ofMinutes(30), Duration.ofMinutes(1));
+    assertThat(compacted).isEmpty();
+
+    reads.forEach(Runnable::run);
+    assertThat(compacted).containsExactly(2L);
+  }
+
+  private void writeEverySecond(Store store, Duration time) {
+    var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+    for (long minute = 0; minute < time.toMinutes(); minute++) {
+      var batch = store.begin();
+      for (int second = 0; second < 60; second++) {
+        wallMillis += 1000;
+        var _ = batch.put(put);
+        batch.recordTime(batch.revision() - 1, ClockReading.of(wallMillis), "");
+      }
+      batch.commit(store.appliedIndex() + 1, 1);
+    }
+  }
+
+  /// A week of writes is more than the store dates exactly.
+  @Test
+  @Tag("slow")
+  void aRetentionOfAWeekIsCompactedAfterARestart(@TempDir Path directory) throws Exception {
+    var week = Duration.ofDays(7);
+    wallMillis = 1_800_000_000_000L;
+    try (var store = Store.open(NativeLevelDb.open(directory), StoreLimits.defaults())) {
+      writeEverySecond(store, week.plusHours(2));
+    }
+
+    try (var store = Store.open(NativeLevelDb.open(directory), StoreLimits.defaults())) {
+      var compaction = keeping(new AutoCompaction.Since(week), reading(store, Runnable::run));
+      pass(compaction, Duration.ofMinutes(10), Duration.ofMinutes(1));
+
+      long aWeekAgo = store.view().revision() - week.toSeconds();
+      assertThat(compacted).hasSize(1);
+      assertThat(compacted.getFirst()).isBetween(aWeekAgo - 1024, aWeekAgo);
+    }
   }
 
   @Test
