@@ -5,18 +5,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import process.fixture.Cluster;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
+import process.fixture.Program;
 import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.HashKVRequest;
+import sampo.etcd.etcdserverpb.HashKVResponse;
+import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 
 /// Only this class finds a flag, an archive or a report that is not connected to the protection of
-/// the quota.
+/// the quota, or a release that disagrees with this build about a full store.
 @Tag("process")
 final class FullStoreTest {
 
@@ -56,6 +65,54 @@ final class FullStoreTest {
       assertThat(member.sampo("get", "/app/large", "--rev=" + first)).contains("compacted");
       String undo = member.sampo("undo", "/app/", "--to=" + first, "--revert-changed", "--yes");
       assertThat(member.sampo("get", "/app/large")).as(undo).contains("1111");
+    }
+  }
+
+  /// Only the upgraded member compacts in Kubernetes' place, whoever leads or raises the alarm.
+  @Nested
+  final class BesideAnOlderRelease {
+    @RegisterExtension
+    static final Cluster cluster =
+        Cluster.ofRelease(Program.SAMPO_0_4_0, 3)
+            .with("--quota-backend-bytes=" + 40 * VALUE_BYTES, "--withdraw-when-impaired=false");
+
+    @Test
+    void writesOfKubernetesResumeAndTheStoresStayEqual() {
+      Member upgraded = cluster.member(0);
+      Member old = cluster.member(1);
+      cluster.moveLeadership(old);
+      put(old, "compact_rev_key", "");
+      upgraded.terminate();
+      upgraded.awaitExit();
+      upgraded.runNext(Program.SAMPO);
+      upgraded.start();
+      upgraded.awaitServing();
+
+      for (Member leader : List.of(old, upgraded)) {
+        cluster.moveLeadership(leader);
+        for (Member writer : List.of(old, upgraded)) {
+          fillAndResume(writer);
+        }
+      }
+    }
+
+    private void fillAndResume(Member writer) {
+      assertThatThrownBy(() -> IntStream.range(0, 100).forEach(_ -> put(writer, "/large", "1")))
+          .hasMessageContaining(EtcdError.NO_SPACE.text());
+
+      for (Member member : cluster.members()) {
+        await(member + " accepts a write")
+            .ignoreException(StatusRuntimeException.class)
+            .until(() -> put(member, "/large", "2") > 0);
+      }
+      cluster.awaitEverywhere();
+      assertThat(cluster.members()).extracting(this::hash).containsOnly(hash(writer));
+    }
+
+    private HashKVResponse hash(Member member) {
+      var maintenance = MaintenanceGrpc.newBlockingStub(member.channel());
+      var response = maintenance.hashKV(HashKVRequest.getDefaultInstance());
+      return response.toBuilder().clearHeader().build();
     }
   }
 }
