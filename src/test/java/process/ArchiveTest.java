@@ -25,12 +25,10 @@ import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthRoleListRequest;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
-import sampo.etcd.etcdserverpb.HashKVRequest;
 import sampo.etcd.etcdserverpb.HashKVResponse;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
-import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
 
@@ -72,11 +70,6 @@ final class ArchiveTest {
     return revision;
   }
 
-  private static HashKVResponse hash(Member member) {
-    var maintenance = MaintenanceGrpc.newBlockingStub(member.channel());
-    return maintenance.hashKV(HashKVRequest.getDefaultInstance()).toBuilder().clearHeader().build();
-  }
-
   private static void sampo(Member member, String... words) {
     Commands.run(
         Stream.concat(
@@ -112,7 +105,7 @@ final class ArchiveTest {
     first.kill();
     Member leader = cluster.awaitLeader();
     long revision = put(leader, 25, lease);
-    HashKVResponse wanted = hash(leader);
+    HashKVResponse wanted = leader.hash();
     Instant time = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
     Awaitility.await().until(() -> Instant.now().isAfter(time.plusMillis(1)));
 
@@ -145,7 +138,7 @@ final class ArchiveTest {
     cluster.members().subList(0, 2).forEach(Member::start);
     cluster.members().subList(0, 2).forEach(Member::awaitServing);
     Member restored = cluster.awaitLeader();
-    assertThat(hash(restored)).isEqualTo(wanted);
+    assertThat(restored.hash()).isEqualTo(wanted);
     var roles = AuthGrpc.newBlockingStub(restored.channel());
     assertThat(roles.roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList())
         .containsExactly("reader");

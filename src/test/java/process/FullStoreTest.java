@@ -19,9 +19,6 @@ import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Program;
 import sampo.etcd.EtcdError;
-import sampo.etcd.etcdserverpb.HashKVRequest;
-import sampo.etcd.etcdserverpb.HashKVResponse;
-import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 
 /// Only this class finds a flag, an archive or a report that is not connected to the protection of
@@ -71,6 +68,7 @@ final class FullStoreTest {
   /// Only the upgraded member compacts in Kubernetes' place, whoever leads or raises the alarm.
   @Nested
   final class BesideAnOlderRelease {
+    /// On a busy machine, a member could withdraw and reject the calls of the test.
     @RegisterExtension
     static final Cluster cluster =
         Cluster.ofRelease(Program.SAMPO_0_4_0, 3)
@@ -106,13 +104,7 @@ final class FullStoreTest {
             .until(() -> put(member, "/large", "2") > 0);
       }
       cluster.awaitEverywhere();
-      assertThat(cluster.members()).extracting(this::hash).containsOnly(hash(writer));
-    }
-
-    private HashKVResponse hash(Member member) {
-      var maintenance = MaintenanceGrpc.newBlockingStub(member.channel());
-      var response = maintenance.hashKV(HashKVRequest.getDefaultInstance());
-      return response.toBuilder().clearHeader().build();
+      assertThat(cluster.members()).extracting(Member::hash).containsOnly(writer.hash());
     }
   }
 }

@@ -14,11 +14,9 @@ import process.fixture.Bytes;
 import process.fixture.Cluster;
 import process.fixture.Member;
 import process.fixture.ShortLogs;
-import sampo.etcd.etcdserverpb.HashKVRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
-import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// The logs of the members are short. A member that lacks more than they have takes the store of
@@ -75,12 +73,8 @@ final class SnapshotTest {
   }
 
   private static void awaitEqual(Member one, Member other) {
-    Awaitility.await("equal stores").ignoreExceptions().until(() -> hash(one) == hash(other));
-  }
-
-  private static int hash(Member member) {
-    return MaintenanceGrpc.newBlockingStub(member.channel())
-        .hashKV(HashKVRequest.getDefaultInstance())
-        .getHash();
+    Awaitility.await("equal stores")
+        .ignoreExceptions()
+        .until(() -> one.hash().getHash() == other.hash().getHash());
   }
 }
