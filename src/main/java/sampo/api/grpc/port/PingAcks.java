@@ -9,39 +9,57 @@ import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the acknowledgement of a PING together with the next response, at the latest after
-/// [#MAX_DELAY_MILLIS].
+/// Sends the acknowledgement of a PING together with a response, so that it needs no system call
+/// and no TLS record of its own. It follows the response, because Go's client would answer the
+/// response with the next PING otherwise.
 ///
-/// Go's client estimates its bandwidth by a PING after almost every response. Acknowledgements of
-/// their own would cost a third of all system calls for small requests. The acknowledgement follows
-/// the response, because the client would answer the response with the next PING otherwise.
+/// That client probes its bandwidth by a PING after each response, unless one is unacknowledged. It
+/// enlarges its window only if two thirds of it, 42 KiB at first, arrive before the
+/// acknowledgement. So a probe tells nothing while responses are few and small, and its
+/// acknowledgement waits for [#PROBE_BYTES]. That also saves the PINGs in between.
 final class PingAcks extends ChannelOutboundHandlerAdapter {
 
   /// Short beside the timeouts of clients that test by a PING whether a connection is alive.
   static final long MAX_DELAY_MILLIS = 20;
+
+  /// The payload of a bandwidth probe of grpc-go. Its keepalive has another one, and no timeout
+  /// depends on a probe.
+  static final long PROBE = 0x02_04_10_10_09_0e_07_07L;
+
+  static final long MAX_PROBE_DELAY_MILLIS = 2000;
+
+  /// The bytes between two acknowledgements from which on that of a probe is sent like any other.
+  static final int PROBE_BYTES = 16 << 10;
 
   /// The length, the type and the flags of the frame (RFC 9113, section 6.7).
   private static final long ACK_HEAD = 0x00_00_08_06_01L;
 
   private static final int ACK_BYTES = 17;
 
-  private record Ack(ByteBuf frame, ChannelPromise written) {}
+  private record Ack(ByteBuf frame, ChannelPromise written, boolean isOfProbe) {}
 
   private @Nullable Ack held;
   private boolean hasWritten;
+  private long bytesSinceAck;
   private boolean timerRuns;
+  private boolean probeTimerRuns;
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     if (message instanceof ByteBuf frame && isAck(frame)) {
       hasWritten |= held != null;
       release(context);
-      held = new Ack(frame, promise);
+      held = new Ack(frame, promise, frame.getLong(frame.writerIndex() - Long.BYTES) == PROBE);
       startTimer(context);
     } else {
       hasWritten = true;
+      bytesSinceAck += message instanceof ByteBuf frame ? frame.readableBytes() : 0;
       context.write(message, promise);
     }
+  }
+
+  private boolean awaitsMoreBytes() {
+    return held != null && held.isOfProbe && bytesSinceAck < PROBE_BYTES;
   }
 
   private static boolean isAck(ByteBuf frame) {
@@ -50,29 +68,37 @@ final class PingAcks extends ChannelOutboundHandlerAdapter {
         && frame.getByte(frame.readerIndex() + Integer.BYTES) == (byte) ACK_HEAD;
   }
 
+  /// A timer outlives the acknowledgement that has started it, and may send a later one early.
   private void startTimer(ChannelHandlerContext context) {
-    if (!timerRuns) {
+    if (awaitsMoreBytes()) {
+      if (!probeTimerRuns) {
+        probeTimerRuns = true;
+        sendAfter(context, MAX_PROBE_DELAY_MILLIS, () -> probeTimerRuns = false);
+      }
+    } else if (!timerRuns) {
       timerRuns = true;
-      context
-          .executor()
-          .schedule(() -> onTimeout(context), MAX_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+      sendAfter(context, MAX_DELAY_MILLIS, () -> timerRuns = false);
     }
   }
 
-  private void onTimeout(ChannelHandlerContext context) {
-    timerRuns = false;
-    if (held != null) {
-      release(context);
-      context.flush();
-    }
+  private void sendAfter(ChannelHandlerContext context, long millis, Runnable endTimer) {
+    Runnable timeout =
+        () -> {
+          endTimer.run();
+          if (held != null) {
+            release(context);
+            context.flush();
+          }
+        };
+    context.executor().schedule(timeout, millis, TimeUnit.MILLISECONDS);
   }
 
   @Override
   public void flush(ChannelHandlerContext context) {
-    if (hasWritten) {
-      hasWritten = false;
+    if (hasWritten && !awaitsMoreBytes()) {
       release(context);
     }
+    hasWritten = false;
     context.flush();
   }
 
@@ -80,6 +106,7 @@ final class PingAcks extends ChannelOutboundHandlerAdapter {
     var ack = held;
     held = null;
     if (ack != null) {
+      bytesSinceAck = 0;
       context.write(ack.frame, ack.written);
     }
   }

@@ -20,6 +20,16 @@ final class PingAcksTest {
     return Unpooled.buffer().writeMedium(8).writeByte(6).writeByte(flags).writeInt(0).writeLong(77);
   }
 
+  private static ByteBuf acknowledgedProbe() {
+    var ack = ping(1);
+    return ack.setLong(ack.writerIndex() - Long.BYTES, PingAcks.PROBE);
+  }
+
+  private void pass(long millis) {
+    channel.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
+    channel.runScheduledPendingTasks();
+  }
+
   private void send(ByteBuf frame) {
     channel.write(frame);
     channel.flush();
@@ -55,6 +65,45 @@ final class PingAcksTest {
     send(second);
 
     assertThat(channel.outboundMessages()).containsExactly(first, second);
+  }
+
+  @Test
+  void aProbeIsAcknowledgedOnlyAfterManyBytes() {
+    var ack = acknowledgedProbe();
+    var small = Unpooled.buffer().writeZero(PingAcks.PROBE_BYTES - 1);
+    var last = Unpooled.buffer().writeZero(1);
+    send(ack);
+    send(small);
+    pass(PingAcks.MAX_PROBE_DELAY_MILLIS - 1);
+    assertThat(channel.outboundMessages()).containsExactly(small);
+    send(last);
+    assertThat(channel.outboundMessages()).containsExactly(small, last, ack);
+  }
+
+  @Test
+  void eachProbeOfAQuietConnectionIsAcknowledgedInTheEnd() {
+    for (int sent = 1; sent <= 2; sent++) {
+      send(acknowledgedProbe());
+      pass(PingAcks.MAX_PROBE_DELAY_MILLIS);
+      assertThat(channel.outboundMessages()).hasSize(sent);
+    }
+  }
+
+  @Test
+  void aProbeAfterALargeResponseDoesNotWaitLong() {
+    send(Unpooled.buffer().writeZero(PingAcks.PROBE_BYTES));
+    send(acknowledgedProbe());
+    pass(PingAcks.MAX_DELAY_MILLIS);
+    assertThat(channel.outboundMessages()).hasSize(2);
+  }
+
+  @Test
+  void aKeepaliveDoesNotWaitBehindAProbe() {
+    var probe = acknowledgedProbe();
+    var keepalive = ping(1);
+    send(probe);
+    send(keepalive);
+    assertThat(channel.outboundMessages()).containsExactly(probe, keepalive);
   }
 
   // The member tests by its own pings whether the client is there.
