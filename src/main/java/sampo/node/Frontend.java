@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import sampo.api.EventLoops;
 import sampo.api.MemberServices;
@@ -62,6 +63,9 @@ public final class Frontend {
 
   /// Time between two checks for requests that have timed out.
   private static final Duration TIMEOUT_CHECKS = Duration.ofMillis(100);
+
+  /// The time by which the ages of cached events and values are counted.
+  private static final Duration CACHE_PERIOD = Duration.ofSeconds(10);
 
   private final MemberServices services;
   private final ClientPorts ports;
@@ -111,7 +115,7 @@ public final class Frontend {
                 hub,
                 parts.settings().service().watch().progressNotifyInterval(),
                 startLessor(core, requests),
-                () -> members(parts),
+                members(parts),
                 memberRules(parts),
                 maintenance,
                 passwords,
@@ -119,6 +123,7 @@ public final class Frontend {
     open.add(services.watches());
     var timeouts = open.add(startTimeouts(core, member, requests, services, transfers));
     timeouts.with("the return of disk space", compaction::tick);
+    releaseCaches(parts, hub, timeouts);
     var insight = observe(parts, hub, delays(member, requests, hub, passwords), space, timeouts);
     open.add(requests::stop);
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
@@ -140,6 +145,13 @@ public final class Frontend {
   private static Hub hub(MemberComponents parts, MemberContext member) {
     var catchUp = member.bulkReads().background();
     return new Hub(parts.state().store(), parts.config().watch(), catchUp, member.memory());
+  }
+
+  /// A cache that kept all that fits would take most of the heap of an ordinary member.
+  private static void releaseCaches(MemberComponents parts, Hub hub, RequestTimeouts timeouts) {
+    timeouts
+        .every("the release of old events", CACHE_PERIOD, hub::releaseOldEvents)
+        .every("the release of unread values", CACHE_PERIOD, parts.state().store()::ageValueCache);
   }
 
   private static SpaceGuard spaceGuard(Core core, MemberContext member) {
@@ -207,7 +219,7 @@ public final class Frontend {
         parts.settings(),
         new EtcdLog.State(
             parts.status()::status,
-            () -> members(parts),
+            members(parts),
             parts.leaderHistory()::isConnected,
             parts.state().alarms()::raised,
             publication::isComplete,
@@ -234,7 +246,7 @@ public final class Frontend {
       MemberServices services,
       CloseStack open) {
     if (parts.settings().service().backups().location() != null) {
-      var backups = open.add(MemberBackups.start(parts, member, requests, () -> members(parts)));
+      var backups = open.add(MemberBackups.start(parts, member, requests, members(parts)));
       services.history().saveBackupsWith(backups::request);
     }
   }
@@ -256,7 +268,7 @@ public final class Frontend {
   private static MemberInsight observe(
       MemberComponents parts, Hub hub, Delays delays, SpaceGuard space, RequestTimeouts timeouts) {
     InsightMetrics.register(parts, delays);
-    var insight = new MemberInsight(parts, hub, delays, () -> members(parts), space::prefixes);
+    var insight = new MemberInsight(parts, hub, delays, members(parts), space::prefixes);
     insight.addTo(parts.instruments().reports());
     timeouts.with("the history of the load", insight::tick);
     return insight;
@@ -266,8 +278,9 @@ public final class Frontend {
     return MemberAuth.startPasswords(parts.settings().security().auth(), parts.config().file());
   }
 
-  private static List<Member> members(MemberComponents parts) {
-    return parts.state().members().list(parts.settings().initialCluster().membership());
+  private static Supplier<List<Member>> members(MemberComponents parts) {
+    var first = parts.settings().initialCluster().membership();
+    return () -> parts.state().members().list(first);
   }
 
   private static Members.Rules memberRules(MemberComponents parts) {

@@ -3,17 +3,18 @@ package sampo.cli.server;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import sampo.monitoring.metrics.ProcessMetrics;
 import sampo.util.threads.Worker;
 import sampo.util.time.Time;
 
-/// Returns the heap that a load has left to the operating system, once the member is quiet.
+/// Returns the heap that a load has left to the operating system, once that load is over.
 ///
 /// G1 shrinks its heap only at the end of a collection, and a quiet member has none. The JVM's own
 /// periodic collections would go on for ever, and each one visits the index of all keys. Here they
 /// end when they gain nothing.
 ///
 /// A heap that stays tight under a load is marked again and again, which costs CPU time and pauses.
-/// So a busy member keeps a small heap roomy. A large one has room enough with 30 to 40 % free.
+/// So the free space of a small heap follows the load. A large one has room enough with 30 to 40 %.
 final class HeapReturn {
 
   /// The heap of the JVM, in bytes.
@@ -21,8 +22,8 @@ final class HeapReturn {
     /// The memory that the heap has taken from the operating system.
     long committed();
 
-    /// The part of it that has objects, also those that are garbage.
-    long used();
+    /// The size of all objects that were ever created.
+    long allocated();
 
     /// Collects garbage, and returns when the heap has its new size.
     void collect();
@@ -39,6 +40,12 @@ final class HeapReturn {
   /// A member that allocates less in an interval is quiet.
   private static final long QUIET_BYTES = 4 << 20;
 
+  /// A load that allocates less is light. An ordinary Kubernetes cluster allocates half of it.
+  private static final long LIGHT_BYTES = 32 << 20;
+
+  /// The intervals in a row that must be light, so that a load in bursts keeps its heap.
+  private static final int LIGHT_INTERVALS = 3;
+
   /// A heap that has grown or shrunk by less is not worth a collection.
   private static final long WORTH_BYTES = 16 << 20;
 
@@ -47,20 +54,26 @@ final class HeapReturn {
 
   private static final int MAX_FREE = 40;
 
-  /// A smaller heap does not shrink under a load, and one of half this size grows readily.
+  /// A smaller heap does not shrink under a heavy load, and one of half this size grows readily.
   private static final long ROOMY_BYTES = 256 << 20;
 
   private static final int ROOMY_MIN_FREE = 60;
 
+  /// With less, G1 begins a marking at every third collection of a light load.
+  private static final int LIGHT_MIN_FREE = 45;
+
+  private static final int LIGHT_MAX_FREE = 55;
+
   private final Heap heap;
-  private long used;
+  private long allocatedBefore;
+  private long lightIntervals;
 
   /// The smallest size of the heap since the last collection that has gained nothing.
   private long atRest;
 
   HeapReturn(Heap heap) {
     this.heap = heap;
-    this.used = heap.used();
+    this.allocatedBefore = heap.allocated();
     this.atRest = heap.committed();
   }
 
@@ -76,21 +89,31 @@ final class HeapReturn {
 
   /// Must be called once in each interval.
   void tick() {
-    long allocated = heap.used() - used;
+    long allocated = heap.allocated() - allocatedBefore;
+    allocatedBefore += allocated;
     long committed = heap.committed();
     atRest = Math.min(atRest, committed);
-    // Less than nothing was allocated if there was a collection, which requests have caused.
-    boolean isQuiet = allocated >= 0 && allocated < QUIET_BYTES;
-    heap.keepFree(
-        isQuiet || committed >= ROOMY_BYTES / 2 ? MIN_FREE : ROOMY_MIN_FREE,
-        isQuiet || committed >= ROOMY_BYTES ? MAX_FREE : 100);
-    if (isQuiet && committed - atRest >= WORTH_BYTES) {
+    lightIntervals = allocated < LIGHT_BYTES ? lightIntervals + 1 : 0;
+    if (allocated < QUIET_BYTES) {
+      heap.keepFree(MIN_FREE, MAX_FREE);
+      shrink(committed);
+    } else if (committed >= ROOMY_BYTES) {
+      heap.keepFree(MIN_FREE, MAX_FREE);
+    } else if (lightIntervals >= LIGHT_INTERVALS) {
+      heap.keepFree(LIGHT_MIN_FREE, LIGHT_MAX_FREE);
+      shrink(committed);
+    } else {
+      heap.keepFree(committed >= ROOMY_BYTES / 2 ? MIN_FREE : ROOMY_MIN_FREE, 100);
+    }
+  }
+
+  private void shrink(long committed) {
+    if (committed - atRest >= WORTH_BYTES) {
       heap.collect();
       if (committed - heap.committed() < WORTH_BYTES) {
         atRest = heap.committed();
       }
     }
-    used = heap.used();
   }
 
   private static final class OfJvm implements Heap {
@@ -122,8 +145,8 @@ final class HeapReturn {
     }
 
     @Override
-    public long used() {
-      return committed() - Runtime.getRuntime().freeMemory();
+    public long allocated() {
+      return ProcessMetrics.allocatedBytes();
     }
 
     @Override

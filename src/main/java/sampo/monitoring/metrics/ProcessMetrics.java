@@ -1,12 +1,13 @@
 package sampo.monitoring.metrics;
 
+import com.sun.management.ThreadMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Metrics of this process from the operating system: `process_*` and `os_fd_*`.
+/// Metrics of this process from the operating system, `process_*` and `os_fd_*`, and from the JVM.
 public final class ProcessMetrics {
 
   private static final Path MEMORY = Path.of("/proc/self/statm");
@@ -23,6 +24,10 @@ public final class ProcessMetrics {
         "process_start_time_seconds",
         "When the process started, in seconds since 1970.",
         () -> startSeconds);
+    metrics.counter(
+        "sampo_heap_allocated_bytes_total",
+        "Bytes that this process has allocated on the heap.",
+        ProcessMetrics::allocatedBytes);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
       registerUnix(metrics, unix);
     }
@@ -35,6 +40,13 @@ public final class ProcessMetrics {
       metrics.gauge("process_virtual_memory_bytes", "Address space in use.", () -> memory(0));
       metrics.gauge("process_resident_memory_bytes", "Physical memory in use.", () -> memory(1));
     }
+  }
+
+  /// The bytes that all threads have allocated on the heap so far; 0 if the JVM does not tell.
+  public static long allocatedBytes() {
+    return ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
+        ? Math.max(0, threads.getTotalThreadAllocatedBytes())
+        : 0;
   }
 
   /// The physical memory that this process uses, in bytes; 0 if the platform does not tell.

@@ -19,12 +19,6 @@ final class PendingRing<W extends Pending<?>> {
   private final int mask;
   private final AtomicInteger size = new AtomicInteger();
 
-  /// Whether a request has entered since the last [#sweep] began.
-  private volatile boolean entered;
-
-  /// Whether the last [#sweep] may have left requests. Only its thread uses this field.
-  private boolean remaining;
-
   /// A ring for at least `capacity` requests.
   PendingRing(int capacity) {
     slots = new AtomicReferenceArray<>(Integer.highestOneBit(Math.max(1, capacity - 1)) << 1);
@@ -44,9 +38,6 @@ final class PendingRing<W extends Pending<?>> {
       long number = numbers.getAsLong();
       request.begin(number, nowNanos);
       if (slots.compareAndSet(slot(number), null, request)) {
-        if (!entered) {
-          entered = true;
-        }
         return true;
       }
     }
@@ -70,35 +61,26 @@ final class PendingRing<W extends Pending<?>> {
     return true;
   }
 
-  /// Does the same as [#takeSince] and costs nothing while no requests are pending, because an idle
-  /// member calls it several times a second too. Only one thread may call it.
+  /// Does the same as [#takeSince], but costs nothing while no request is pending. That is most of
+  /// the time also in a member with some load, and a scan would empty the CPU's cache.
   void sweep(long nanos, Consumer<W> taken) {
-    if (entered || remaining) {
-      entered = false;
-      remaining = true; // also if `taken` fails
-      remaining = takeSince(nanos, taken);
+    if (size.get() > 0) {
+      takeSince(nanos, taken);
     }
   }
 
   /// Removes all requests that began at `nanos` or before.
-  ///
-  /// @return whether other requests are pending
-  boolean takeSince(long nanos, Consumer<W> taken) {
-    boolean others = false;
+  void takeSince(long nanos, Consumer<W> taken) {
     for (int slot = 0; slot <= mask; slot++) {
       W request = slots.get(slot);
-      if (request == null) {
-        continue;
-      }
-      if (request.sinceNanos() - nanos > 0) {
-        others = true;
-      } else if (slots.compareAndSet(slot, request, null)) {
+      if (request != null
+          && request.sinceNanos() - nanos <= 0
+          && slots.compareAndSet(slot, request, null)) {
         size.decrementAndGet();
         request.left();
         taken.accept(request);
       }
     }
-    return others;
   }
 
   /// The number of pending requests.

@@ -57,6 +57,12 @@ public final class RequestTimeouts implements AutoCloseable {
     return this;
   }
 
+  /// Adds a short task that has an interval of its own.
+  public RequestTimeouts every(String what, Duration interval, Runnable task) {
+    var _ = worker.every(what, interval, task::run);
+    return this;
+  }
+
   @Override
   public void close() {
     worker.close();

@@ -64,6 +64,11 @@ public final class EventLog {
     wantedBytes = watched ? Long.MAX_VALUE : maxBytes;
   }
 
+  /// Frees the events of the revisions before one.
+  public synchronized void releaseBefore(long revision) {
+    forgetBefore(Math.min(revision, next));
+  }
+
   /// The oldest revision in this log. If the log is empty, this is the next revision.
   public synchronized long oldest() {
     return oldest;

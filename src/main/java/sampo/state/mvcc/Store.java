@@ -133,6 +133,12 @@ public final class Store implements AutoCloseable {
     return maxIndexBytes - view.retainedIndexBytes();
   }
 
+  /// Frees the cached values that nobody has read since the third call before this one.
+  /// Thread-safe.
+  public void ageValueCache() {
+    values.age();
+  }
+
   ValueCache values() {
     return values;
   }

@@ -34,6 +34,9 @@ public final class Hub {
   /// The newest revision for which the streams have been marked.
   private long marked;
 
+  /// The value of [#marked] at the last call of [#releaseOldEvents].
+  private long markedAtRelease;
+
   /// The revisions that a stream has to read.
   ///
   /// @param newest the newest revision that can be read
@@ -135,6 +138,17 @@ public final class Hub {
     if (stream.set(revision)) {
       woken.add(stream);
     }
+  }
+
+  /// Frees the events in memory that are older than the last call, unless a stream has yet to send
+  /// them. A watcher that comes for them later reads the store.
+  public synchronized void releaseOldEvents() {
+    long first = markedAtRelease + 1;
+    for (var stream : streams) {
+      first = Math.min(first, stream.firstNeeded());
+    }
+    store.events().releaseBefore(first);
+    markedAtRelease = marked;
   }
 
   /// Wakes all streams, because users or roles have changed. Each stream then cancels the watchers

@@ -45,6 +45,11 @@ final class StreamMark {
     return taken;
   }
 
+  /// The first revision that the stream may still read; [#NONE] if it is up to date.
+  long firstNeeded() {
+    return Math.min(first, lag.from());
+  }
+
   String client() {
     return client;
   }

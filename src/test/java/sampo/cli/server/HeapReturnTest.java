@@ -20,7 +20,7 @@ final class HeapReturnTest {
     }
 
     long committed = 32 * MIB;
-    long used = 20 * MIB;
+    long allocated = 20 * MIB;
     long needed = 32 * MIB;
     int collections;
 
@@ -30,15 +30,14 @@ final class HeapReturnTest {
     }
 
     @Override
-    public long used() {
-      return used;
+    public long allocated() {
+      return allocated;
     }
 
     @Override
     public void collect() {
       collections++;
       committed = Math.max(needed, committed / 2);
-      used = Math.min(used, committed);
     }
   }
 
@@ -47,22 +46,22 @@ final class HeapReturnTest {
 
   private void beQuiet() {
     for (int i = 0; i < 100; i++) {
-      heap.used += 1024;
+      heap.allocated += 1024;
       tended.tick();
     }
   }
 
   @Test
   void onlyASmallHeapUnderALoadIsRoomy() {
-    assertThat(freeAfter(100, 20)).isEqualTo("60 to 100");
-    assertThat(freeAfter(200, 20)).isEqualTo("30 to 100");
-    assertThat(freeAfter(300, 20)).isEqualTo("30 to 40");
+    assertThat(freeAfter(100, 50)).isEqualTo("60 to 100");
+    assertThat(freeAfter(200, 50)).isEqualTo("30 to 100");
+    assertThat(freeAfter(300, 50)).isEqualTo("30 to 40");
     assertThat(freeAfter(100, 0)).isEqualTo("30 to 40");
   }
 
   private String freeAfter(long committedMib, long allocatedMib) {
     heap.committed = committedMib << 20;
-    heap.used += allocatedMib << 20;
+    heap.allocated += allocatedMib << 20;
     tended.tick();
     return heap.free;
   }
@@ -75,12 +74,20 @@ final class HeapReturnTest {
 
   @Test
   void aBusyMemberIsLeftAlone() {
-    heap.committed = 256 * MIB;
-    for (long used : new long[] {100, 200, 50, 150, 40, 45}) {
-      heap.used = used * MIB;
-      tended.tick();
+    for (long allocated : new long[] {100, 5, 50, 5, 5, 40, 5, 5}) {
+      freeAfter(200, allocated);
     }
     assertThat(heap.collections).isZero();
+  }
+
+  @Test
+  void aLastingLightLoadShrinksOnlyASmallHeap() {
+    for (int i = 0; i < 5; i++) {
+      assertThat(freeAfter(300, 20)).isEqualTo("30 to 40");
+    }
+    assertThat(heap.collections).isZero();
+    assertThat(freeAfter(200, 20)).isEqualTo("45 to 55");
+    assertThat(heap.collections).isOne();
   }
 
   @Test
