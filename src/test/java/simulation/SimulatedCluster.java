@@ -375,6 +375,7 @@ final class SimulatedCluster {
     if (to.equals(message.from())) {
       member(to).receive(message);
     } else {
+      tally.add("Raft messages between members");
       trace.sent(eventQueue.now(), message.from(), to, message);
       send(fences.envelope(peers.clusterId(), to, message));
     }

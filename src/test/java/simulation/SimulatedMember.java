@@ -503,8 +503,8 @@ final class SimulatedMember implements SimulatedActor.Pace {
       cluster.logs().lostMemory(id);
       cluster.stateMachineSafety().startsAt(id, store.appliedIndex());
       raft.onHandle(message -> observe(SimulatedFences.bare(message)));
-      journal.onArrival(this::observe);
-      applier.onArrival(this::observe);
+      journal.onArrival(cluster.tally().<Journal.Message>adding("to journals", this::observe));
+      applier.onArrival(cluster.tally().<Applier.Message>adding("to appliers", this::observe));
       journal.start(
           self ->
               Journal.create(

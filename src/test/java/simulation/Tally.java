@@ -2,6 +2,7 @@ package simulation;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// Named counters of events, over one run or many.
 final class Tally {
@@ -18,6 +19,11 @@ final class Tally {
 
   void add(Tally other) {
     other.counts.forEach(this::add);
+  }
+
+  /// A listener that counts each message, and passes it on.
+  <M> Consumer<M> adding(String what, Consumer<M> next) {
+    return next.andThen(_ -> add(what));
   }
 
   Map<String, Long> counts() {
