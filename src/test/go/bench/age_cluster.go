@@ -103,7 +103,7 @@ func (l *life) start(state string, cluster []*member, starting ...*member) {
 
 // found writes the live data, and takes them across 2^31 and 2^32 with a restore for each.
 func (l *life) found() {
-	l.authority = newAuthority(l.directory)
+	l.authority = newAuthority(l.directory, ecdsaKey)
 	l.must("the peer secret", os.WriteFile(l.file("secret"), []byte(rand.Text()+rand.Text()), 0o600))
 	l.execute(l.jdk+"/bin/javac", "-proc:none", "-d", l.file("classes"), "-cp", l.root+"/target/sampo.jar",
 		l.root+"/src/test/java/torture/AgingClient.java")

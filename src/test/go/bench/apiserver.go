@@ -13,8 +13,10 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -28,20 +30,20 @@ type kubernetes struct {
 
 // startAPIServer starts a kube-apiserver with only the core API, so that nine of them fit on a small machine.
 func (t *trial) startAPIServer(name string, endpoints []string) connector {
-	k, arguments := newAPIServer(filepath.Join(t.Data, name), endpoints, 0, "")
+	k, arguments := newSmallAPIServer(filepath.Join(t.Data, name), endpoints, 0, "")
 	t.launchServer(apiServer, name, arguments...)
 	return func(life context.Context) (caller, error) {
 		ctx, cancel := context.WithTimeout(life, 40*time.Second)
 		defer cancel()
-		for k.send(ctx, http.MethodGet, "/readyz", "", nil) != nil && ctx.Err() == nil {
+		for !k.isReady(ctx) && ctx.Err() == nil {
 			time.Sleep(500 * time.Millisecond)
 		}
 		return k.call, ctx.Err()
 	}
 }
 
-// newAPIServer writes the files of a kube-apiserver, and returns its client and its arguments.
-func newAPIServer(directory string, endpoints []string, compaction time.Duration, moreAPIs string) (kubernetes, []string) {
+// newAPIServer writes the files of a kube-apiserver with all APIs, and returns its client and its arguments.
+func newAPIServer(directory string, endpoints []string) (kubernetes, []string) {
 	address := freeAddress()
 	// It signs its own certificate, and listens on the loopback interface.
 	k := kubernetes{"https://" + address, rand.Text(),
@@ -55,10 +57,37 @@ func newAPIServer(directory string, endpoints []string, compaction time.Duration
 	return k, []string{"--etcd-servers=" + strings.Join(endpoints, ","), "--secure-port=" + port, "--bind-address=" + ip,
 		"--advertise-address=" + ip, "--endpoint-reconciler-type=none", "--cert-dir=" + directory,
 		"--token-auth-file=" + directory + ".tokens", "--service-cluster-ip-range=10.96.0.0/24", "--service-account-issuer=sampo",
-		"--service-account-key-file=" + directory + ".key", "--service-account-signing-key-file=" + directory + ".key",
-		"--runtime-config=api/all=false,api/v1=true,networking.k8s.io/v1=true,scheduling.k8s.io/v1=true," +
-			"apiregistration.k8s.io/v1=true,apiextensions.k8s.io/v1=true,discovery.k8s.io/v1=true" + moreAPIs, "--enable-priority-and-fairness=false",
-		"--admission-control=AlwaysAdmit", "--feature-gates=APIServerIdentity=false", "--etcd-compaction-interval=" + compaction.String()}
+		"--service-account-key-file=" + directory + ".key", "--service-account-signing-key-file=" + directory + ".key"}
+}
+
+// newSmallAPIServer is like newAPIServer, but with the core API, those in moreAPIs and no admission.
+func newSmallAPIServer(directory string, endpoints []string, compaction time.Duration, moreAPIs string) (kubernetes, []string) {
+	k, arguments := newAPIServer(directory, endpoints)
+	return k, append(arguments,
+		"--runtime-config=api/all=false,api/v1=true,networking.k8s.io/v1=true,scheduling.k8s.io/v1=true,"+
+			"apiregistration.k8s.io/v1=true,apiextensions.k8s.io/v1=true,discovery.k8s.io/v1=true"+moreAPIs, "--enable-priority-and-fairness=false",
+		"--admission-control=AlwaysAdmit", "--feature-gates=APIServerIdentity=false", "--etcd-compaction-interval="+compaction.String())
+}
+
+// runAPIServer starts the process, and returns the function that ends it.
+func runAPIServer(programs string, arguments []string) (kill func()) {
+	server := exec.Command(filepath.Join(programs, apiServer), arguments...)
+	server.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	check(server.Start())
+	return func() { _, _ = server.Process.Kill(), server.Wait() }
+}
+
+func (k kubernetes) isReady(ctx context.Context) bool {
+	return k.send(ctx, http.MethodGet, "/readyz", "", nil) == nil
+}
+
+// metrics returns the text of /metrics.
+func (k kubernetes) metrics() string {
+	request := checked(http.NewRequest(http.MethodGet, k.url+"/metrics", nil))
+	request.Header.Set("Authorization", "Bearer "+k.token)
+	response := checked(k.transport.RoundTrip(request))
+	defer response.Body.Close()
+	return string(checked(io.ReadAll(response.Body)))
 }
 
 func (k kubernetes) call(ctx context.Context, verb, _ string, emit func(string)) error {

@@ -8,10 +8,8 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"sync"
-	"syscall"
 	"time"
 )
 
@@ -94,13 +92,9 @@ func (f *fullStore) trial(s system, title string, flags ...string) (row []string
 	for _, m := range members {
 		check(m.awaitServing())
 	}
-	k, arguments := newAPIServer(filepath.Join(directory, apiServer), endpoints, f.compaction, ",coordination.k8s.io/v1=true")
-	server := exec.Command(filepath.Join(f.programs, apiServer), arguments...)
-	server.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	check(server.Start())
-	defer func() { _, _ = server.Process.Kill(), server.Wait() }()
-	check(members[0].await(2*time.Minute, func(ctx context.Context) bool { return k.send(ctx, http.MethodGet, "/readyz", "", nil) == nil }))
-
+	k, arguments := newSmallAPIServer(filepath.Join(directory, apiServer), endpoints, f.compaction, ",coordination.k8s.io/v1=true")
+	defer runAPIServer(f.programs, arguments)()
+	check(members[0].await(2*time.Minute, k.isReady))
 	all := k.controllers()
 	f.storm(k, all)
 	row = []string{title}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"math"
 	"math/rand"
@@ -20,11 +21,13 @@ import (
 // The range of the keys that fill a store.
 const podsBegin, podsEnd = "/registry/pods/", "/registry/pods0"
 
-func connect(endpoints ...string) *clientv3.Client {
+func connect(endpoints ...string) *clientv3.Client { return connectWith(nil, endpoints...) }
+
+func connectWith(security *tls.Config, endpoints ...string) *clientv3.Client {
 	// With gRPC's own backoff, a startup would seem to take up to a second longer.
 	retry := grpc.ConnectParams{MinConnectTimeout: 20 * time.Second,
 		Backoff: backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1, MaxDelay: 50 * time.Millisecond}}
-	client, err := clientv3.New(clientv3.Config{Endpoints: endpoints, Logger: zap.NewNop(),
+	client, err := clientv3.New(clientv3.Config{Endpoints: endpoints, TLS: security, Logger: zap.NewNop(),
 		MaxCallSendMsgSize: math.MaxInt32, DialOptions: []grpc.DialOption{grpc.WithConnectParams(retry)}})
 	check(err)
 	return client

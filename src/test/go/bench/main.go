@@ -107,9 +107,10 @@ func init() { runtime.LockOSThread() }
 
 func main() {
 	commands := map[string]func([]string){"large": large, "neighbours": neighbours, "sites": sites, "against": against,
-		"impaired": impaired, "age": age, "full": full, "trial": trialProcess, "heavy": heavyProcess}
+		"impaired": impaired, "age": age, "full": full, "kubernetes": everydayLoad, "counts": counts,
+		"trial": trialProcess, "heavy": heavyProcess}
 	if len(os.Args) < 2 || commands[os.Args[1]] == nil {
-		fail("usage: ops/bench --large|--neighbours|--sites|--impaired|--age|--full|--against COMMIT [--help]")
+		fail("usage: ops/bench --large|--neighbours|--sites|--impaired|--age|--full|--kubernetes|--counts|--against COMMIT [--help]")
 	}
 	commands[os.Args[1]](os.Args[2:])
 }

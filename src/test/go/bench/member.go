@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // A member is a process of either system. Both get the same flags, and no other settings.
@@ -28,6 +30,7 @@ type member struct {
 	listenPeerURL string   // if it differs from peerURL
 	wrapper       []string // a command that executes the program
 	flags         []string
+	tls           *tls.Config // of a client; nil without TLS
 	process       *os.Process
 	exited        chan struct{}
 }
@@ -134,9 +137,11 @@ func (m *member) await(timeout time.Duration, holds func(context.Context) bool) 
 	return fmt.Errorf("not within %.0f s", timeout.Seconds())
 }
 
+func (m *member) connect() *clientv3.Client { return connectWith(m.tls, m.endpoint) }
+
 // awaitServing waits for a linearizable read.
 func (m *member) awaitServing() error {
-	client := connect(m.endpoint)
+	client := m.connect()
 	defer client.Close()
 	return m.await(10*time.Minute, func(ctx context.Context) bool {
 		_, err := client.Get(ctx, "serving")
@@ -145,7 +150,7 @@ func (m *member) awaitServing() error {
 }
 
 func (m *member) status() *pb.StatusResponse {
-	client := connect(m.endpoint)
+	client := m.connect()
 	defer client.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

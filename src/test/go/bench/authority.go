@@ -1,13 +1,16 @@
 package main
 
 import (
+	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -17,9 +20,9 @@ import (
 // An authority issues certificates, all for one key, so that a renewal replaces a single file.
 type authority struct {
 	directory string
-	key       *ecdsa.PrivateKey
+	key       crypto.Signer
 	own       *x509.Certificate
-	ownKey    *ecdsa.PrivateKey
+	ownKey    crypto.Signer
 	// The JSON gateway rejects certificates that name a user.
 	root, anonymous *tls.Config
 }
@@ -29,8 +32,12 @@ func checked[T any](value T, err error) T {
 	return value
 }
 
-func newAuthority(directory string) *authority {
-	newKey := func() *ecdsa.PrivateKey { return checked(ecdsa.GenerateKey(elliptic.P256(), rand.Reader)) }
+func ecdsaKey() crypto.Signer { return checked(ecdsa.GenerateKey(elliptic.P256(), rand.Reader)) }
+
+// rsaKey returns the kind of key that kubeadm creates by default.
+func rsaKey() crypto.Signer { return checked(rsa.GenerateKey(rand.Reader, 2048)) }
+
+func newAuthority(directory string, newKey func() crypto.Signer) *authority {
 	a, template := &authority{directory: directory, key: newKey(), ownKey: newKey()}, certificateOf("authority")
 	template.IsCA, template.KeyUsage = true, x509.KeyUsageCertSign
 	a.own = checked(x509.ParseCertificate(checked(x509.CreateCertificate(rand.Reader, template, template, a.ownKey.Public(), a.ownKey))))
@@ -65,7 +72,29 @@ func (a *authority) renew() []byte {
 }
 
 func (a *authority) write(name, kind string, content []byte) {
-	path := filepath.Join(a.directory, name)
+	path := a.file(name)
 	check(os.WriteFile(path+".new", pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: content}), 0o600))
 	check(os.Rename(path+".new", path))
+}
+
+func (a *authority) file(name string) string { return filepath.Join(a.directory, name) }
+
+// startSecureCluster starts members with mutual TLS for clients and peers, as kubeadm does, and waits until they serve.
+func (a *authority) startSecureCluster(s system, size int) (cluster []*member) {
+	for i := range size {
+		m := &member{system: s, name: fmt.Sprint("m", i+1), dataDir: a.file(fmt.Sprint("m", i+1)),
+			endpoint: "https://" + freeAddress(), peerURL: "https://" + freeAddress(), tls: a.root}
+		for _, side := range []string{"--", "--peer-"} {
+			m.flags = append(m.flags, side+"cert-file="+a.file("member.pem"), side+"key-file="+a.file("key.pem"),
+				side+"trusted-ca-file="+a.file("ca.pem"), side+"client-cert-auth")
+		}
+		cluster = append(cluster, m)
+	}
+	for _, m := range cluster {
+		m.start("new", cluster...)
+	}
+	for _, m := range cluster {
+		check(m.awaitServing())
+	}
+	return cluster
 }
