@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -25,11 +26,12 @@ type counter struct {
 	begin func(cluster []*member) (end func() (float64, bool))
 }
 
+// The counters begin in this order and end in the opposite one, so that the others do not count the request for metrics.
 var counters = []counter{
-	{"packets between members", growthOf(peerPackets)},
-	{"wake-ups of threads", growthOf(wakeUps)},
-	{"system calls", countSystemCalls},
 	{"allocated kB", growthOf(allocatedKB)},
+	{"packets between members", growthOf(peerPackets)},
+	{"wake-ups of threads", countWakeUps},
+	{"system calls", countSystemCalls},
 	{"kB written to disk", growthOf(func(m *member) (float64, bool) { return m.writtenMB() * 1000, true })},
 }
 
@@ -89,6 +91,7 @@ func countLoneRequests(s system, directory string, requests int) (rows [][]strin
 	}
 	// Each series takes the same time, so the idle one has the periodic work of the others.
 	series := func(send func()) []float64 { return countSeries(cluster, requests, interval, send) }
+	series(sends[0]) // for the code that runs only now and then, and that of the metrics
 	idle := series(func() {})
 	for i, send := range sends {
 		say("%s: counting request %d of %d", s.name, i+1, len(sends))
@@ -116,12 +119,13 @@ func countSeries(cluster []*member, requests int, interval time.Duration, send f
 		send()
 		time.Sleep(time.Until(begun.Add(time.Duration(i+1) * interval)))
 	}
-	return mapped(ends, func(end func() (float64, bool)) float64 {
+	grown := slices.Repeat([]float64{-1}, len(ends))
+	for i, end := range slices.Backward(ends) {
 		if count, isCounted := end(); isCounted {
-			return count
+			grown[i] = count
 		}
-		return -1
-	})
+	}
+	return grown
 }
 
 func growthOf(read func(*member) (float64, bool)) func([]*member) func() (float64, bool) {
@@ -157,12 +161,27 @@ func peerPackets(m *member) (sum float64, isCounted bool) {
 	return sum, err == nil
 }
 
-// wakeUps includes those after a wait for the disk.
-func wakeUps(m *member) (sum float64, isCounted bool) {
-	for _, status := range checked(filepath.Glob(m.proc("task/*/status"))) {
-		sum += procField(status, "voluntary_ctxt_switches:")
+// servingThreads returns the directories in /proc of all threads but the JIT compiler's, whose work ends after some time.
+func servingThreads(cluster []*member) (threads []string) {
+	for thread, time := range readThreadTimes(cluster) {
+		if !isCompiler(time.name) {
+			threads = append(threads, thread)
+		}
 	}
-	return sum, sum > 0
+	return threads
+}
+
+// countWakeUps includes those after a wait for the disk. A thread that ends meanwhile counts as 0.
+func countWakeUps(cluster []*member) func() (float64, bool) {
+	read := func(thread string) float64 { return procField(thread+"/status", "voluntary_ctxt_switches:") }
+	threads := servingThreads(cluster)
+	before := mapped(threads, read)
+	return func() (sum float64, isCounted bool) {
+		for i, thread := range threads {
+			sum += max(0, read(thread)-before[i])
+		}
+		return sum, true
+	}
 }
 
 func allocatedKB(m *member) (float64, bool) {
@@ -180,9 +199,9 @@ func allocatedKB(m *member) (float64, bool) {
 
 // countSystemCalls uses perf, because strace would change what it counts.
 func countSystemCalls(cluster []*member) func() (float64, bool) {
-	pids := mapped(cluster, func(m *member) string { return strconv.Itoa(m.process.Pid) })
+	threads := mapped(servingThreads(cluster), filepath.Base)
 	// perf counts for as long as its command runs, which echoes a byte once it has begun.
-	perf := exec.Command("perf", "stat", "-x,", "-e", "raw_syscalls:sys_enter", "-p", strings.Join(pids, ","), "cat")
+	perf := exec.Command("perf", "stat", "-x,", "-e", "raw_syscalls:sys_enter", "-t", strings.Join(threads, ","), "cat")
 	var report bytes.Buffer
 	perf.Stderr = &report
 	in, out := checked(perf.StdinPipe()), checked(perf.StdoutPipe())
