@@ -35,6 +35,8 @@ var counters = []counter{
 	{"kB written to disk", growthOf(func(m *member) (float64, bool) { return m.writtenMB() * 1000, true })},
 }
 
+var loneRequests = []string{"write at the leader", "write at a follower", "read at the leader", "read at a follower"}
+
 // counts prints what one lone request costs a cluster of three, without what the cluster does while it is idle.
 func counts(arguments []string) {
 	var o options
@@ -50,7 +52,7 @@ func counts(arguments []string) {
 }
 
 func countedRows(o *options, requests int) [][]string {
-	rows := [][]string{{"write at the leader"}, {"write at a follower"}, {"read at the leader"}, {"read at a follower"}}
+	rows := mapped(loneRequests, func(name string) []string { return []string{name} })
 	for i, s := range o.systems() {
 		for row, cells := range countLoneRequests(s, o.directory(s), requests) {
 			if i == 0 {
@@ -94,7 +96,7 @@ func countLoneRequests(s system, directory string, requests int) (rows [][]strin
 	series(sends[0]) // for the code that runs only now and then, and that of the metrics
 	idle := series(func() {})
 	for i, send := range sends {
-		say("%s: counting request %d of %d", s.name, i+1, len(sends))
+		say("%s: counting a %s", s.name, loneRequests[i])
 		var cells []string
 		for column, count := range series(send) {
 			if count < 0 {

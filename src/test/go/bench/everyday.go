@@ -5,6 +5,8 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -37,6 +39,7 @@ func everydayLoad(arguments []string) {
 	if *members < 0 || e.minutes < 1 || e.minute <= 0 || e.nodes < 100 || e.pods < 1 {
 		fail("--members, --minutes, --minute and --pods must be positive, and --nodes at least 100")
 	}
+	fmt.Printf("%s", checked(exec.Command(filepath.Join(e.programs, apiServer), "--version").Output()))
 	if *members > 0 {
 		e.compare(*members)
 		return
@@ -58,9 +61,8 @@ func (e *everyday) compare(members int) {
 		rows = append(rows, rowOfReadings("highest rate", members, e.runBusy(planes)))
 	}
 	ready := mapped(planes, func(p *controlPlane) float64 { return p.readyAfter.Seconds() })
-	fmt.Printf("\nClusters of %d. The API server is ready after %s s; ratio %s.\n", members, pairOf(ready), ratioOf(ready))
-	printTable([]string{"load", "requests a second", "CPU time of a member, % of a core", "CPU time of a request, ratio",
-		"mean latency, ms", "latency, ratio", "anonymous memory of a member, MB", "failed"}, rows)
+	fmt.Printf("\nMembers: %d. The API server is ready after %s s; ratio %s.\n", members, pairOf(ready), ratioOf(ready))
+	printTable(readingColumns, rows)
 }
 
 // runOrdinary loads all control planes at the same time, because the speed of a machine changes from minute to minute.
@@ -70,6 +72,7 @@ func (e *everyday) runOrdinary(planes []*controlPlane) (rows [][]string) {
 	defer clients.Wait()
 	defer end()
 	before := mapped(planes, (*controlPlane).read)
+	say("%s", strings.Join(readingColumns, " | "))
 	begun := time.Now()
 	for i, p := range planes {
 		// The control planes take turns within an interval.
@@ -130,6 +133,9 @@ func (e *everyday) runBusy(planes []*controlPlane) []reading {
 	}
 	return sums
 }
+
+var readingColumns = []string{"load", "requests a second", "CPU time of a member, % of a core", "CPU time of a request, ratio",
+	"mean latency, ms", "latency, ratio", "anonymous memory of a member, MB", "failed"}
 
 func rowOfReadings(load string, members int, all []reading) []string {
 	latency := mapped(all, func(r reading) float64 { return 1000 * r.latencySeconds / r.requests })
