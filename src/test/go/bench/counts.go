@@ -160,7 +160,8 @@ func peerPackets(m *member) (sum float64, isCounted bool) {
 	for _, match := range dataSegments.FindAllSubmatch(sockets, -1) {
 		sum += checked(strconv.ParseFloat(string(match[1]), 64))
 	}
-	return sum, err == nil
+	// Members always exchange heartbeats, so 0 means that this ss does not show the figure.
+	return sum, err == nil && sum > 0
 }
 
 // servingThreads returns the directories in /proc of all threads but the JIT compiler's, whose work ends after some time.
