@@ -19,6 +19,7 @@ import sampo.state.watch.WatchLimits;
 final class WatchSimulation extends Simulation {
 
   private static final int WATCH_CLIENTS = 3;
+  private static final long RELEASE_NANOS = 200_000_000;
 
   private final long seed;
   private final WatchGuarantees guarantees;
@@ -83,8 +84,17 @@ final class WatchSimulation extends Simulation {
               users.onChange(hub::permissionsChanged);
             }
           }
+          releaseOldEvents(store, hub);
           return hub;
         });
+  }
+
+  /// Far more often than a member does, so that most watchers of the past need released events.
+  private void releaseOldEvents(Store store, Hub hub) {
+    hub.releaseOldEvents();
+    cluster
+        .eventQueue()
+        .after(RELEASE_NANOS, () -> runWhileInUse(store, () -> releaseOldEvents(store, hub)));
   }
 
   private void runWhileInUse(Store store, Runnable task) {

@@ -2,13 +2,21 @@ package sampo.state.mvcc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.etcd.mvccpb.Event;
 
 /// The events of the newest revisions, in memory. They are kept once for all watchers; each watcher
 /// only remembers the revision that it has reached. The size is limited, and older events are read
 /// from disk ([Store#readEvents]).
+///
+/// A compaction cancels no watcher whose events fit into the log. That also holds for events that
+/// were released to save memory: they still count towards the size, and return from the disk if a
+/// compaction would take them from a watcher ([#reloadBefore]).
+///
+/// Invariant: `first <= oldest <= next`.
 ///
 /// Reading is thread-safe.
 public final class EventLog {
@@ -27,6 +35,12 @@ public final class EventLog {
   /// few revisions back. More would only keep the garbage collector busy.
   private static final long UNWATCHED_BYTES = 1 << 20;
 
+  /// A larger log, which an operator has chosen, releases nothing: writes wait for a reload.
+  private static final long MAX_RELOAD_BYTES = 32 << 20;
+
+  private static final EventHistory.Bounds UNBOUNDED =
+      new EventHistory.Bounds(Integer.MAX_VALUE, Long.MAX_VALUE);
+
   private final long maxBytes;
 
   /// The bytes of further events for which the log keeps its full size; without end while a stream
@@ -35,9 +49,13 @@ public final class EventLog {
   private long wantedBytes;
 
   private Listener listener = _ -> {};
+  private volatile LongSupplier firstNeeded = () -> Long.MAX_VALUE;
 
   /// A ring buffer. Revision `r` is at index `r` modulo the length, which is a power of two.
   private @Nullable RevisionEvents[] ring = new @Nullable RevisionEvents[FIRST_CAPACITY];
+
+  /// The first revision in the ring. Those before [#oldest] are released, and have only their size.
+  private long first;
 
   private long oldest;
   private long next;
@@ -46,6 +64,7 @@ public final class EventLog {
   /// @param revision the current store revision
   EventLog(long maxBytes, long revision) {
     this.maxBytes = maxBytes;
+    this.first = revision + 1;
     this.oldest = revision + 1;
     this.next = revision + 1;
   }
@@ -64,12 +83,62 @@ public final class EventLog {
     wantedBytes = watched ? Long.MAX_VALUE : maxBytes;
   }
 
-  /// Frees the events of the revisions before one.
-  public synchronized void releaseBefore(long revision) {
-    forgetBefore(Math.min(revision, next));
+  /// Sets the source of the first revision that a watcher has yet to be sent. It is called without
+  /// the lock of this log.
+  public void keepFrom(LongSupplier firstNeeded) {
+    this.firstNeeded = firstNeeded;
   }
 
-  /// The oldest revision in this log. If the log is empty, this is the next revision.
+  /// Frees the events of the revisions before one, except for those that a watcher needs.
+  public void releaseBefore(long revision) {
+    if (maxBytes > MAX_RELOAD_BYTES) {
+      return;
+    }
+    long end = Math.min(revision, firstNeeded.getAsLong());
+    synchronized (this) {
+      for (; oldest < Math.min(end, next); oldest++) {
+        setEvents(oldest, List.of());
+      }
+    }
+  }
+
+  /// Reads released events back if a watcher needs some that a compaction removes. The thread that
+  /// commits must call this before it publishes the compaction. No lock is held during the read.
+  void reloadBefore(long compactRevision, Store store) {
+    long needed = Math.max(firstNeeded.getAsLong(), store.view().compactRevision());
+    long from;
+    long to;
+    synchronized (this) {
+      from = Math.max(needed, first);
+      to = oldest - 1;
+    }
+    if (from <= Math.min(to, compactRevision - 1)
+        && store.readEvents(from, to, UNBOUNDED) instanceof EventHistory.Window window
+        && !prepend(window)) {
+      reloadBefore(compactRevision, store);
+    }
+  }
+
+  /// @return false if more events were released since the window was read
+  private synchronized boolean prepend(EventHistory.Window window) {
+    if (window.to() != oldest - 1) {
+      return false;
+    }
+    window.revisions().forEach(read -> setEvents(read.revision(), read.events()));
+    oldest = window.from();
+    return true;
+  }
+
+  private void setEvents(long revision, List<Event> events) {
+    ring[slot(revision)] = new RevisionEvents(revision, events, bytesOf(revision));
+  }
+
+  private long bytesOf(long revision) {
+    RevisionEvents revisionEvents = ring[slot(revision)];
+    return revisionEvents == null ? 0 : revisionEvents.bytes();
+  }
+
+  /// The oldest revision whose events are in memory. If there is none, this is the next revision.
   public synchronized long oldest() {
     return oldest;
   }
@@ -121,10 +190,11 @@ public final class EventLog {
   private void add(RevisionEvents revisionEvents) {
     if (revisionEvents.revision() != next) {
       forgetBefore(next);
+      first = revisionEvents.revision();
       oldest = revisionEvents.revision();
       next = revisionEvents.revision();
     }
-    if (next - oldest == ring.length) {
+    if (next - first == ring.length) {
       grow();
     }
     ring[slot(next)] = revisionEvents;
@@ -133,22 +203,22 @@ public final class EventLog {
     wantedBytes = Math.max(0, wantedBytes - revisionEvents.bytes());
     long limit = wantedBytes > 0 ? maxBytes : Math.min(maxBytes, UNWATCHED_BYTES);
     while (bytes > limit) {
-      forgetBefore(oldest + 1);
+      forgetBefore(first + 1);
     }
   }
 
   private void forgetBefore(long revision) {
-    for (; oldest < revision; oldest++) {
-      RevisionEvents gone = ring[slot(oldest)];
-      bytes -= gone == null ? 0 : gone.bytes();
-      ring[slot(oldest)] = null;
+    for (; first < revision; first++) {
+      bytes -= bytesOf(first);
+      ring[slot(first)] = null;
     }
+    oldest = Math.max(oldest, first);
   }
 
   private void grow() {
     @Nullable RevisionEvents[] old = ring;
     ring = new @Nullable RevisionEvents[2 * old.length];
-    for (long at = oldest; at < next; at++) {
+    for (long at = first; at < next; at++) {
       ring[slot(at)] = old[(int) (at & (old.length - 1))];
     }
   }

@@ -177,6 +177,9 @@ public final class Store implements AutoCloseable {
       throw new IllegalArgumentException(
           "applied index " + head.appliedIndex() + " after " + appliedIndex());
     }
+    if (head.compactRevision() > base.compactRevision()) {
+      events.reloadBefore(head.compactRevision(), this);
+    }
     Backend.Rows withHead =
         sink -> {
           rows.into(sink);

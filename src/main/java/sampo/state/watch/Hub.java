@@ -58,6 +58,7 @@ public final class Hub {
     this.catchUps = new CatchUpScheduler(store, limits, readers);
     synchronized (this) {
       this.marked = store.events().listen(this::appended);
+      store.events().keepFrom(this::firstNeeded);
     }
   }
 
@@ -143,12 +144,12 @@ public final class Hub {
   /// Frees the events in memory that are older than the last call, unless a stream has yet to send
   /// them. A watcher that comes for them later reads the store.
   public synchronized void releaseOldEvents() {
-    long first = markedAtRelease + 1;
-    for (var stream : streams) {
-      first = Math.min(first, stream.firstNeeded());
-    }
-    store.events().releaseBefore(first);
+    store.events().releaseBefore(markedAtRelease + 1);
     markedAtRelease = marked;
+  }
+
+  private synchronized long firstNeeded() {
+    return streams.stream().mapToLong(StreamMark::firstNeeded).min().orElse(StreamMark.NONE);
   }
 
   /// Wakes all streams, because users or roles have changed. Each stream then cancels the watchers
