@@ -53,7 +53,7 @@ func TestSmallResponsesCauseFewProbesAndLargeOnesStillEnlargeTheWindow(t *testin
 		get()
 	}
 	require.Positive(t, counts.probes.Load())
-	require.LessOrEqual(t, float64(counts.probes.Load()), 3+time.Since(begun).Seconds()/2, "one probe in 2 s")
+	require.LessOrEqual(t, float64(counts.probes.Load()), 13+time.Since(begun).Seconds()/2, "ten probes, then one in 2 s")
 	require.Zero(t, counts.enlargements.Load())
 
 	_, err = client.Put(t.Context(), "key", strings.Repeat("v", 1<<20))

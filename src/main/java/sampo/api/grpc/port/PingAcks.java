@@ -31,6 +31,10 @@ final class PingAcks extends ChannelOutboundHandlerAdapter {
   /// The bytes between two acknowledgements from which on that of a probe is sent like any other.
   static final int PROBE_BYTES = 16 << 10;
 
+  /// The first probes of a connection do not wait. The client takes their mean for the round trip,
+  /// so a late one would keep its window small for long. It forgets a later one within two probes.
+  static final int PROMPT_PROBES = 10;
+
   /// The length, the type and the flags of the frame (RFC 9113, section 6.7).
   private static final long ACK_HEAD = 0x00_00_08_06_01L;
 
@@ -41,6 +45,7 @@ final class PingAcks extends ChannelOutboundHandlerAdapter {
   private @Nullable Ack held;
   private boolean hasWritten;
   private long bytesSinceAck;
+  private long probes;
   private boolean timerRuns;
   private boolean probeTimerRuns;
 
@@ -49,7 +54,9 @@ final class PingAcks extends ChannelOutboundHandlerAdapter {
     if (message instanceof ByteBuf frame && isAck(frame)) {
       hasWritten |= held != null;
       release(context);
-      held = new Ack(frame, promise, frame.getLong(frame.writerIndex() - Long.BYTES) == PROBE);
+      boolean isOfProbe = frame.getLong(frame.writerIndex() - Long.BYTES) == PROBE;
+      probes += isOfProbe ? 1 : 0;
+      held = new Ack(frame, promise, isOfProbe);
       startTimer(context);
     } else {
       hasWritten = true;
@@ -59,7 +66,7 @@ final class PingAcks extends ChannelOutboundHandlerAdapter {
   }
 
   private boolean awaitsMoreBytes() {
-    return held != null && held.isOfProbe && bytesSinceAck < PROBE_BYTES;
+    return held != null && held.isOfProbe && probes > PROMPT_PROBES && bytesSinceAck < PROBE_BYTES;
   }
 
   private static boolean isAck(ByteBuf frame) {

@@ -35,6 +35,24 @@ final class PingAcksTest {
     channel.flush();
   }
 
+  /// @return the number of those that were acknowledged as soon as any other PING
+  private int exchangeFirstProbes() {
+    int prompt = 0;
+    for (int probe = 0; probe < PingAcks.PROMPT_PROBES; probe++) {
+      send(acknowledgedProbe());
+      pass(PingAcks.MAX_DELAY_MILLIS);
+      prompt += channel.outboundMessages().size();
+      pass(PingAcks.MAX_PROBE_DELAY_MILLIS);
+      channel.releaseOutbound();
+    }
+    return prompt;
+  }
+
+  @Test
+  void theProbesByWhichAClientFirstEstimatesTheRoundTripDoNotWait() {
+    assertThat(exchangeFirstProbes()).isEqualTo(10);
+  }
+
   @Test
   void anAcknowledgementIsSentAfterTheNextResponse() {
     var ack = ping(1);
@@ -69,6 +87,7 @@ final class PingAcksTest {
 
   @Test
   void aProbeIsAcknowledgedOnlyAfterManyBytes() {
+    exchangeFirstProbes();
     var ack = acknowledgedProbe();
     var small = Unpooled.buffer().writeZero(PingAcks.PROBE_BYTES - 1);
     var last = Unpooled.buffer().writeZero(1);
@@ -82,6 +101,7 @@ final class PingAcksTest {
 
   @Test
   void eachProbeOfAQuietConnectionIsAcknowledgedInTheEnd() {
+    exchangeFirstProbes();
     for (int sent = 1; sent <= 2; sent++) {
       send(acknowledgedProbe());
       pass(PingAcks.MAX_PROBE_DELAY_MILLIS);
@@ -91,6 +111,7 @@ final class PingAcksTest {
 
   @Test
   void aProbeAfterALargeResponseDoesNotWaitLong() {
+    exchangeFirstProbes();
     send(Unpooled.buffer().writeZero(PingAcks.PROBE_BYTES));
     send(acknowledgedProbe());
     pass(PingAcks.MAX_DELAY_MILLIS);
@@ -99,6 +120,7 @@ final class PingAcksTest {
 
   @Test
   void aKeepaliveDoesNotWaitBehindAProbe() {
+    exchangeFirstProbes();
     var probe = acknowledgedProbe();
     var keepalive = ping(1);
     send(probe);
