@@ -35,11 +35,25 @@ import sampo.util.text.Characters;
       "Revisions, versions and history are not copied, and passwords cannot be read: set them with"
           + " etcdctl user passwd. A backup keeps all of these, which Kubernetes needs: see sampo"
           + " snapshot.",
+      "Only keys with leases, as of locks and elections, keep the order of their creation.",
       "Exits with 1 also if the source changed during the last comparison."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 public final class ImportCommand implements Callable<Integer> {
+
+  private static final String NOT_KEPT =
+      "note: an import does not keep revisions, versions, history, the order of modifications, or"
+          + " the order in which keys without a lease were created. Keys with leases, as of locks"
+          + " and elections, keep their order of creation";
+  private static final String LOWER_REVISION =
+      "warning: the target has a lower revision than the source. A watch that resumes there misses"
+          + " events without an error, and fencing tokens go down: restart all clients, or move by"
+          + " backup (docs/start/moving.md)";
+  private static final String KUBERNETES =
+      "warning: the source seems to have the keys of Kubernetes, whose resource versions are"
+          + " revisions. After an import, API servers and controllers can use outdated objects"
+          + " without an error: move by backup (docs/start/moving.md)";
 
   @Mixin private SourceOptions source = new SourceOptions();
 
@@ -71,25 +85,39 @@ public final class ImportCommand implements Callable<Integer> {
     var progress = ProgressBar.onTerminal();
     try (var copy = Copy.begin(from, to, merge, new Report(progress))) {
       MemoryWarning.beforeImport(copy.indexBytes(), options, spec.commandLine().getErr());
+      warn(NOT_KEPT, progress);
+      if (copy.hasKubernetesKeys()) {
+        warn(KUBERNETES, progress);
+      }
       copy.copy();
-      boolean isCurrent = copy.awaitEqual();
+      boolean isCurrent = compare(copy, progress);
       if (!once) {
         StopSignals.onSignal("INT", this::end);
         StopSignals.onSignal("TERM", this::end);
         say("following the changes; stop the clients of the other cluster, then press Ctrl+C");
         copy.follow(isOver::get);
-        isCurrent = copy.awaitEqual();
+        isCurrent = compare(copy, progress);
       }
       if (!isCurrent) {
-        progress.ifPresent(ProgressBar::clear);
-        spec.commandLine()
-            .getErr()
-            .println("the other cluster has newer changes: its clients still write");
+        warn("the other cluster has newer changes: its clients still write", progress);
       }
       return isCurrent ? 0 : 1;
     } finally {
       progress.ifPresent(ProgressBar::clear);
     }
+  }
+
+  /// The warning comes first, so that the result stays the last line.
+  private boolean compare(Copy copy, Optional<ProgressBar> progress) {
+    if (copy.lowersRevision()) {
+      warn(LOWER_REVISION, progress);
+    }
+    return copy.awaitEqual();
+  }
+
+  private void warn(String line, Optional<ProgressBar> progress) {
+    progress.ifPresent(ProgressBar::clear);
+    spec.commandLine().getErr().println(line);
   }
 
   /// Fails at once if no member can be reached. Later on, a copy waits for them.

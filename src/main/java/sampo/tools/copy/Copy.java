@@ -1,17 +1,21 @@
 package sampo.tools.copy;
 
 import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.KVGrpc;
+import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// Makes the target equal to the source, and keeps it so.
 ///
 /// 1. [#begin] checks that the target has nothing foreign, and writes the [ImportMarker].
 /// 2. [#copy] copies accounts, leases and keys.
-/// 3. [#awaitEqual] compares all of them, until there is no difference.
+/// 3. [#awaitEqual] compares all of them and the [CreationOrder], until there is no difference.
 /// 4. [#follow] applies the changes of keys and leases, until it is told to stop.
 ///
 /// Each step can be interrupted and repeated: what is equal is not written. Each one throws
@@ -146,6 +150,22 @@ public final class Copy implements AutoCloseable {
     return SourceSize.indexBytes(source);
   }
 
+  /// Whether the source has keys under the default prefix of Kubernetes, or the key by which API
+  /// servers with any prefix coordinate their compactions.
+  public boolean hasKubernetesKeys() {
+    var prefix = ByteString.copyFromUtf8("/registry/");
+    return Stream.of(
+            RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("compact_rev_key")),
+            RangeRequest.newBuilder().setKey(prefix).setRangeEnd(KeyRange.endOfPrefix(prefix)))
+        .map(range -> source.call(KVGrpc.getRangeMethod(), range.setCountOnly(true).build()))
+        .anyMatch(found -> found.getCount() > 0);
+  }
+
+  /// Whether the revision of the target is below that of the source.
+  public boolean lowersRevision() {
+    return target.revision() < source.revision();
+  }
+
   /// Copies everything.
   public void copy() {
     copyAccounts();
@@ -205,6 +225,7 @@ public final class Copy implements AutoCloseable {
         cause = KeyCopier.compactsTooOften();
         continue;
       }
+      keys.restoreOrder(done -> listener.onProgress("leases", done));
       boolean hasEqualLeases = leases.copy(snapshot) && leases.isEqual(snapshot);
       boolean hasEqualAccounts = accounts.isEqual();
       checkKeys();

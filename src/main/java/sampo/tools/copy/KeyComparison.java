@@ -62,15 +62,17 @@ final class KeyComparison {
   }
 
   /// Compares the next page of the source at a revision with the current state of the target.
-  void comparePage(long revision) {
+  ///
+  /// @return the key-values of the source in that page
+  List<KeyValue> comparePage(long revision) {
     ByteString from = Objects.requireNonNull(next);
     var page = source.read(from, KeyRange.ZERO_BYTE, revision);
     total = Math.max(total, count + page.response().getCount());
     var end = Objects.requireNonNullElse(page.next(), KeyRange.ZERO_BYTE);
-    compare(
-        page.response().getKvsList().stream().filter(KeyComparison::isData).toList(),
-        Iterators.filter(target.scan(from, end), KeyComparison::isData));
+    var originals = page.response().getKvsList().stream().filter(KeyComparison::isData).toList();
+    compare(originals, Iterators.filter(target.scan(from, end), KeyComparison::isData));
     next = page.next();
+    return originals;
   }
 
   private static boolean isData(KeyValue keyValue) {

@@ -1,14 +1,13 @@
 package sampo.tools.copy;
 
-import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.DoubleConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
+import sampo.etcd.etcdserverpb.KVGrpc;
+import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.tools.copy.TargetWriter.Change;
@@ -28,8 +27,8 @@ final class KeyCopier implements AutoCloseable {
   private final TargetWriter writer;
   private final TargetHistory history;
   private final Leases leases;
-  private final Map<ByteString, Change> pending = new LinkedHashMap<>();
-  private int pendingBytes;
+  private final PendingChanges pending = new PendingChanges();
+  private CreationOrder order = new CreationOrder();
   private @Nullable ChangeFeed feed;
   private @Nullable KeyComparison comparison;
   private long differences;
@@ -79,6 +78,7 @@ final class KeyCopier implements AutoCloseable {
 
   private boolean tryPass(DoubleConsumer afterPage) {
     differences = 0;
+    order = new CreationOrder();
     var pass = new KeyComparison(source, target, new Repair());
     comparison = pass;
     int compactions = 0;
@@ -87,7 +87,7 @@ final class KeyCopier implements AutoCloseable {
         return false;
       }
       try {
-        pass.comparePage(revision());
+        pass.comparePage(revision()).forEach(order::note);
         compactions = 0;
       } catch (CopyFailed failed) {
         if (!failed.is(EtcdError.COMPACTED)) {
@@ -164,29 +164,66 @@ final class KeyCopier implements AutoCloseable {
       if (comparison != null) {
         comparison.count(event);
       }
-      add(new Change(key, event.getType() == Event.EventType.PUT ? event.getKv() : null));
+      var original = event.getKv();
+      order.note(original);
+      var change = new Change(key, event.getType() == Event.EventType.PUT ? original : null);
+      if (change.lease() != 0 && original.getVersion() == 1) {
+        makeRoomFor(change);
+        pending.addCreation(change, original.getCreateRevision());
+      } else {
+        add(change);
+      }
     }
+  }
+
+  /// Deletes the keys that are out of their [CreationOrder] at the target, and creates them again.
+  /// It needs a complete pass, and takes the values from the target: the source may have moved on.
+  ///
+  /// @param progress receives the fraction that is done
+  void restoreOrder(DoubleConsumer progress) {
+    var misplaced = order.misplacedAt(target);
+    for (int i = 0; i < misplaced.size(); i++) {
+      var position = misplaced.get(i);
+      var read = RangeRequest.newBuilder().setKey(position.key()).build();
+      for (var copy : target.call(KVGrpc.getRangeMethod(), read).getKvsList()) {
+        var put = new Change(position.key(), copy);
+        if (!pending.hasRoomFor(put)) {
+          flush();
+          progress.accept((double) i / misplaced.size());
+        }
+        pending.add(new Change(position.key(), null));
+        pending.addCreation(put, position.atSource());
+      }
+    }
+    flush();
   }
 
   private void add(Change change) {
-    if (pendingBytes + change.bytes() > TargetWriter.MAX_BYTES
-        || pending.size() == TargetWriter.MAX_KEYS) {
-      flush();
+    makeRoomFor(change);
+    pending.add(change);
+  }
+
+  /// A full transaction means a backlog, which a transaction for each new key might never clear. So
+  /// its order is left to [#restoreOrder].
+  private void makeRoomFor(Change change) {
+    if (!pending.hasRoomFor(change)) {
+      write(pending.take());
     }
-    pending.put(change.key(), change);
-    pendingBytes += change.bytes();
   }
 
   private void flush() {
+    pending.takeInOrder().forEach(this::write);
+  }
+
+  private void write(List<Change> changes) {
     leases.renewIfDue();
-    while (!pending.isEmpty()) {
-      var changes = List.copyOf(pending.values());
+    boolean isWritten = changes.isEmpty();
+    while (!isWritten) {
       leases.provide(
           changes.stream().map(Change::lease).filter(id -> id != 0).collect(Collectors.toSet()));
       try {
         writer.write(changes);
-        pending.clear();
-        pendingBytes = 0;
+        isWritten = true;
       } catch (CopyFailed rejected) {
         if (!rejected.is(EtcdError.LEASE_NOT_FOUND)) {
           throw rejected;

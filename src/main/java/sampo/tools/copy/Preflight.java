@@ -91,7 +91,7 @@ record Preflight(ImportMarker marker, boolean continues, KeyValue found, long re
         };
     var comparison = new KeyComparison(source, target, deletions);
     while (!comparison.isAtEnd()) {
-      comparison.comparePage(0);
+      var _ = comparison.comparePage(0);
     }
   }
 }

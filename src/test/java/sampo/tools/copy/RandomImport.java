@@ -133,6 +133,7 @@ final class RandomImport {
           });
       if (copy.awaitEqual() && foreign == null) {
         assertThat(target.state()).isEqualTo(source.state());
+        assertThat(String.join(" ", target.queue())).isEqualTo(String.join(" ", source.queue()));
       }
     } catch (CopyFailed stopped) {
       if (foreign == null) {

@@ -215,6 +215,18 @@ final class TestCluster implements AutoCloseable {
     return keys;
   }
 
+  /// The keys with leases, oldest first. Those that one revision has created are one element.
+  List<String> queue() {
+    Map<Long, String> keys = new TreeMap<>();
+    var all = RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build();
+    for (var each : kv.range(all).getKvsList()) {
+      if (each.getLease() != 0 && !ImportMarker.isReserved(each.getKey())) {
+        keys.merge(each.getCreateRevision(), each.getKey().toStringUtf8(), (a, b) -> a + " " + b);
+      }
+    }
+    return List.copyOf(keys.values());
+  }
+
   Map<Long, String> leases() {
     Map<Long, String> leases = new TreeMap<>();
     for (long id : leaseIds()) {
