@@ -81,9 +81,9 @@ func (k kubernetes) isReady(ctx context.Context) bool {
 	return k.send(ctx, http.MethodGet, "/readyz", "", nil) == nil
 }
 
-// metrics returns the text of /metrics.
-func (k kubernetes) metrics() string {
-	request := checked(http.NewRequest(http.MethodGet, k.url+"/metrics", nil))
+// text returns the response to a GET.
+func (k kubernetes) text(path string) string {
+	request := checked(http.NewRequest(http.MethodGet, k.url+path, nil))
 	request.Header.Set("Authorization", "Bearer "+k.token)
 	response := checked(k.transport.RoundTrip(request))
 	defer response.Body.Close()

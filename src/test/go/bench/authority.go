@@ -20,6 +20,7 @@ import (
 // An authority issues certificates, all for one key, so that a renewal replaces a single file.
 type authority struct {
 	directory string
+	addresses []net.IP // in its certificates, besides 127.0.0.1
 	key       crypto.Signer
 	own       *x509.Certificate
 	ownKey    crypto.Signer
@@ -37,8 +38,8 @@ func ecdsaKey() crypto.Signer { return checked(ecdsa.GenerateKey(elliptic.P256()
 // rsaKey returns the kind of key that kubeadm creates by default.
 func rsaKey() crypto.Signer { return checked(rsa.GenerateKey(rand.Reader, 2048)) }
 
-func newAuthority(directory string, newKey func() crypto.Signer) *authority {
-	a, template := &authority{directory: directory, key: newKey(), ownKey: newKey()}, certificateOf("authority")
+func newAuthority(directory string, newKey func() crypto.Signer, addresses ...net.IP) *authority {
+	a, template := &authority{directory: directory, addresses: addresses, key: newKey(), ownKey: newKey()}, certificateOf("authority")
 	template.IsCA, template.KeyUsage = true, x509.KeyUsageCertSign
 	a.own = checked(x509.ParseCertificate(checked(x509.CreateCertificate(rand.Reader, template, template, a.ownKey.Public(), a.ownKey))))
 	a.write("ca.pem", "CERTIFICATE", a.own.Raw)
@@ -55,7 +56,9 @@ func certificateOf(name string) *x509.Certificate {
 }
 
 func (a *authority) issue(name string) []byte {
-	return checked(x509.CreateCertificate(rand.Reader, certificateOf(name), a.own, a.key.Public(), a.ownKey))
+	template := certificateOf(name)
+	template.IPAddresses = append(template.IPAddresses, a.addresses...)
+	return checked(x509.CreateCertificate(rand.Reader, template, a.own, a.key.Public(), a.ownKey))
 }
 
 func (a *authority) client(user string) *tls.Config {

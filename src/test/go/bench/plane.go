@@ -103,7 +103,7 @@ func (p *controlPlane) read() reading {
 		r.cpuSeconds += m.cpuSeconds()
 		r.memoryMB = max(r.memoryMB, m.memoryMB())
 	}
-	metrics := p.api.metrics()
+	metrics := p.api.text("/metrics")
 	r.requests = sumOfSeries(metrics, "etcd_request_duration_seconds_count")
 	r.latencySeconds = sumOfSeries(metrics, "etcd_request_duration_seconds_sum")
 	return r

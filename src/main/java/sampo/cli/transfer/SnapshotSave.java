@@ -53,6 +53,14 @@ final class SnapshotSave implements Callable<Integer> {
       description = "Log in also at a member without a leader, whose data may be out of date.")
   private boolean allowsStale;
 
+  @Option(
+      names = "--fence",
+      description =
+          "For a move to another cluster: first raise the CORRUPT alarm, so that no key or lease"
+              + " changes after the backup. The whole cluster rejects such writes until sampo alarm"
+              + " disarm, also if this command fails. The first endpoint must have a leader.")
+  private boolean fences;
+
   @Mixin private ClientOptions options = new ClientOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -126,6 +134,10 @@ final class SnapshotSave implements Callable<Integer> {
   /// Writes the chunks of a backup, and compares the digest, which is the last chunk.
   private void receive(Connection cluster, OutputStream out) throws IOException {
     var members = cluster.logIn();
+    if (fences) {
+      members = members.subList(0, 1);
+      WriteFence.raise(cluster, members.getFirst(), spec.commandLine().getErr());
+    }
     Iterator<SnapshotResponse> pieces =
         cluster.stream(
             members, MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
