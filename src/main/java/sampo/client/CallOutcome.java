@@ -197,7 +197,8 @@ final class CallOutcome<R> {
   private RuntimeException noMemberReachable() {
     return new ClientException.NoMemberReachable(
         "no member could be reached within %d ms: %s"
-            .formatted(deadline.elapsed().toMillis(), route.describe()));
+            .formatted(deadline.elapsed().toMillis(), route.describe()),
+        route.rejection().map(EtcdError::exception).orElse(null));
   }
 
   private RuntimeException closed(Stage was) {

@@ -13,11 +13,18 @@ public abstract sealed class ClientException extends RuntimeException {
   }
 
   /// No member was reachable within the timeout. The message says why, for each address.
+  ///
+  /// If a member has rejected this client, the cause is its [sampo.etcd.EtcdException], such as
+  /// [sampo.etcd.EtcdError#AUTH_FAILED] for a wrong password.
   public static final class NoMemberReachable extends ClientException {
     private static final long serialVersionUID = 1L;
 
     NoMemberReachable(String message) {
-      super(message, null);
+      this(message, null);
+    }
+
+    NoMemberReachable(String message, @Nullable Throwable cause) {
+      super(message, cause);
     }
   }
 

@@ -3,9 +3,11 @@ package sampo.client;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +24,7 @@ import sampo.client.transport.ClientLogin;
 import sampo.client.transport.ClientThreads;
 import sampo.client.transport.MemberConnection;
 import sampo.client.transport.RemotingMember;
+import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.MemberListResponse;
@@ -287,6 +290,14 @@ final class MemberRouter implements Route {
   @Override
   public boolean isHopeless(boolean isOver) {
     return MemberConnection.areHopeless(connections.values(), isOver);
+  }
+
+  @Override
+  public Optional<EtcdError> rejection() {
+    // One member without a leader must not hide that the others reject the password.
+    return connections.values().stream()
+        .flatMap(each -> each.rejection().stream())
+        .min(Comparator.comparing(error -> error != EtcdError.AUTH_FAILED));
   }
 
   @Override

@@ -1,10 +1,12 @@
 package sampo.client;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import sampo.client.transport.MemberConnection;
+import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.Member;
 
 /// Chooses the members that a request is sent to.
@@ -38,6 +40,12 @@ interface Route extends AutoCloseable {
 
   /// Describes the state of each known member, for an error message.
   String describe();
+
+  /// The error with which a member has rejected the search for the others. A route without such a
+  /// search has none: its requests get the error themselves.
+  default Optional<EtcdError> rejection() {
+    return Optional.empty();
+  }
 
   /// Closes the connections that this client alone uses.
   @Override

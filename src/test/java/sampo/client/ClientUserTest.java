@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sampo.etcd.EtcdError;
+import sampo.etcd.EtcdException;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.etcdserverpb.AuthDisableRequest;
 import sampo.etcd.etcdserverpb.AuthEnableRequest;
@@ -86,15 +87,17 @@ final class ClientUserTest {
   @Test
   void aWrongPasswordIsReported() {
     assertIsRejected(
-        settings().withUser("root", "wrong"), "authentication failed, invalid user ID or password");
+        settings().withUser("root", "wrong"),
+        EtcdError.AUTH_FAILED,
+        "authentication failed, invalid user ID or password");
   }
 
   @Test
   void aClientWithoutUserIsRefused() {
-    assertIsRejected(settings(), "etcdserver: user name is empty");
+    assertIsRejected(settings(), EtcdError.USER_EMPTY, "etcdserver: user name is empty");
   }
 
-  private void assertIsRejected(ClientSettings settings, String reason) {
+  private void assertIsRejected(ClientSettings settings, EtcdError error, String reason) {
     try (var client =
         SampoClient.create(application, settings.withTimeout(Duration.ofSeconds(1)))) {
       get(client.inner().route().search());
@@ -103,7 +106,10 @@ final class ClientUserTest {
       assertThatThrownBy(() -> get(read))
           .cause()
           .isInstanceOf(ClientException.NoMemberReachable.class)
-          .hasMessageContaining(reason);
+          .hasMessageContaining(reason)
+          .cause()
+          .isInstanceOfSatisfying(
+              EtcdException.class, cause -> assertThat(cause.error()).isEqualTo(error));
     }
   }
 

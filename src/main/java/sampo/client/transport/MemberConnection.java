@@ -127,7 +127,7 @@ public final class MemberConnection {
   private final Duration knockTimeout;
   private final ClientLogin login;
   private final Time time;
-  private volatile String refusal = "";
+  private volatile @Nullable EtcdError rejection;
   private volatile boolean wasReachable;
   private volatile @Nullable Unreachable reason;
   private final AtomicBoolean isExplaining = new AtomicBoolean();
@@ -325,7 +325,12 @@ public final class MemberConnection {
 
   /// Notes that the member has refused to return the member list to this client.
   public void refused(EtcdError why) {
-    refusal = "refuses this client: " + why.text();
+    rejection = why;
+  }
+
+  /// The last error of [#refused], while the member is reachable.
+  public Optional<EtcdError> rejection() {
+    return Optional.ofNullable(isReachable() ? rejection : null);
   }
 
   /// The address and the state of the member, for an error message.
@@ -337,7 +342,9 @@ public final class MemberConnection {
     if (!(now instanceof Reachable)) {
       return transport + " was not asked";
     }
-    return transport + " is there, but " + (refusal.isEmpty() ? TOO_LATE : refusal);
+    return transport
+        + " is there, but "
+        + rejection().map(why -> "refuses this client: " + why.text()).orElse(TOO_LATE);
   }
 
   @Override
