@@ -2,6 +2,7 @@ package sampo.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,14 @@ public final class ApplicationConf {
   private static final AtomicReference<@Nullable Loaded> LAST = new AtomicReference<>();
 
   private ApplicationConf() {}
+
+  /// Replaces settings of the file for this process. System properties still come first.
+  public static void override(Map<String, String> settings) {
+    if (!settings.isEmpty()) {
+      settings.forEach(System.getProperties()::putIfAbsent);
+      ConfigFactory.invalidateCaches();
+    }
+  }
 
   /// The configuration of the members in this process: the system properties, then the section
   /// `sampo` of an application that embeds them, then `application.conf` of Sampo.

@@ -58,6 +58,8 @@ public final class Logging {
       logs.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
       // This logger would report every failed connection to a peer that is down.
       logs.getLogger("org.apache.pekko.stream.Materializer").setLevel(Level.ERROR);
+      // Netty wants a hardware address only for the ids of channels, and does well without one.
+      logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
       var given = System.getProperty(LEVEL, System.getenv(LEVEL));
       for (String own : List.of("sampo", "actors")) {
         logs.getLogger(own).setLevel(Level.toLevel(given, Level.INFO));

@@ -20,6 +20,7 @@ import sampo.cli.process.StopSignals;
 import sampo.cli.process.SystemdNotice;
 import sampo.cli.syntax.FlagSyntax;
 import sampo.cli.syntax.VersionText;
+import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.flags.Configuration;
@@ -82,10 +83,14 @@ public final class Server implements Callable<Integer> {
     StopSignals.begin();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, bug) -> LOGGER.error("the thread {} has ended", thread.getName(), bug));
+    ApplicationConf.override(environment.imageSettings());
     var configuration = configuration();
     Logging.configure(configuration.settings().log());
     var etcd = new EtcdLines(configuration);
     configuration.notes().forEach(LOGGER::warn);
+    if (environment.isInImage()) {
+      ContainerNotice.write(configuration.settings(), LOGGER);
+    }
     MemoryLimit.check(LOGGER);
     CertificateParser.useInHandshakes();
     SampoNode member = startMember(configuration.settings());

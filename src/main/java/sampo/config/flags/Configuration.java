@@ -52,6 +52,8 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
       notes.add("environment variable " + variable + " is of no flag");
     }
     notes.addAll(environment.overlooked(command));
+    notes.addAll(environment.outsideImage());
+    flags.defaultToContainer(environment.containerHost());
     Settings settings;
     try {
       settings = flags.settings();
@@ -73,6 +75,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
       Configuration read = parse(content.arguments());
       List<String> notes = new ArrayList<>(content.notes());
       notes.addAll(read.notes);
+      notes.addAll(environment.outsideImage());
       notes.addAll(Environment.hiddenByFile(parsed));
       return new Configuration(read.settings, read.flags, notes);
     } catch (InvalidSettings wrong) {

@@ -31,6 +31,14 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
   /// Variables of etcd that do not set a flag.
   private static final Set<String> NO_FLAGS = Set.of("ETCD_VERSION", "ETCD_UNSUPPORTED_ARCH");
 
+  /// The variables of the container image, with the settings that they replace.
+  private static final Map<String, String> OF_IMAGE =
+      Map.of(
+          "ETCD_ROOT_PASSWORD",
+          "sampo.auth.root-password",
+          "ETCD_ROOT_PASSWORD_FILE",
+          "sampo.auth.root-password-file");
+
   private static final List<String> RECOVERY_FLAGS =
       List.of(
           "initial-cluster-state",
@@ -53,6 +61,35 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
     var values = values(option);
     // Picocli expands variables in a default value unless their dollar signs are doubled.
     return values.isEmpty() ? null : String.join(",", values).replace("$", "$$");
+  }
+
+  /// Whether the member runs in the container image, however it was started there.
+  public boolean isInImage() {
+    return isSet("SAMPO_IMAGE");
+  }
+
+  /// The settings of `application.conf` from the variables of the image.
+  public Map<String, String> imageSettings() {
+    return OF_IMAGE.keySet().stream()
+        .filter(name -> isInImage() && isSet(name))
+        .collect(Collectors.toMap(OF_IMAGE::get, this::value));
+  }
+
+  /// A line for each variable of the image that is set elsewhere.
+  List<String> outsideImage() {
+    return OF_IMAGE.keySet().stream()
+        .filter(name -> !isInImage() && isSet(name))
+        .sorted()
+        .map(
+            name ->
+                "%s enables authentication only in the container image: set %s instead"
+                    .formatted(name, name.replace("ETCD_", "SAMPO_")))
+        .toList();
+  }
+
+  /// The host name of the container whose entry point has started the member; otherwise empty.
+  String containerHost() {
+    return value("SAMPO_IMAGE_HOST");
   }
 
   /// The `SAMPO_` variables of a recovery that are set, by flag.
@@ -110,6 +147,7 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
     return variables.keySet().stream()
         .filter(name -> name.startsWith("ETCD_") && isSet(name))
         .filter(name -> !known.contains(name) && !NO_FLAGS.contains(name))
+        .filter(name -> !(isInImage() && OF_IMAGE.containsKey(name)))
         .sorted()
         .toList();
   }

@@ -149,6 +149,16 @@ public final class Flags {
     return settings;
   }
 
+  /// Nobody outside a container reaches the address at which etcd listens by default.
+  ///
+  /// @param host empty to keep that default
+  void defaultToContainer(String host) {
+    if (!host.isEmpty() && orElse(listenClientUrls, "").isEmpty()) {
+      listenClientUrls = "http://0.0.0.0:2379";
+      advertiseClientUrls = orElse(advertiseClientUrls, "http://" + host + ":2379");
+    }
+  }
+
   /// @throws InvalidSettings if a value is wrong, or if values contradict each other
   Settings settings() {
     if (!orElse(listenClientUrls, "").isEmpty() && orElse(advertiseClientUrls, "").isEmpty()) {
