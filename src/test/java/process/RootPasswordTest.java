@@ -89,6 +89,15 @@ final class RootPasswordTest {
   }
 
   @Test
+  void aCommentDoesNotBecomeThePassword() throws IOException {
+    var member = start(0, "# Ansible managed\n");
+    start(1, "# Ansible managed\n");
+    Awaitility.await()
+        .failFast(member::hasBeenReady)
+        .until(() -> !member.logLines("m0.password has only a comment").isEmpty());
+  }
+
+  @Test
   void anEmptyFileDoesNotLeaveTheMemberOpen() throws IOException {
     var member = start(0, "\n");
     assertThat(member.awaitExit()).isEqualTo(1);

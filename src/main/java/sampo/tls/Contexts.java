@@ -22,7 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// @param client for connections that this member opens
 /// @param expiry when the server's certificate or its trusted CA expires
 /// @param fingerprints those of the secrets in the order of their lines; empty for certificates
-record Contexts(SSLContext server, SSLContext client, Instant expiry, List<String> fingerprints) {
+/// @param textLines as [LiveTls#secretTextLines]
+record Contexts(
+    SSLContext server,
+    SSLContext client,
+    Instant expiry,
+    List<String> fingerprints,
+    List<Integer> textLines) {
 
   /// The contents of the files at one moment.
   record FileContents(Map<Path, byte[]> bytes) {
@@ -88,7 +94,8 @@ record Contexts(SSLContext server, SSLContext client, Instant expiry, List<Strin
               : new Trust(() -> cas, crls(files.revoked(), read), names);
       Instant ofCas = cas == null ? Instant.MAX : cas.expiry(ofServer.chain());
       Instant expiry = ofCas.isBefore(ofServer.expiry()) ? ofCas : ofServer.expiry();
-      return new Contexts(context(ofServer, trust), context(ofClient, trust), expiry, List.of());
+      return new Contexts(
+          context(ofServer, trust), context(ofClient, trust), expiry, List.of(), List.of());
     } catch (GeneralSecurityException unusable) {
       throw new InvalidTls("%s: %s".formatted(files.certificate(), unusable.getMessage()));
     }

@@ -37,6 +37,7 @@ public final class LiveTls implements AutoCloseable {
   public static final String APPLICATION = "sampo-application";
 
   private static final Logger LOGGER = LoggerFactory.getLogger(LiveTls.class);
+  private static final InstantSource CLOCK = InstantSource.system();
 
   private final String side;
   private final TlsSettings settings;
@@ -70,10 +71,10 @@ public final class LiveTls implements AutoCloseable {
           files.all().distinct().toList(), read -> Contexts.of(files, read, names, skips));
     }
 
-    static Material of(CertificateSource.Secret secret) {
+    static Material of(CertificateSource.Secret secret, SecretsInUse inUse) {
       return new Material(
           List.of(secret.file()),
-          read -> SharedSecret.contexts(secret.file(), read.of(secret.file())));
+          read -> SharedSecret.contexts(secret.file(), read.of(secret.file()), inUse));
     }
   }
 
@@ -91,7 +92,17 @@ public final class LiveTls implements AutoCloseable {
   /// @throws InvalidTls if the files cannot be used
   public static LiveTls open(
       String side, TlsSettings settings, Path folder, List<String> hosts, Options options) {
-    return open(side, settings, folder, hosts, options, InstantSource.system());
+    return open(side, settings, folder, hosts, options, CLOCK);
+  }
+
+  /// Loads the peer secret of a member and starts to watch its file.
+  ///
+  /// @throws InvalidTls if the file cannot be used
+  public static LiveTls open(
+      TlsSettings settings, CertificateSource.Secret secret, SecretsInUse inUse, Options options) {
+    var tls = new LiveTls("peer", settings, Material.of(secret, inUse), options, CLOCK);
+    tls.watchFiles(options.reloadInterval());
+    return tls;
   }
 
   static LiveTls open(
@@ -103,7 +114,6 @@ public final class LiveTls implements AutoCloseable {
       InstantSource clock) {
     var material = material(settings, folder, hosts, clock);
     var tls = new LiveTls(side, settings, material, options, clock);
-    tls.logSecrets();
     tls.watchFiles(options.reloadInterval());
     if (settings.source() instanceof CertificateSource.SelfSigned self) {
       // Not before the expiry, because clients may trust this very certificate.
@@ -126,7 +136,7 @@ public final class LiveTls implements AutoCloseable {
     if (source instanceof CertificateSource.Files given) {
       return Material.of(settings, given);
     } else if (source instanceof CertificateSource.Secret secret) {
-      return Material.of(secret);
+      return Material.of(secret, SecretsInUse.none());
     } else if (source instanceof CertificateSource.SelfSigned self) {
       return Material.of(settings, SelfSigned.in(folder, hosts, self.years(), clock));
     }
@@ -134,6 +144,7 @@ public final class LiveTls implements AutoCloseable {
   }
 
   private void watchFiles(Duration interval) {
+    logSecrets();
     var unused =
         reloader.every("the reload of " + side + " certificates", interval, this::reloadIfChanged);
   }
@@ -162,6 +173,18 @@ public final class LiveTls implements AutoCloseable {
     if (!all.isEmpty()) {
       LOGGER.info("{} secret: presents {}, accepts {}", side, all.get(0), String.join(" ", all));
     }
+    if (!secretTextLines().isEmpty()) {
+      LOGGER.warn(
+          "{}: the lines {} look like text, but are in use as secrets. Rotate the secret: see"
+              + " docs/guides/security.md, \"Text in the secret file\"",
+          material.paths().get(0),
+          secretTextLines());
+    }
+  }
+
+  /// The numbers of the lines that are in use as secrets although they look like text.
+  public List<Integer> secretTextLines() {
+    return contexts.textLines();
   }
 
   /// The fingerprints of the accepted secrets, first the presented one; empty for certificates.

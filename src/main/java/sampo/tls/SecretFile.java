@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import sampo.util.text.TextDecoder;
 
@@ -28,7 +29,40 @@ final class SecretFile {
   private SecretFile() {}
 
   /// The secrets of a file, first the one whose keys are shown.
-  static List<String> secrets(byte[] content) {
+  static List<String> secrets(byte[] content, SecretsInUse inUse) {
+    var all = readings(content);
+    var lines = lines(text(content));
+    var secrets = SecretLines.secrets(lines);
+    if (secrets.equals(lines)) {
+      return all;
+    }
+    var kept = inUse.among(all);
+    return all.stream().filter(line -> secrets.contains(line) || kept.contains(line)).toList();
+  }
+
+  /// The numbers of the lines, from 1, that are used although they may be text. Of several
+  /// passphrases, each may be a sentence about the other.
+  static List<Integer> textLines(byte[] content, List<String> used) {
+    var secrets = SecretLines.secrets(lines(text(content)));
+    var trusted =
+        secrets.stream().filter(line -> secrets.size() == 1 || SecretLines.isRandom(line)).toList();
+    var lines = text(content).lines().map(String::strip).toList();
+    // The zeros of UTF-16 make a short line long enough for a release.
+    var bare = used.stream().map(SecretFile::bare).toList();
+    return IntStream.range(0, lines.size())
+        .filter(i -> !lines.get(i).isEmpty() && !trusted.contains(lines.get(i)))
+        .filter(i -> bare.contains(bare(lines.get(i))))
+        .mapToObj(i -> i + 1)
+        .toList();
+  }
+
+  /// A line without the byte order marks and the zeros that a reading as UTF-8 leaves.
+  static String bare(String line) {
+    return line.replaceAll("^\uFFFD+|[\0\uFEFF]", "").strip();
+  }
+
+  /// All lines of a file, in each reading.
+  private static List<String> readings(byte[] content) {
     var meant = lines(text(content));
     var plain = lines(new String(content, UTF_8));
     boolean worksAsPlain =
@@ -41,15 +75,15 @@ final class SecretFile {
         : meant;
   }
 
-  /// The secrets as their author meant them, which are the same for all encodings of a file.
+  /// The lines as their author meant them, which are the same for all encodings of a file.
   static List<String> meant(byte[] content) {
     var meant = lines(text(content));
-    return secrets(content).containsAll(meant) ? meant : secrets(content);
+    return readings(content).containsAll(meant) ? meant : readings(content);
   }
 
   /// Whether the shown keys differ from those of the same file in plain UTF-8.
-  static boolean changesKeys(byte[] content) {
-    return !secrets(content).equals(secrets(text(content).getBytes(UTF_8)));
+  static boolean changesKeys(byte[] content, List<String> used) {
+    return !lines(text(content)).containsAll(used);
   }
 
   /// The secrets whose keys a process may show if its file begins with this one.
@@ -74,7 +108,7 @@ final class SecretFile {
     return secret.length() >= MIN_CHARACTERS;
   }
 
-  private static List<String> lines(String text) {
+  static List<String> lines(String text) {
     return text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
   }
 

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// 3. Each side accepts no other key. So a process without the secret cannot connect.
 ///
 /// The file has one secret a line. The keys of the first one are shown, those of all are accepted:
-/// so a secret can be replaced while the members run.
+/// so a secret can be replaced while the members run. Other text is skipped ([SecretLines]).
 ///
 /// An application may get a secret of its own, which is derived from that of the members
 /// ([#ofApplications]). Members accept it, but know by the key and the name in the certificate that
@@ -72,7 +72,7 @@ public final class SharedSecret {
 
     private static Line ofApplication(Path file, String text) {
       try {
-        byte[] both = HEX.parseHex(text.replace(":", ""));
+        byte[] both = HEX.parseHex(text.split("\\s", 2)[0].replace(":", ""));
         if (both.length == 2 * SecretKeys.KEY_BYTES) {
           var own = new SecretKeys(Arrays.copyOf(both, SecretKeys.KEY_BYTES));
           byte[] members = Arrays.copyOfRange(both, SecretKeys.KEY_BYTES, both.length);
@@ -92,7 +92,9 @@ public final class SharedSecret {
   /// @throws InvalidTls if the file cannot be read or has no secret of members
   public static List<String> ofApplications(Path file) {
     byte[] content = Contexts.FileContents.of(List.of(file)).of(file);
-    return secrets(file, content).stream().map(secret -> ofApplications(file, secret)).toList();
+    return secrets(file, content, SecretsInUse.none()).stream()
+        .map(secret -> ofApplications(file, secret))
+        .toList();
   }
 
   private static String ofApplications(Path file, String secret) {
@@ -105,10 +107,15 @@ public final class SharedSecret {
         + HEX.formatHex(SecretKeys.of(secret, PEERS).publicBytes());
   }
 
-  private static List<String> secrets(Path file, byte[] content) {
-    var secrets = SecretFile.secrets(content);
+  private static List<String> secrets(Path file, byte[] content, SecretsInUse inUse) {
+    var secrets = SecretFile.secrets(content, inUse);
     if (secrets.isEmpty()) {
-      throw tooShort(file);
+      throw SecretFile.meant(content).stream().noneMatch(SecretFile::isLongEnough)
+          ? tooShort(file)
+          : new InvalidTls(
+              file
+                  + " has only comments or other text: add a line with a secret, made by"
+                  + " `openssl rand -hex 32`");
     }
     return secrets;
   }
@@ -138,8 +145,9 @@ public final class SharedSecret {
   }
 
   /// @throws InvalidTls if the file has no secret or one that is too short
-  static Contexts contexts(Path file, byte[] content) {
-    var lines = secrets(file, content).stream().map(line -> Line.of(file, line)).toList();
+  static Contexts contexts(Path file, byte[] content, SecretsInUse inUse) {
+    var used = secrets(file, content, inUse);
+    var lines = used.stream().map(line -> Line.of(file, line)).toList();
     var shown = lines.get(0);
     var secrets = lines.stream().map(Line::secret).filter(Objects::nonNull).toList();
     Predicate<PublicKey> members = lines.stream().map(Line::members).toList()::contains;
@@ -148,7 +156,7 @@ public final class SharedSecret {
             file,
             members.or(new AcceptedKeys(secrets, PEERS)),
             new AcceptedKeys(secrets, APPLICATIONS));
-    if (SecretFile.changesKeys(content)) {
+    if (SecretFile.changesKeys(content, used)) {
       LOGGER.warn(
           "{} has a byte order mark or is in UTF-16. Secrets of applications must be made from"
               + " this file, not from a copy in plain UTF-8",
@@ -161,7 +169,13 @@ public final class SharedSecret {
           new Credentials(List.of(certificate), shown.own().getPrivate()).keyManagers(),
           new TrustManager[] {trust},
           null);
-      return new Contexts(context, context, SecretKeys.EXPIRY, fingerprints(lines, content));
+      inUse.set(used);
+      return new Contexts(
+          context,
+          context,
+          SecretKeys.EXPIRY,
+          fingerprints(lines, content),
+          SecretFile.textLines(content, used));
     } catch (GeneralSecurityException | OperatorCreationException unusable) {
       throw new InvalidTls("%s: %s".formatted(file, unusable.getMessage()));
     }

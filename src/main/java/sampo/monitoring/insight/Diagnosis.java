@@ -331,6 +331,13 @@ public final class Diagnosis {
     }
   }
 
+  /// @param lines those of the secret file that are in use although they look like text
+  public void secretText(List<Integer> lines) {
+    if (!lines.isEmpty()) {
+      add(SetupDiagnosis.TEXT, critical, SetupDiagnosis.textInUse(lines), "openssl rand -hex 32");
+    }
+  }
+
   /// @param reason why the member cannot use its current certificate, key or secret
   public void tlsFiles(String reason) {
     add(

@@ -17,6 +17,8 @@ import sampo.monitoring.insight.Health.Setup;
 /// cluster lacks.
 final class SetupDiagnosis {
 
+  static final String TEXT = "peer-secret-text";
+
   private final List<Health> members;
 
   /// By the names of the members that report one.
@@ -46,7 +48,12 @@ final class SetupDiagnosis {
                   + fingerprints(),
               ""));
     }
-    return all.stream().allMatch(own -> own.size() == 1)
+    // With text in use, the line that looks like the old secret may be the only real one.
+    boolean usesText =
+        members.stream()
+            .flatMap(member -> member.findings().stream())
+            .anyMatch(found -> found.id().equals(TEXT));
+    return usesText || all.stream().allMatch(own -> own.size() == 1)
         ? List.of()
         : List.of(
             new Finding(
@@ -57,6 +64,14 @@ final class SetupDiagnosis {
                     + " the old secret once all members present the new one. "
                     + fingerprints(),
                 ""));
+  }
+
+  static String textInUse(List<Integer> lines) {
+    return "It accepts text as a peer secret (--peer-secret-file, line "
+        + lines.stream().map(String::valueOf).collect(Collectors.joining(", "))
+        + "), so everybody who guesses that text can pose as a member. Finish each step on all"
+        + " members: append a new secret; move it to the first line; delete all other lines."
+        + " Then restart one after the other. See docs/guides/security.md.";
   }
 
   private String fingerprints() {

@@ -13,8 +13,10 @@ import sampo.config.HttpUrl;
 import sampo.config.Settings;
 import sampo.config.ThreadCount;
 import sampo.monitoring.metrics.Metrics;
+import sampo.node.datadir.StoredSecrets;
 import sampo.raft.MemberId;
 import sampo.remoting.peerport.PeerTls;
+import sampo.tls.CertificateSource;
 import sampo.tls.LiveTls;
 import sampo.tls.TlsSettings;
 
@@ -35,8 +37,19 @@ public final class Certificates implements AutoCloseable {
   ///
   /// @throws sampo.tls.InvalidTls if a file cannot be used
   public static Certificates open(Settings settings, NodeConfig config, Metrics metrics) {
+    return open(settings, config, metrics, false);
+  }
+
+  /// @param isClaimed whether this process has locked the data directory
+  static Certificates open(
+      Settings settings, NodeConfig config, Metrics metrics, boolean isClaimed) {
     var clients = live("client", settings.security().clients(), settings.clientSockets(), config);
-    var peers = live("peer", settings.security().peers(), settings.listenPeerUrls(), config);
+    var ofPeers = settings.security().peers();
+    var peers =
+        ofPeers.source() instanceof CertificateSource.Secret secret
+            ? LiveTls.open(
+                ofPeers, secret, StoredSecrets.of(config.memberDir(), isClaimed), options(config))
+            : live("peer", ofPeers, settings.listenPeerUrls(), config);
     register(metrics, "client", clients);
     register(metrics, "peer", peers);
     return new Certificates(clients, peers);
@@ -44,17 +57,18 @@ public final class Certificates implements AutoCloseable {
 
   private static @Nullable LiveTls live(
       String side, TlsSettings settings, List<HttpUrl> urls, NodeConfig config) {
-    boolean isUsed = settings.isForAllUrls() || urls.stream().anyMatch(HttpUrl::secure);
-    if (!settings.isOn() || !isUsed) {
+    if (!settings.isOn() || urls.stream().noneMatch(HttpUrl::secure)) {
       return null;
     }
     Path folder = config.fixtures(side);
     var hosts = urls.stream().map(HttpUrl::host).distinct().toList();
+    return LiveTls.open(side, settings, folder, hosts, options(config));
+  }
+
+  private static LiveTls.Options options(NodeConfig config) {
     var tls = config.file().getConfig("sampo.tls");
-    var options =
-        new LiveTls.Options(
-            tls.getDuration("look-interval"), ThreadCount.HANDSHAKES.in(config.file()));
-    return LiveTls.open(side, settings, folder, hosts, options);
+    return new LiveTls.Options(
+        tls.getDuration("look-interval"), ThreadCount.HANDSHAKES.in(config.file()));
   }
 
   private static void register(Metrics metrics, String side, @Nullable LiveTls tls) {
@@ -99,6 +113,11 @@ public final class Certificates implements AutoCloseable {
   /// The fingerprints of the peer secrets, first the presented one; empty without a secret.
   public List<String> secretFingerprints() {
     return peers == null ? List.of() : peers.secretFingerprints();
+  }
+
+  /// As [LiveTls#secretTextLines].
+  public List<Integer> secretTextLines() {
+    return peers == null ? List.of() : peers.secretTextLines();
   }
 
   /// Why the current files cannot be used, so that a restart would fail.

@@ -71,7 +71,7 @@ public record MemberComponents(
       CloseStack store) {
     var settings = config.settings();
     var instruments = Instruments.create(settings.service().watch().slowApply());
-    var certificates = open.add(Certificates.open(settings, config, instruments.registry()));
+    var certificates = open.add(Certificates.open(settings, config, instruments.registry(), true));
     var auth = MemberAuth.open(settings.security().auth(), config.file(), time);
     var state = MemberState.open(config, instruments.leases());
     store.add(state.store());

@@ -86,6 +86,9 @@ public final class DataDirectory implements AutoCloseable {
       var claimed = new DataDirectory(folder, DirectoryOwner.find(folder, settings), lock, time);
       claimed.received.putInPlace();
       claimed.manifest = claimed.repair().run();
+      if (!claimed.owner.manifest().hasRun() || !settings.security().peers().isForAllUrls()) {
+        StoredSecrets.begin(folder);
+      }
       PrivateFiles.restrictAll(folder);
       claimed.manifest.write(folder);
       return claimed;

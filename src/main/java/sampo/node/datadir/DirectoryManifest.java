@@ -44,6 +44,7 @@ record DirectoryManifest(
       Set.of(
           DirectoryLock.FILE,
           FILE,
+          StoredSecrets.FILE,
           "lost+found",
           "last-scan",
           "last-comparison",

@@ -333,6 +333,7 @@ final class HealthChecks {
 
   private void certificates(Diagnosis found) {
     parts.certificates().reloadFailures().forEach(found::tlsFiles);
+    found.secretText(parts.certificates().secretTextLines());
     var metrics = parts.instruments().registry();
     for (var side : List.of("client", "peer")) {
       metrics

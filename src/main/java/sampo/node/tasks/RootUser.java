@@ -23,6 +23,7 @@ import sampo.service.Auth;
 import sampo.service.request.Caller;
 import sampo.service.request.Permissions;
 import sampo.storage.IoFailure;
+import sampo.tls.SecretLines;
 import sampo.util.text.TextDecoder;
 import sampo.util.threads.Failures;
 
@@ -48,13 +49,18 @@ public final class RootUser {
   private final Permissions permissions;
   private final String password;
 
+  /// The origin of the password; empty if that is no file.
+  private final String file;
+
   /// Whether the password of root is still to be compared and replaced.
   private volatile boolean resets;
 
   private final AtomicBoolean running = new AtomicBoolean();
   private volatile String lastFailure = "";
 
-  private RootUser(Auth auth, Permissions permissions, String password, boolean resets) {
+  private RootUser(
+      Auth auth, Permissions permissions, String password, String file, boolean resets) {
+    this.file = file;
     this.resets = resets;
     this.auth = auth;
     this.permissions = permissions;
@@ -78,7 +84,7 @@ public final class RootUser {
       return null;
     }
     permissions.serveNobodyUntilEnforced();
-    return new RootUser(auth, permissions, password, resets);
+    return new RootUser(auth, permissions, password, file, resets);
   }
 
   private static String read(Path file) {
@@ -86,6 +92,9 @@ public final class RootUser {
       String password = TextDecoder.decode(Files.readAllBytes(file)).replaceFirst("[\r\n]+\\z", "");
       if (password.isEmpty()) {
         throw new InvalidSettings(file + " is empty: write the password of root into it");
+      }
+      if (password.lines().count() > 1) {
+        LOGGER.warn("all lines of {} together are the password of root, also comments", file);
       }
       return password;
     } catch (IOException unreadable) {
@@ -116,6 +125,7 @@ public final class RootUser {
   }
 
   private CompletableFuture<Boolean> reset() {
+    requireNoComment();
     return setPassword(MEMBER)
         .thenApply(
             _ -> {
@@ -124,7 +134,16 @@ public final class RootUser {
             });
   }
 
+  /// Not checked at startup, because the file has no effect once authentication is on.
+  private void requireNoComment() {
+    if (!file.isEmpty() && SecretLines.isOnlyComments(password)) {
+      throw new InvalidSettings(
+          file + " has only a comment: replace it by the password of root, and restart");
+    }
+  }
+
   private CompletableFuture<Boolean> enable() {
+    requireNoComment();
     var user = AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(password).build();
     var role = AuthRoleAddRequest.newBuilder().setName(ROOT).build();
     var grant = AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build();
