@@ -1,6 +1,8 @@
 package sampo.node;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -8,12 +10,14 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
 import sampo.node.datadir.DataDirectory;
 import sampo.node.datadir.IdleDirectory;
+import sampo.node.startup.AddedUrl;
 import sampo.node.startup.Decision;
 import sampo.node.startup.Disk;
 import sampo.node.startup.Standing;
@@ -103,6 +107,22 @@ public final class MemberStartup {
   private Settings decide(
       StartupFlags flags, boolean isRejected, ToIntFunction<List<String>> program)
       throws InterruptedException {
+    Settings decided = decideAtOwnUrl(flags, isRejected, program);
+    if (decided.initialAdvertisePeerUrls().equals(settings.initialAdvertisePeerUrls())) {
+      return decided;
+    }
+    LOGGER.info(
+        "{} takes the peer URL under which it was added: {}",
+        settings.name(),
+        decided.initialAdvertisePeerUrls());
+    return new MemberStartup(decided)
+        .decide(StartupFlags.of(decided).withoutRecovery(), isRejected, program);
+  }
+
+  /// @return settings with the decision, or undecided ones with the [AddedUrl]
+  private Settings decideAtOwnUrl(
+      StartupFlags flags, boolean isRejected, ToIntFunction<List<String>> program)
+      throws InterruptedException {
     try (var survey = new PeerSurvey(settings)) {
       Disk disk = isRejected ? Disk.Vacant.REJECTED : readDisk(flags);
       if (disk instanceof Disk.Vacant) {
@@ -163,11 +183,25 @@ public final class MemberStartup {
         case Decision.Reject(_, String reason) -> throw new InvalidSettings(reason);
         case Decision.Ask() -> {}
         case Decision.Wait wait -> {
+          var own = settings.initialAdvertisePeerUrls().getFirst();
+          if (wait.cause() == Decision.Cause.NOT_ADDED
+              && AddedUrl.find(own, responses.values(), MemberStartup::resolve).orElse(null)
+                  instanceof HttpUrl added) {
+            return settings.advertising(List.of(added));
+          }
           show(wait);
           survey.explain(probes().reason());
           time.sleep(INTERVAL);
         }
       }
+    }
+  }
+
+  private static List<InetAddress> resolve(String host) {
+    try {
+      return List.of(InetAddress.getAllByName(host));
+    } catch (UnknownHostException unknown) {
+      return List.of();
     }
   }
 

@@ -94,7 +94,7 @@ final class Advice {
             + (asks ? "" : unstarted(evidence)));
   }
 
-  /// Members know each other by the text of a host, so a name does not stand for its address.
+  /// [AddedUrl] cannot match a name that has several addresses, or none.
   private static String unstarted(Evidence evidence) {
     var urls =
         evidence.peers(Standing.Serving.class).values().stream()
