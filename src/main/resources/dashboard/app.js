@@ -79,11 +79,15 @@ function Page({ session, onLogout }) {
   branch.current = place.below ?? branch.current;
   const polled = useMembers();
   const self = polled.members.find((m) => m.self);
-  useEffect(() => { document.title = `${VIEWS[name][0]} – ${self?.name ?? "Sampo"}`; }, [name, self?.name]);
+  // The defaults of the flag and of the chart tell no clusters apart.
+  const cluster = self?.report?.token?.replace(/^etcd-cluster(-k8s)?$/, "");
+  const title = [VIEWS[name][0], self?.name ?? "Sampo", cluster].filter(Boolean).join(" – ");
+  useEffect(() => { document.title = title; }, [title]);
   return [
     header(
       h1(a({ href: "#cluster" }, "Sampo")), view(State, { polled }),
-      span({ class: "who" }, self && `at ${self.name}`, self?.report?.cluster && ` of cluster ${self.report.cluster}`,
+      span({ class: "who" }, self && `at ${self.name}`,
+        self?.report?.cluster && [" of cluster ", cluster && [tags.strong(cluster), " "], self.report.cluster],
         session.user && [` as ${session.user} `,
         button({ type: "button", onClick: onLogout }, "Log out")]),
       nav({ "aria-label": "Views" }, Object.entries(VIEWS).filter(([key]) => offers(session, key)).map(([key, [title, , short]]) =>

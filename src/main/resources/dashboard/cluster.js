@@ -33,7 +33,7 @@ function Transfers({ members }) {
 // The findings that say why members which run do not answer.
 const CAUSES = ["member-waits", "clusters-differ", "histories-differ"];
 
-function Answer({ members, explained }) {
+function Answer({ members, explained, hasBanner }) {
   const now = summary(members);
   const since = elections(members)[0];
   const silent = members.filter((m) => !m.report);
@@ -47,7 +47,10 @@ function Answer({ members, explained }) {
         ? "This is the only member. If it fails, clients wait until it runs again."
         : "If one more member fails, clients can neither write nor read until it is back."
       : `If one more member fails, the cluster goes on. It can lose ${plural(now.spare, "member")}.`;
-  return div({ class: "answer " + (now.spare < 0 ? "bad" : now.spare === 0 && now.voters > 1 ? "fair" : "") },
+  const troubles = merged(members.flatMap((m) =>
+    (m.report?.errors ?? []).map((text) => ({ member: m.name, text: withNames(text, members) }))));
+  const tone = now.spare < 0 ? "bad" : (now.spare === 0 && now.voters > 1) || troubles.length + silent.length > 0 ? "fair" : "";
+  return div({ class: "answer " + tone },
     p({ class: "big" }, now.leader
       ? [strong(now.leader.name || now.leader.id), " leads",
         since && since.to === now.leader.id
@@ -56,19 +59,29 @@ function Answer({ members, explained }) {
       : "No member leads."),
     p(next),
     silent.length > 0 && now.spare >= 0 && !explained
-      && p({ class: "problem" }, `${names} ${silent.length > 1 ? "do" : "does"} not answer.`));
+      && p(`${names} ${silent.length > 1 ? "do" : "does"} not answer.`),
+    (now.leader || !hasBanner) && troubles.map((one) => p({ key: one.text }, `${one.member}: ${one.text}`)));
 }
 
-// The critical findings of the view Health, and the members that wait. Members with one cause share a banner.
-function Critical({ found }) {
-  const banners = [];
-  for (const f of found.filter((one) => one.severity === "critical" || one.id === "member-waits")) {
-    const same = banners.find((one) => one.id === f.id && one.text.startsWith(f.text));
-    if (same) same.member += `, ${f.member}`;
-    else banners.push({ ...f });
+// The critical findings of the view Health, and the members that wait. Each cause is one banner, with a line for each text.
+function Banners({ urgent }) {
+  return [...new Set(urgent.map((f) => f.id))].map((id) => {
+    const same = urgent.filter((f) => f.id === id);
+    return p({ key: id, class: same[0].severity === "critical" ? "problem" : "news", role: "alert" },
+      merged(same).map((f, i) => [i > 0 && tags.br(), strong(f.member || "The cluster"), `: ${f.text} `]),
+      tags.a({ href: "#health" }, "All findings"));
+  });
+}
+
+// Members that say the same share a line. The first text may end with the effect on the cluster.
+function merged(said) {
+  const lines = [];
+  for (const { member, text } of said) {
+    const same = lines.find((one) => one.text.startsWith(text));
+    if (same) same.member += `, ${member}`;
+    else lines.push({ member, text });
   }
-  return banners.map((f, key) => p({ key, class: f.severity === "critical" ? "problem" : "news", role: "alert" },
-    strong(f.member || "The cluster"), `: ${f.text} `, tags.a({ href: "#health" }, "All findings")));
+  return lines;
 }
 
 // The restore or continuation with which the cluster began. It stands out for a day.
@@ -105,14 +118,13 @@ export function Cluster({ polled, session }) {
     { name: "Version", of: (m) => m.report ? m.report.sampoVersion ?? "0.2.0" : "–" },
     { name: "Runs for", number: true, of: (m) => m.report ? duration(m.report.uptimeSeconds) : "–" },
   ];
-  const troubles = members.flatMap((m) => (m.report?.errors ?? []).map((text) => `${m.name}: ${withNames(text, members)}`));
+  const urgent = found.filter((f) => f.severity === "critical" || f.id === "member-waits");
   return div(
-    view(Critical, { found }),
+    view(Banners, { urgent }),
     view(Recovery, { report: members.find((m) => m.self)?.report }),
-    view(Answer, { members, explained }),
+    view(Answer, { members, explained, hasBanner: urgent.length > 0 }),
     view(Figures, { members, histories, session }),
     view(Transfers, { members }),
-    (leader || !explained) && troubles.map((text) => p({ class: "problem", key: text }, text)),
     view(Section, { title: "Members" },
       view(Table, { label: "Members", columns, rows: members, empty: "The cluster has no member yet." })),
     histories && view(Section, { title: "Last hour", note: `times in ${zone()}` }, div({ class: "charts" },

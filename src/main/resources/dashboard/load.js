@@ -37,9 +37,12 @@ function Answer({ load }) {
     .map((stage) => [sum(slowest, (r) => r.stages[stage[0]]), ...stage.slice(1)])
     .sort((x, y) => y[0] - x[0])[0];
   const part = Math.max(...STAGES.map(([name]) => sum(slowest, (r) => r.stages[name]))) / total;
+  // Even at an idle member, some stage is the longest. Only delayed clients show an overload.
+  const unsaturated = what === STAGES[0][1] && !load.delays.some((d) => d.queue !== "passwords");
   return div({ class: "answer" },
     p({ class: "big" }, "The slowest requests spend ", strong(`${Math.round(100 * part)} %`), ` of their time ${what}.`),
-    p(advice),
+    p(`The slowest took ${micros(slowest[0].totalMicros)}. `,
+      unsaturated ? "No queue delays a client now. A startup, an election or a lack of CPU time also lets requests wait." : advice),
     heavy && work > 0 && heavy.micros / work > 0.5 && load.clients.length > 1 && p(
       `${heavy.address}${heavy.user ? ` (${visible(heavy.user)})` : ""} causes ${Math.round(100 * heavy.micros / work)} % of the work.`));
 }

@@ -7,16 +7,13 @@ import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.monitoring.insight.Diagnosis;
 import sampo.tools.client.Connection;
 
 /// Ends all changes of keys and leases in a cluster of etcd or Sampo, by a CORRUPT alarm. The alarm
 /// is an entry of the log, so it binds every member and outlasts restarts. NOSPACE would still let
 /// keys be deleted and leases expire.
 final class WriteFence {
-
-  /// The alarm names no real member, and not 0, which stands for all: Sampo's members would stop
-  /// their scheduled backups.
-  private static final long NO_MEMBER = 1;
 
   private WriteFence() {}
 
@@ -31,7 +28,7 @@ final class WriteFence {
         AlarmRequest.newBuilder()
             .setAction(AlarmRequest.AlarmAction.ACTIVATE)
             .setAlarm(AlarmType.CORRUPT)
-            .setMemberID(NO_MEMBER);
+            .setMemberID(Diagnosis.FENCE_MEMBER);
     var _ = cluster.at(endpoint, MaintenanceGrpc.getAlarmMethod(), alarm.build());
     var linearizable = RangeRequest.newBuilder().setKey(KeyRange.ZERO_BYTE).setCountOnly(true);
     var _ = cluster.at(endpoint, KVGrpc.getRangeMethod(), linearizable.build());

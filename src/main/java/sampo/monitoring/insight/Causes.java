@@ -80,6 +80,7 @@ final class Causes {
           "no-space",
           "space",
           "corrupt",
+          "fenced",
           "alarm",
           "growing-prefix",
           "recovered",

@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import sampo.etcd.etcdserverpb.AlarmMember;
+import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.raft.impairment.Impairment;
 
 /// The rules by which a member finds out what is wrong with it. Each method judges one thing, and
@@ -39,6 +41,10 @@ public final class Diagnosis {
   private static final Duration DAY = Duration.ofDays(1);
   private static final double GREEDY_BYTES = 100e6;
   private static final double GREEDY_SHARE = 0.5;
+
+  /// The member in the CORRUPT alarm of `snapshot save --fence`. It is no real one, and not 0,
+  /// which stands for all: they would stop their scheduled backups.
+  public static final long FENCE_MEMBER = 1;
 
   private final String member;
   private final List<Finding> findings = new ArrayList<>();
@@ -107,9 +113,22 @@ public final class Diagnosis {
     }
   }
 
-  /// @param alarm the name of an alarm of etcd that is on
+  /// The name of an alarm for [#alarm].
+  public static String nameOf(AlarmMember alarm) {
+    return alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == FENCE_MEMBER
+        ? "FENCE"
+        : alarm.getAlarm().name();
+  }
+
   public void alarm(String alarm) {
     switch (alarm) {
+      case "FENCE" ->
+          add(
+              "fenced",
+              critical,
+              "snapshot save --fence has stopped all writes; no data are corrupt. Disarm the alarm"
+                  + " only if no other cluster has taken over.",
+              "sampo alarm disarm");
       case "NOSPACE" ->
           add(
               "no-space",

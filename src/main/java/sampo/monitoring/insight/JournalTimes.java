@@ -18,6 +18,12 @@ public final class JournalTimes {
 
   private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /// The first writes of a process also load classes, and so say nothing about the disk.
+  private static final int COLD_WRITES = 16;
+
+  private int coldWrites;
+  private long coldUntil;
+
   private final long[] lastIndex = new long[KEPT];
   private final long[] began = new long[KEPT];
   private final long[] durable = new long[KEPT];
@@ -45,6 +51,19 @@ public final class JournalTimes {
     durable[slot] = System.nanoTime();
     began[slot] = durable[slot] - nanos;
     lastIndex[slot] = index;
+    if (coldWrites < COLD_WRITES) {
+      coldWrites++;
+      coldUntil = durable[slot];
+    }
+  }
+
+  /// The number of completed steps of [Insight] that began after the first writes, at least.
+  ///
+  /// @param now in the units of [System#nanoTime]
+  public synchronized long warmSteps(long now) {
+    return coldWrites < COLD_WRITES
+        ? 0
+        : Math.max(0, (now - coldUntil) / Insight.STEP.toNanos() - 1);
   }
 
   private static int slot(long number) {

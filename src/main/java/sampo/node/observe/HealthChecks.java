@@ -228,7 +228,7 @@ final class HealthChecks {
     }
     Optional.ofNullable(parts.withdrawal().cause()).ifPresent(found::withdrawn);
     parts.state().alarms().effective().stream()
-        .map(alarm -> alarm.getAlarm().name())
+        .map(Diagnosis::nameOf)
         .distinct()
         .forEach(found::alarm);
     found.lag(status.commitIndex() - status.lastApplied());
@@ -266,10 +266,12 @@ final class HealthChecks {
     }
   }
 
-  /// The writes to the log of the last minute tell the speed, or the probe if there were none.
+  /// The writes to the log of the last minute tell the speed, or the probe if there were none but
+  /// the first ones after the startup.
   private void diskSpeed(Diagnosis found, Duration probed, boolean leads) {
+    long steps = parts.insight().journal().warmSteps(parts.time().nanoTime());
     double[] writes =
-        Arrays.stream(history.latest("diskSyncP99Micros", RECENT))
+        Arrays.stream(history.latest("diskSyncP99Micros", (int) Math.min(RECENT, steps)))
             .filter(micros -> micros > 0)
             .sorted()
             .toArray();

@@ -82,6 +82,7 @@ public final class MemberReport implements AutoCloseable {
     json.addProperty("appliedIndex", status.lastApplied());
     json.addProperty("revision", parts.state().store().view().revision());
     json.addProperty("cluster", Long.toHexString(parts.settings().initialCluster().clusterId()));
+    json.addProperty("token", parts.settings().initialCluster().token());
     LastRecovery.of(parts.state().store().lineage())
         .ifPresent(
             last -> {

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sampo.etcd.etcdserverpb.AlarmMember;
+import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.monitoring.insight.ClusterDiagnosis.Answer;
 import sampo.monitoring.insight.Finding.Severity;
 import sampo.raft.impairment.Impairment;
@@ -79,6 +81,14 @@ final class DiagnosisTest {
   void aQuoteInAPrefixStaysPartOfItsArgument() {
     found.growth("it's/", 0, 5000, 2);
     assertThat(found.findings().getFirst().command()).contains("--prefix 'it'\\''s/' ");
+  }
+
+  @Test
+  void aFenceIsNoCorruption() {
+    var alarm = AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT);
+    found.alarm(Diagnosis.nameOf(alarm.build()));
+    found.alarm(Diagnosis.nameOf(alarm.setMemberID(Diagnosis.FENCE_MEMBER).build()));
+    assertThat(ids()).containsExactly("corrupt", "fenced");
   }
 
   @Test
