@@ -70,6 +70,8 @@ auth:
 
 autoCompactionMode: "" # periodic or revision
 autoCompactionRetention: ""
+# Stops a client that fills the store, instead of all clients (docs/guides/quota.md).
+protectQuota: false
 initialClusterToken: etcd-cluster-k8s
 logLevel: info
 # The largest heap of the JVM, such as 2g. Without it, the heap may grow to half of the memory limit (docs/guides/sizing.md).
@@ -236,6 +238,8 @@ metrics:
 # Backups and a continuous archive that the members write (docs/guides/backups.md)
 backups:
   url: "" # s3://bucket/prefix
+  # Rejects an installation without url or recipient, as values-production.yaml does.
+  required: false
   continuous: true
   # Variables for the members: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL
   existingSecret: ""

@@ -152,6 +152,9 @@ may be missing. */}}
 {{- end }}
 - {name: ETCD_LEADER_PRIORITY, value: {{ join "," $named | quote }}}
 {{- end }}
+{{- if .Values.protectQuota }}
+- {name: ETCD_PROTECT_QUOTA, value: "true"}
+{{- end }}
 {{- if .Values.serveAsLearner }}
 - {name: ETCD_SERVE_AS_LEARNER, value: "true"}
 {{- end }}

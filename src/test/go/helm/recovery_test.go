@@ -2,6 +2,7 @@ package helm
 
 import (
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -62,6 +63,31 @@ func TestValuesBecomeTheVariablesOfTheMembers(t *testing.T) {
 			if found[name] != value {
 				t.Errorf("%s: %s is %q instead of %q", values, name, found[name], value)
 			}
+		}
+	}
+}
+
+func TestTheProductionValuesHaveTheProtectionsOfInit(t *testing.T) {
+	file, err := os.ReadFile(folder + "/values-production.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	unencrypted := strings.Replace(string(file), `url: ""`, "url: s3://b/p", 1)
+	for _, values := range []string{string(file), unencrypted} {
+		if _, err := render(t, values); err == nil || !strings.Contains(err.Error(), "backups.required needs") {
+			t.Errorf("without encrypted backups: %v", err)
+		}
+	}
+	found := variables(t, strings.Replace(unencrypted, `recipient: ""`, "recipient: age1a", 1))
+	template, err := os.ReadFile("../../../main/resources/init/cluster.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, line := range strings.Split(string(template)+"root-password-file: /", "\n") {
+		flag, wanted, isSetting := strings.Cut(strings.TrimSpace(line), ": ")
+		value := found["ETCD_"+strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))]
+		if isSetting && flag[0] != '#' && (value == "" || value != wanted && !strings.ContainsAny(wanted, "/%")) {
+			t.Errorf("%s is %q, and %s with sampo init", flag, value, wanted)
 		}
 	}
 }

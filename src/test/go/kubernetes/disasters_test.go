@@ -33,24 +33,20 @@ func TestDisasters(t *testing.T) {
 	}
 	r, files := newRelease(t, "SAMPO_CHART"), t.TempDir()
 	bucket := serveBucket(r, files)
-	requireCertificates(r, files)
-	identity := filepath.Join(files, "identity")
-	r.run("age-keygen", "-o", identity)
+	createSecrets(r, files)
+	identity := filepath.Join(files, "cluster/admin/backup-key")
 
 	r.step("install", 3, func() {
-		r.helm("install", "backups.url=s3://backups/sampo", "backups.existingSecret=s3", "backups.endpoint=http://node-s3:9000",
+		r.valuesFile = filepath.Join(r.chart, "values-production.yaml")
+		r.helm("install", "backups.url=s3://backups/sampo", "backups.endpoint=http://node-s3:9000",
 			"hostAliases[0].ip="+nodeAddress(r), "hostAliases[0].hostnames[0]=node-s3",
-			"backups.recipient="+r.run("age-keygen", "-y", identity), "backups.interval=1h", "autoCompactionRetention=24h",
-			"auth.client.secureTransport=true", "auth.client.enableAuthentication=true", "auth.client.existingSecret=client",
+			"backups.recipient="+r.run("age-keygen", "-y", identity), "backups.interval=1h",
 			"extraEnvVars[1].name=ETCD_LOG_LEVEL", "extraEnvVars[1].value=info")
 	})
 	r.step("lose all volumes, and bring the key", 3, func() {
 		awaitArchive(r, bucket)
-		// The exit code depends on the load of the machine too.
-		findings, _ := exec.Command("kubectl", "exec", "sampo-0", "--", "sampo-admin", "doctor", "--production",
-			"--command-timeout=1m", "--dial-timeout=1m").CombinedOutput()
-		require.Contains(t, string(findings), "Findings")
-		require.NotContains(t, string(findings), "(no-")
+		admin(r, "sampo-0", "doctor", "--production", "--wait=5m")
+		r.kubectl("delete", "secret", "sampo-identity")
 		lose(r, 0, 1, 2)
 		awaitLog(r, "sampo-0", regexp.MustCompile("/secrets/identity/identity does not exist"))
 		for pod := range 3 {
@@ -98,25 +94,20 @@ func nodeAddress(r *release) string {
 // serveBucket starts an S3 server on the node, and returns the directory of the release's files.
 func serveBucket(r *release, files string) string {
 	require.NoError(r.t, os.MkdirAll(filepath.Join(files, "s3", "backups"), 0o700))
-	server := exec.Command("rclone", "serve", "s3", filepath.Join(files, "s3"), "--config=/dev/null", "--auth-key=key,secret",
+	server := exec.Command("rclone", "serve", "s3", filepath.Join(files, "s3"), "--config=/dev/null", "--auth-key=KEY_ID,SECRET",
 		"--addr="+nodeAddress(r)+":9000")
 	require.NoError(r.t, server.Start())
 	r.t.Cleanup(func() { _ = server.Process.Kill(); _ = server.Wait() })
-	r.kubectl("create", "secret", "generic", "s3", "--from-literal=AWS_ACCESS_KEY_ID=key", "--from-literal=AWS_SECRET_ACCESS_KEY=secret",
-		"--from-literal=AWS_REGION=us-east-1")
 	return filepath.Join(files, "s3", "backups", "sampo")
 }
 
-// requireCertificates makes one certificate for members and clients. It names no user.
-func requireCertificates(r *release, files string) {
-	in := func(name string) string { return filepath.Join(files, name) }
-	key := []string{"req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"}
-	r.run("openssl", append(key, "-subj", "/CN=ca", "-keyout", in("ca.key"), "-out", in("ca.crt"))...)
-	r.run("openssl", append(key, "-subj", "/O=sampo", "-CA", in("ca.crt"), "-CAkey", in("ca.key"), "-keyout", in("key.pem"),
-		"-out", in("cert.pem"), "-addext", "basicConstraints=CA:FALSE",
-		"-addext", "subjectAltName=DNS:*.sampo-headless.default.svc.cluster.local")...)
-	r.kubectl("create", "secret", "generic", "client", "--from-file="+in("ca.crt"), "--from-file="+in("cert.pem"), "--from-file="+in("key.pem"))
-	pair, err := tls.LoadX509KeyPair(in("cert.pem"), in("key.pem"))
+// createSecrets runs the first commands for production in the guide.
+func createSecrets(r *release, files string) {
+	guide, err := os.ReadFile(filepath.Join(r.chart, "../../../docs/guides/kubernetes.md"))
+	require.NoError(r.t, err)
+	r.run("sh", "-ec", `PATH=$PWD/store/bin:$PATH; cd "$0"`+regexp.MustCompile("\nsampo init [^`]*").FindString(string(guide)), files)
+	client := filepath.Join(files, "cluster/admin/browser")
+	pair, err := tls.LoadX509KeyPair(client+"/cert.pem", client+"/key.pem")
 	require.NoError(r.t, err)
 	r.tls = &tls.Config{Certificates: []tls.Certificate{pair}, InsecureSkipVerify: true} // the writer uses the Service's address
 }

@@ -25,10 +25,13 @@ var backupName = regexp.MustCompile(`db-[0-9_-]+`)
 
 // A release is the Helm release "sampo", and what its client knows about it.
 type release struct {
-	t         *testing.T
-	chart     string
-	password  string
-	tls       *tls.Config // nil without TLS
+	t        *testing.T
+	chart    string
+	password string
+	tls      *tls.Config // nil without TLS
+
+	valuesFile string // of the installation; empty for none
+
 	clusterID uint64
 	stop      func()
 
@@ -65,6 +68,8 @@ func (r *release) helm(command string, values ...string) {
 	arguments := []string{command, "sampo", r.chart, "--set", strings.Join(values, ",")}
 	if command == "upgrade" {
 		arguments = append(arguments, "--reuse-values")
+	} else if r.valuesFile != "" {
+		arguments = append(arguments, "--values", r.valuesFile)
 	}
 	r.run("helm", arguments...)
 }

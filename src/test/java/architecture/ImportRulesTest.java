@@ -56,6 +56,7 @@ final class ImportRulesTest {
               "sampo.pekko.state",
               "sampo.tools.bench",
               "sampo.tools.copy",
+              "sampo.tools.init",
               "sampo.tools.probe",
               "sampo.tools.proxy"),
           List.of("sampo.node", "sampo.pekko", "sampo.tools.client"),
@@ -130,6 +131,7 @@ final class ImportRulesTest {
           "sampo.tools.bench", List.of("sampo.cli.."),
           "sampo.tools.client", List.of("sampo.cli..", "sampo.tools.."),
           "sampo.tools.copy", List.of("sampo.cli.."),
+          "sampo.tools.init", List.of("sampo.cli.."),
           "sampo.tools.probe", List.of("sampo.cli.."),
           "sampo.tools.proxy", List.of("sampo.cli.."));
 

@@ -28,9 +28,13 @@ final class TimeRulesTest {
 
   private static final Path EXCEPTIONS = Path.of("src/test/resources/time-exceptions.txt");
 
-  /// The classes that implement the real time.
+  /// The classes that implement the real time, and the one from which commands receive it.
   private static final Set<String> SOURCES =
-      Set.of("sampo.util.time.Time", "sampo.util.time.SystemTime", "sampo.remoting.SchedulerTime");
+      Set.of(
+          "sampo.util.time.Time",
+          "sampo.util.time.SystemTime",
+          "sampo.remoting.SchedulerTime",
+          "sampo.cli.process.Invocation");
 
   private static final Pattern REAL_TIME =
       Pattern.compile(

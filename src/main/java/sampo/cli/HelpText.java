@@ -99,13 +99,14 @@ final class HelpText {
           Map.entry("sampo status", "--endpoints=host1:2379,host2:2379"),
           Map.entry("sampo top", "--endpoints=host1:2379"),
           Map.entry("sampo doctor", "--endpoints=host1:2379"),
+          Map.entry("sampo init", "m1=10.0.0.1 m2=10.0.0.2 m3=10.0.0.3 --backups s3://bucket/a"),
           Map.entry("sampo members", "-w json"),
           Map.entry("sampo version", ""));
 
   /// The groups of the program's commands, as in etcdctl. A command in none of them comes last.
   private static final List<Map.Entry<String, String>> GROUPS =
       List.of(
-          Map.entry("Server commands", "server gateway grpc-proxy application-secret"),
+          Map.entry("Server commands", "server init gateway grpc-proxy application-secret"),
           Map.entry("Key-value commands", "get put del txn watch history undo lease compaction"),
           Map.entry("Concurrency commands", "lock elect"),
           Map.entry(

@@ -40,6 +40,7 @@ import sampo.cli.process.Logging;
 import sampo.cli.process.StandardOutput;
 import sampo.cli.server.Gateway;
 import sampo.cli.server.GrpcProxyCommand;
+import sampo.cli.server.InitCommand;
 import sampo.cli.server.Server;
 import sampo.cli.syntax.FlagSyntax;
 import sampo.cli.syntax.LeadingOptions;
@@ -90,6 +91,7 @@ import sampo.config.flags.UnsupportedFlags;
       SnapshotCommand.class,
       ImportCommand.class,
       MakeMirror.class,
+      InitCommand.class,
       ApplicationSecret.class,
       Bench.class,
       Verify.class,

@@ -24,6 +24,7 @@ import sampo.cli.kv.Put;
 import sampo.cli.kv.Txn;
 import sampo.cli.kv.UndoCommand;
 import sampo.cli.kv.Watch;
+import sampo.cli.server.InitCommand;
 import sampo.cli.transfer.MakeMirror;
 import sampo.cli.transfer.SnapshotCommand;
 
@@ -63,6 +64,7 @@ final class OneCommand {
       case "downgrade" -> DowngradeCommand.class;
       case "make-mirror" -> MakeMirror.class;
       case "snapshot" -> SnapshotCommand.class;
+      case "init" -> InitCommand.class;
       default -> null;
     };
   }

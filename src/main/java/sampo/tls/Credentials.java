@@ -41,7 +41,7 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
     return chain.get(0).getNotAfter().toInstant();
   }
 
-  private boolean match() {
+  boolean match() {
     byte[] text = {1, 2, 3};
     try {
       var signature = Signature.getInstance(signature(key.getAlgorithm()));
@@ -56,7 +56,7 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
     }
   }
 
-  private static String signature(String keyAlgorithm) {
+  static String signature(String keyAlgorithm) {
     return switch (keyAlgorithm) {
       case "RSA" -> "SHA256withRSA";
       case "EC" -> "SHA256withECDSA";

@@ -10,6 +10,7 @@
 /// - `NameRules`, `Subtree`, `AlternativeName`: name constraints
 /// - `SharedSecret`, `KeyTrust`: keys that both sides derive from a secret
 /// - `SelfSigned`, `InsecureTrust`: self-signed certificates
+/// - `CertifiedKey`, `Certificates`: the CA and the certificates of `sampo init`
 /// - `CertificateParser`, `AdaptedCertificate`: certificates that the JDK does not parse
 /// - `ClientContext`: TLS for clients
 /// - `HandshakeFailure`: why a handshake has failed

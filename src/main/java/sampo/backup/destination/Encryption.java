@@ -8,6 +8,7 @@ import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.UnsupportedRecipientStanzaException;
 import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
 import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import java.io.FilterInputStream;
@@ -19,6 +20,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -87,6 +89,11 @@ public final class Encryption {
       }
     }
     return new Encryption(keys, List.of());
+  }
+
+  /// Generates a recipient and its identity. The `toString` of each is its text in age's format.
+  public static KeyPair newKey() throws GeneralSecurityException {
+    return new X25519KeyPairGenerator().generateKeyPair();
   }
 
   /// Decrypts with the private keys in files of `age-keygen`. Keys of other types are skipped.

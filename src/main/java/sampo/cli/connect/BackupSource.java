@@ -20,6 +20,9 @@ import sampo.backup.destination.Location;
 /// The options of a command that reads backups or the archive.
 public final class BackupSource {
 
+  /// The default of `--identity`.
+  private static final String VARIABLE = "SAMPO_BACKUP_IDENTITY";
+
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init") // picocli sets it
   private CommandSpec command;
@@ -57,17 +60,20 @@ public final class BackupSource {
   }
 
   private Encryption keys() {
+    String source = identities.isEmpty() ? VARIABLE : "--identity";
     try {
       if (keys == null) {
-        keys = Encryption.withIdentities(identities).counting(bytesRead);
+        String usual = System.getenv().getOrDefault(VARIABLE, "");
+        var files = identities.isEmpty() && !usual.isEmpty() ? List.of(Path.of(usual)) : identities;
+        keys = Encryption.withIdentities(files).counting(bytesRead);
       }
       return keys;
     } catch (NoSuchFileException missing) {
-      throw misuse("--identity: " + shown(missing.getFile()) + " does not exist");
+      throw misuse(source + ": " + shown(missing.getFile()) + " does not exist");
     } catch (AccessDeniedException denied) {
-      throw misuse("--identity: this user may not read " + denied.getFile());
+      throw misuse(source + ": this user may not read " + denied.getFile());
     } catch (IOException | IllegalArgumentException invalid) {
-      throw misuse("--identity: " + invalid.getMessage());
+      throw misuse(source + ": " + invalid.getMessage());
     }
   }
 

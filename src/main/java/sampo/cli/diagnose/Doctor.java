@@ -1,18 +1,23 @@
 package sampo.cli.diagnose;
 
 import com.google.gson.GsonBuilder;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 import sampo.cli.connect.ClientOptions;
+import sampo.cli.connect.ExitCodes;
 import sampo.cli.connect.MemberReports;
 import sampo.cli.output.Answer;
 import sampo.cli.output.Table;
 import sampo.cli.output.Tabular;
+import sampo.cli.process.Invocation;
 import sampo.cli.text.GoText;
 import sampo.monitoring.insight.ClusterDiagnosis;
 import sampo.monitoring.insight.Contact;
@@ -20,6 +25,7 @@ import sampo.monitoring.insight.Finding;
 import sampo.monitoring.insight.Health;
 import sampo.tools.client.NoMemberResponds;
 import sampo.util.text.Characters;
+import sampo.util.time.Time;
 
 /// `sampo doctor`.
 @Command(
@@ -35,6 +41,8 @@ import sampo.util.text.Characters;
     mixinStandardHelpOptions = true)
 public final class Doctor implements Callable<Integer>, Tabular {
 
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
   @Mixin private ClientOptions options = new ClientOptions();
 
   @Option(
@@ -44,33 +52,78 @@ public final class Doctor implements Callable<Integer>, Tabular {
               + " a spare member.")
   private boolean production;
 
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      converter = ClientOptions.GoTime.class,
+      description = "Ask again for up to this time until no action is needed, as after a startup.")
+  private Duration wait = Duration.ZERO;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
   @Override
   public Integer call() {
-    try (var reports = new MemberReports(options)) {
-      var survey = reports.survey();
-      var answers = survey.answers();
-      var failure = survey.failure();
-      if (failure != null) {
-        throw withoutReports(survey.contacts(), failure);
-      }
-      var members =
-          answers.members().stream()
-              .map(
-                  one ->
-                      new ClusterDiagnosis.Answer(
-                          one.as("health", Health.class), one.clockMillis()))
-              .toList();
-      var result =
-          ClusterDiagnosis.result(members, answers.silent(), survey.contacts(), production);
-      members.stream()
-          .map(ClusterDiagnosis.Answer::health)
-          .filter(health -> health.leader() == null)
-          .forEach(health -> options.warnOfStale(health.member()));
-      options.print(answer(result));
-      return result.findings().stream().allMatch(one -> one.severity() == Finding.Severity.info)
-          ? 0
-          : 1;
+    var survey = awaitHealth(Invocation.time());
+    var failure = survey.failure();
+    if (failure != null) {
+      throw withoutReports(survey.contacts(), failure);
     }
+    members(survey).stream()
+        .map(ClusterDiagnosis.Answer::health)
+        .filter(health -> health.leader() == null)
+        .forEach(health -> options.warnOfStale(health.member()));
+    var result = diagnosis(survey);
+    options.print(answer(result));
+    return needingAction(result).isEmpty() ? 0 : 1;
+  }
+
+  /// The first survey that needs no action, or the last one of `--wait`.
+  private MemberReports.Survey awaitHealth(Time time) {
+    long began = time.nanoTime();
+    String shown = "";
+    while (true) {
+      MemberReports.Survey survey;
+      try (var reports = new MemberReports(options)) {
+        survey = reports.survey();
+      }
+      var failure = survey.failure();
+      String awaited =
+          failure == null
+              ? String.join(", ", needingAction(diagnosis(survey)))
+              : ExitCodes.reason(failure);
+      if ((failure == null && awaited.isEmpty()) || time.nanoTime() - began >= wait.toNanos()) {
+        return survey;
+      }
+      if (!awaited.equals(shown)) {
+        spec.commandLine().getErr().println("Waiting: " + awaited);
+        shown = awaited;
+      }
+      try {
+        time.sleep(INTERVAL);
+      } catch (InterruptedException interrupt) {
+        Thread.currentThread().interrupt();
+        return survey;
+      }
+    }
+  }
+
+  private static List<ClusterDiagnosis.Answer> members(MemberReports.Survey survey) {
+    return survey.answers().members().stream()
+        .map(one -> new ClusterDiagnosis.Answer(one.as("health", Health.class), one.clockMillis()))
+        .toList();
+  }
+
+  private ClusterDiagnosis.Result diagnosis(MemberReports.Survey survey) {
+    return ClusterDiagnosis.result(
+        members(survey), survey.answers().silent(), survey.contacts(), production);
+  }
+
+  private static List<String> needingAction(ClusterDiagnosis.Result result) {
+    return result.findings().stream()
+        .filter(one -> one.severity() != Finding.Severity.info)
+        .map(Finding::id)
+        .distinct()
+        .toList();
   }
 
   /// Prints what the endpoints show although no member reports: that they wait, or are two

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import sampo.cli.text.RawText;
+import sampo.util.time.Time;
 
 /// The arguments and the environment of this process, byte for byte.
 ///
@@ -23,6 +24,11 @@ public final class Invocation {
   private static final String SAVED = "SAMPO_CALLER_";
 
   private Invocation() {}
+
+  /// The time of a command, which passes it on to the classes that it uses.
+  public static Time time() {
+    return Time.SYSTEM;
+  }
 
   /// The arguments of `main` as [RawText].
   public static String[] arguments(String... decoded) {

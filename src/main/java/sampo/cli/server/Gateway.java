@@ -7,6 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.cli.connect.ClientOptions;
+import sampo.cli.process.Invocation;
 import sampo.config.flags.FlagNames;
 import sampo.tools.client.Endpoint;
 import sampo.tools.proxy.Dialer;
@@ -46,7 +47,10 @@ public final class Gateway implements Callable<Integer> {
             .toList();
     var pool =
         new EndpointPool(
-            members, new Dialer(null, Duration.ofSeconds(5)), retryDelay, System::nanoTime);
+            members,
+            new Dialer(null, Duration.ofSeconds(5)),
+            retryDelay,
+            Invocation.time()::nanoTime);
     try (var port = options.listen(new TcpProxy(pool))) {
       ProxyOptions.run(port, "ready to proxy client requests", members);
     }

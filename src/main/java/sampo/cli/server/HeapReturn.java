@@ -3,9 +3,9 @@ package sampo.cli.server;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import sampo.cli.process.Invocation;
 import sampo.monitoring.metrics.ProcessMetrics;
 import sampo.util.threads.Worker;
-import sampo.util.time.Time;
 
 /// Returns the heap that a load has left to the operating system, once that load is over.
 ///
@@ -82,7 +82,7 @@ final class HeapReturn {
     if (Boolean.getBoolean(CONCURRENT)) {
       var tended = new HeapReturn(new OfJvm());
       var _ =
-          Worker.start("heap-return", Time.SYSTEM)
+          Worker.start("heap-return", Invocation.time())
               .every("the return of memory", INTERVAL, tended::tick);
     }
   }

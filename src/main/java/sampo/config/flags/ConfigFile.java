@@ -58,8 +58,13 @@ record ConfigFile(Path file, CommandSpec command) {
   /// @throws InvalidSettings if the file cannot be read, does not have this format, or has a key
   ///   that is no setting
   Content read() {
+    return read(null);
+  }
+
+  /// @param text the content in place of that on the disk, unless it is null
+  Content read(@Nullable String text) {
     var content = new Content(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
-    var top = entries(load(), content.notes);
+    var top = entries(load(text), content.notes);
     for (Entry entry : top) {
       ConfigSection section = ConfigSection.ofKey(entry.name());
       if (section == null) {
@@ -113,13 +118,15 @@ record ConfigFile(Path file, CommandSpec command) {
     }
   }
 
-  private @Nullable Node load() {
+  private @Nullable Node load(@Nullable String given) {
     String text = "";
     try {
-      if (Files.size(file) > LARGEST_BYTES) {
+      if (given == null && Files.size(file) > LARGEST_BYTES) {
         throw new InvalidSettings(file + " is too large for a file of settings");
       }
-      text = YamlText.withoutTabs(TextDecoder.decode(Files.readAllBytes(file)));
+      text =
+          YamlText.withoutTabs(
+              given != null ? given : TextDecoder.decode(Files.readAllBytes(file)));
       // As in etcd, further documents are ignored.
       var documents = new Yaml().composeAll(new StringReader(text)).iterator();
       return documents.hasNext() ? documents.next() : null;

@@ -38,6 +38,16 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
     return of(flags, parsed, new Environment(Map.of()));
   }
 
+  /// Parses the text of a configuration file that is not written yet.
+  ///
+  /// @throws InvalidSettings if a member would reject it
+  public static Configuration parse(Path file, String text) {
+    var command = new CommandLine(new Flags()).getCommandSpec();
+    UnsupportedFlags.addTo(command);
+    var config = new ConfigFile(file, command);
+    return ofContent(config, config.read(text), List.of());
+  }
+
   /// @param flags parsed from the command line and the environment
   /// @throws InvalidSettings if a value is wrong, or if values contradict each other
   public static Configuration of(Flags flags, ParseResult parsed, Environment environment) {
@@ -68,6 +78,13 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
       ConfigFile file, Environment environment, ParseResult parsed) {
     var content = file.read();
     environment.overrides().forEach((flag, source) -> file.override(content, flag, source));
+    var hidden = new ArrayList<>(environment.outsideImage());
+    hidden.addAll(Environment.hiddenByFile(parsed));
+    return ofContent(file, content, hidden);
+  }
+
+  private static Configuration ofContent(
+      ConfigFile file, ConfigFile.Content content, List<String> hidden) {
     if (content.sources().containsKey("config-file")) {
       throw new InvalidSettings(file.file() + " names another config-file");
     }
@@ -75,8 +92,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
       Configuration read = parse(content.arguments());
       List<String> notes = new ArrayList<>(content.notes());
       notes.addAll(read.notes);
-      notes.addAll(environment.outsideImage());
-      notes.addAll(Environment.hiddenByFile(parsed));
+      notes.addAll(hidden);
       return new Configuration(read.settings, read.flags, notes);
     } catch (InvalidSettings wrong) {
       var explained = Source.explain(String.valueOf(wrong.getMessage()), content.sources()::get);

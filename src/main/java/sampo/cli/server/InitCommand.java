@@ -1,0 +1,224 @@
+package sampo.cli.server;
+
+import static sampo.tools.init.Variables.quoted;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import sampo.cli.process.Invocation;
+import sampo.config.InvalidSettings;
+import sampo.tls.InvalidTls;
+import sampo.tools.init.ClusterDirectory;
+import sampo.tools.init.InitRequest;
+import sampo.tools.init.Machine;
+
+/// `sampo init`.
+@Command(
+    name = "init",
+    description = {
+      "Writes the files of a production cluster.",
+      "Each machine gets a directory with TLS, authentication, compaction, encrypted backups and"
+          + " automatic restore, and the administrator one for sampo and etcdctl. Later runs add"
+          + " machines and clients, or renew certificates. It only writes files, never overwrites a"
+          + " key, and prints the remaining commands."
+    },
+    exitCodeOnInvalidInput = 128,
+    mixinStandardHelpOptions = true)
+public final class InitCommand implements Callable<Integer> {
+
+  private static final int MAX_DAYS = 3650;
+
+  @Parameters(
+      paramLabel = "NAME=HOST",
+      description = "A machine to add. Further names for its certificate may follow after commas.")
+  private List<String> machines = new ArrayList<>();
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "The directory of the cluster's files (default: cluster).")
+  private Path directory = Path.of("cluster");
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The name of a new cluster, which its web page shows (default: sampo).")
+  private @Nullable String name;
+
+  @Option(
+      names = "--backups",
+      paramLabel = "URL",
+      description =
+          "Where a new cluster saves backups: s3://BUCKET/PREFIX, or a directory on the machines.")
+  private @Nullable String backups;
+
+  @Option(
+      names = "--env",
+      paramLabel = "NAME[=VALUE]",
+      description =
+          "A variable for the members, such as AWS_ACCESS_KEY_ID; without a value, that of this"
+              + " shell. May be repeated.")
+  private List<String> variables = new ArrayList<>();
+
+  @Option(
+      names = "--client",
+      paramLabel = "USER",
+      description = "Issue a certificate that logs this user in; may be repeated.")
+  private List<String> users = new ArrayList<>();
+
+  @Option(
+      names = "--password-client",
+      paramLabel = "NAME",
+      description =
+          "Issue a certificate without a user, for a browser or the JSON gateway; may be repeated.")
+  private List<String> passwordClients = new ArrayList<>();
+
+  @Option(names = "--renew", description = "Renew all certificates. Their keys stay.")
+  private boolean renew;
+
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      description = "Validity of the certificates of this run (default: 730).")
+  private int days = 730;
+
+  @Option(
+      names = "--ca-cert",
+      paramLabel = "PEM",
+      description = "An existing CA, with the CAs above it (default: a new one).")
+  private @Nullable Path caCertificate;
+
+  @Option(
+      names = "--ca-key",
+      paramLabel = "PEM",
+      description = "The key of the CA, which is not copied (default: admin/ca-key.pem).")
+  private @Nullable Path caKey;
+
+  @Option(names = "--quiet", description = "Print only errors.")
+  private boolean quiet;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() throws IOException, GeneralSecurityException {
+    ClusterDirectory.Result result;
+    try {
+      result = ClusterDirectory.update(request(), Invocation.time().instant());
+    } catch (InvalidSettings | InvalidTls rejected) {
+      throw new ParameterException(
+          spec.commandLine(), String.valueOf(rejected.getMessage()), rejected);
+    }
+    if (quiet) {
+      return 0;
+    }
+    var out = spec.commandLine().getOut();
+    out.println(
+        result.changed().isEmpty()
+            ? "The files in %s are up to date.".formatted(directory)
+            : "Wrote %s in %s.".formatted(String.join(", ", result.changed()), directory));
+    out.printf(
+        "The first certificate expires on %s: run sampo init --renew before.%n",
+        LocalDate.ofInstant(result.expiry(), ZoneOffset.UTC));
+    if (result.isNew()) {
+      out.printf(
+          "Keep a copy of %s in a safe place: without its backup-key, the backups are lost.%n",
+          path("admin"));
+    }
+    printInstallation(out, result);
+    printClients(out, result);
+    out.flush();
+    result.warnings().forEach(one -> spec.commandLine().getErr().println("Warning: " + one));
+    return 0;
+  }
+
+  private InitRequest request() {
+    if (days < 1 || days > MAX_DAYS) {
+      throw new InvalidSettings("--days is between 1 and " + MAX_DAYS);
+    }
+    var values = new TreeMap<String, String>();
+    for (String variable : variables) {
+      String[] parts = variable.split("=", 2);
+      String value = parts.length > 1 ? parts[1] : Invocation.variables().get(variable);
+      if (value == null || value.isEmpty()) {
+        throw new InvalidSettings(
+            "--env: %s has no value: export it, or give NAME=VALUE".formatted(parts[0]));
+      }
+      values.put(parts[0], value);
+    }
+    var parsed = machines.stream().map(Machine::parse).flatMap(List::stream).toList();
+    return new InitRequest(
+        directory,
+        parsed,
+        name,
+        backups,
+        values,
+        users,
+        passwordClients,
+        renew,
+        Duration.ofDays(days),
+        caCertificate,
+        caKey);
+  }
+
+  private void printInstallation(PrintWriter out, ClusterDirectory.Result result) {
+    var due =
+        result.machines().stream()
+            .filter(one -> result.changed().contains(one.name()) || !machines.isEmpty())
+            .toList();
+    if (due.isEmpty()) {
+      return;
+    }
+    out.printf(
+        "%nInstall the files%s, and check the cluster:%n%n",
+        machines.isEmpty() ? "" : ", with the package in this directory");
+    var named = request().machines();
+    for (var machine : due) {
+      String program = named.contains(machine) ? " sampo_*.deb" : "";
+      out.printf(
+          "  scp -r %s%s %s%n",
+          path(machine.name()), program, quoted("root@" + machine.hostInUrl() + ":"));
+      out.printf("  ssh root@%s %s/install%s%n", machine.host(), machine.name(), program);
+    }
+    out.printf("  . %s%n  sampo doctor --production --wait 5m%n", path("admin/env"));
+  }
+
+  private void printClients(PrintWriter out, ClusterDirectory.Result result) {
+    result.changed().stream()
+        .filter(one -> one.startsWith("clients/"))
+        .forEach(one -> out.printf("%nGive %s to its application.%n", path(one)));
+    for (String user : users.stream().filter(one -> !one.equals("root")).toList()) {
+      out.printf(
+          """
+
+          Create the user %1$s, here with the keys below %1$s/:
+
+            sampo role add %1$s
+            sampo role grant-permission %1$s readwrite %1$s/ --prefix
+            sampo user add %1$s --no-password
+            sampo user grant-role %1$s %1$s
+          """,
+          user);
+    }
+  }
+
+  /// A path as a word that scp takes neither for an option nor for a host.
+  private String path(String file) {
+    String path = directory.resolve(file).toString();
+    return quoted(path.matches("(?s)(-|[^/]*:).*") ? "./" + path : path);
+  }
+}
