@@ -10,7 +10,6 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.Settings.ClusterState;
@@ -184,10 +183,11 @@ public final class MemberStartup {
         case Decision.Ask() -> {}
         case Decision.Wait wait -> {
           var own = settings.initialAdvertisePeerUrls().getFirst();
-          if (wait.cause() == Decision.Cause.NOT_ADDED
-              && AddedUrl.find(own, responses.values(), MemberStartup::resolve).orElse(null)
-                  instanceof HttpUrl added) {
-            return settings.advertising(List.of(added));
+          if (wait.cause() == Decision.Cause.NOT_ADDED) {
+            var added = AddedUrl.find(own, responses.values(), MemberStartup::resolve);
+            if (added.isPresent()) {
+              return settings.advertising(List.of(added.get()));
+            }
           }
           show(wait);
           survey.explain(probes().reason());

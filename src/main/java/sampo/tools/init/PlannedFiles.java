@@ -2,8 +2,8 @@ package sampo.tools.init;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -29,7 +29,7 @@ final class PlannedFiles {
 
   private static final int MAX_BYTES = 1 << 20;
 
-  private record Content(ByteBuffer bytes, boolean mayReplace) {}
+  private record Content(ByteString bytes, boolean mayReplace) {}
 
   private final Path root;
   private final Map<String, Content> planned = new LinkedHashMap<>();
@@ -50,7 +50,7 @@ final class PlannedFiles {
   byte[] bytes(String name) throws IOException {
     var content = planned.get(name);
     if (content != null) {
-      return content.bytes.array();
+      return content.bytes.toByteArray();
     }
     if (Files.size(path(name)) > MAX_BYTES) {
       throw new InvalidSettings(
@@ -93,14 +93,14 @@ final class PlannedFiles {
 
   void put(String name, byte[] bytes) throws IOException {
     if (!has(name) || !Arrays.equals(bytes(name), bytes)) {
-      planned.put(name, new Content(ByteBuffer.wrap(bytes), true));
+      planned.put(name, new Content(ByteString.copyFrom(bytes), true));
     }
   }
 
   /// Plans a key or a secret, unless the file exists. [#write] fails if it appears meanwhile.
   void putKey(String name, String text) {
     if (!has(name)) {
-      planned.put(name, new Content(ByteBuffer.wrap(text.getBytes(UTF_8)), false));
+      planned.put(name, new Content(ByteString.copyFrom(text.getBytes(UTF_8)), false));
     }
   }
 
@@ -124,7 +124,7 @@ final class PlannedFiles {
       try {
         Files.write(
             fresh,
-            file.getValue().bytes.array(),
+            file.getValue().bytes.toByteArray(),
             StandardOpenOption.WRITE,
             StandardOpenOption.SYNC);
         if (file.getValue().mayReplace) {
