@@ -17,8 +17,8 @@ func TestAlertsNameFullPrefixes(t *testing.T) {
 		}
 	}
 	m.fill()
-	// The runaway stops near the levels of these alerts.
-	m.undecided = append(m.undecided, "SampoQuotaLow", "etcdDatabaseQuotaLowSpace")
+	// The runaway stops near the levels of these alerts. The last one extrapolates the size of the files, which lags behind writes.
+	m.undecided = append(m.undecided, "SampoQuotaLow", "etcdDatabaseQuotaLowSpace", "etcdExcessiveDatabaseGrowth")
 	m.expect("beside a runaway", long, "SampoRunawayPrefix", "SampoPrefixQuotaLow")
 	var texts string
 	for _, rule := range m.rules {
