@@ -9,6 +9,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.event.Logging;
 import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpMessage;
 
@@ -22,7 +23,7 @@ import org.apache.pekko.io.TcpMessage;
 /// 1. The user guardian has stopped. Remoting sends what is left, for `shutdown-flush-timeout` at
 ///    most, and then ends its streams.
 /// 2. After that time, all TCP connections that still exist are aborted, until the system has
-///    terminated.
+///    terminated. Remoting would warn of each, so Pekko logs only errors from then on.
 public final class StalledConnections implements Extension {
 
   private static final class Id extends AbstractExtensionId<StalledConnections> {
@@ -82,6 +83,8 @@ public final class StalledConnections implements Extension {
     }
 
     private void sendToConnections(Tcp.Command abort) {
+      var log = getContext().getSystem().eventStream();
+      log.setLogLevel(Math.min(log.logLevel(), Logging.ErrorLevel()));
       CONNECTIONS.forEach(path -> getContext().actorSelection(path).tell(abort, getSelf()));
     }
   }

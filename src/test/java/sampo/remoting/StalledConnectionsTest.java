@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -18,6 +20,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.SystemGuardian;
+import org.apache.pekko.event.Logging;
 import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpMessage;
 import org.junit.jupiter.api.Named;
@@ -31,8 +34,11 @@ import sampo.remoting.peerport.JoiningRefProvider;
 @Timeout(60)
 final class StalledConnectionsTest {
 
-  /// Keeps an actor system from terminating until its connection has ended, as remoting does.
-  private static final class Remoting extends AbstractActor {
+  private final List<Object> warnings = new CopyOnWriteArrayList<>();
+
+  /// Keeps an actor system from terminating until its connection has ended, and warns of that, as
+  /// remoting does.
+  private final class Remoting extends AbstractActor {
 
     private final InetSocketAddress peer;
     private final CountDownLatch connected;
@@ -44,6 +50,7 @@ final class StalledConnectionsTest {
 
     @Override
     public void preStart() {
+      getContext().getSystem().eventStream().subscribe(getSelf(), Logging.Warning.class);
       tellGuardian(SystemGuardian.RegisterTerminationHook$.MODULE$);
       Tcp.get(getContext().getSystem()).manager().tell(TcpMessage.connect(peer), getSelf());
     }
@@ -60,11 +67,17 @@ final class StalledConnectionsTest {
               Tcp.Connected.class,
               _ -> {
                 getSender().tell(TcpMessage.register(getSelf()), getSelf());
+                getContext().getSystem().log().warning("connected");
                 connected.countDown();
               })
           .match(
               Tcp.ConnectionClosed.class,
-              _ -> tellGuardian(SystemGuardian.TerminationHookDone$.MODULE$))
+              _ -> {
+                getContext().getSystem().log().warning("aborted");
+                getSelf().tell(SystemGuardian.TerminationHookDone$.MODULE$, getSelf());
+              })
+          .match(Logging.Warning.class, warning -> warnings.add(warning.message()))
+          .matchEquals(SystemGuardian.TerminationHookDone$.MODULE$, this::tellGuardian)
           .matchAny(_ -> {})
           .build();
     }
@@ -85,7 +98,8 @@ final class StalledConnectionsTest {
 
   @ParameterizedTest
   @MethodSource("settings")
-  void anActorSystemTerminatesThoughThePeerKeepsAConnectionOpen(Config settings) throws Exception {
+  void anActorSystemTerminatesQuietlyThoughThePeerKeepsAConnectionOpen(Config settings)
+      throws Exception {
     try (var peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var system = ActorSystem.create("test", settings);
       StalledConnections.abortAtEndOf(system);
@@ -96,6 +110,7 @@ final class StalledConnectionsTest {
 
       assertThat(system.getWhenTerminated().toCompletableFuture())
           .succeedsWithin(30, TimeUnit.SECONDS);
+      assertThat(warnings).contains("connected").doesNotContain("aborted");
     }
   }
 
@@ -109,7 +124,7 @@ final class StalledConnectionsTest {
     assertThatNoException().isThrownBy(() -> StalledConnections.abortAtEndOf(system));
   }
 
-  private static void connect(ActorSystem system, ServerSocket peer)
+  private void connect(ActorSystem system, ServerSocket peer)
       throws IOException, InterruptedException {
     var connected = new CountDownLatch(1);
     var address = (InetSocketAddress) peer.getLocalSocketAddress();
