@@ -16,6 +16,7 @@ client-transport-security:
   key-file: /etc/sampo/key.pem
   trusted-ca-file: /etc/sampo/client-ca.pem
   client-cert-auth: true
+auth-root-password-file: /etc/sampo/root-password
 listen-metrics-urls: http://%2$s:2381
 
 auto-compaction-retention: 24h

@@ -79,9 +79,64 @@ final class RootPasswordTest {
     assertThat(put(members.getLast(), "--user=root:new")).contains("OK");
   }
 
+  @Test
+  void aRootWithoutAPasswordGetsOneAndKeepsItsRoles() {
+    var member = withPasswordlessRoot();
+    restartWithPassword(member, false);
+    assertThat(run(member, "user get root", "--user=root:new")).contains("other root");
+  }
+
+  @Test
+  void aResetThatCannotSucceedNamesTheRemedy() {
+    var member = withPasswordlessRoot();
+    assertThat(run(member, "auth enable")).contains("Authentication Enabled");
+    restartWithPassword(member, true);
+    Awaitility.await()
+        .failFast(() -> !member.logLines("retries after: auth: ").isEmpty())
+        .until(() -> !member.logLines("root was added with --no-password").isEmpty());
+  }
+
+  @Test
+  void theFlagNeedsNoVariableButYieldsToOne() throws IOException {
+    Path file = Files.writeString(directory.resolve("old.password"), "old\n");
+    var member = alone("--auth-root-password-file=" + file);
+    assertThat(put(member)).contains("user name is empty");
+    assertThat(put(member, "--user=root:old")).contains("OK");
+    restartWithPassword(member, true);
+    Awaitility.await().until(() -> !member.logLines("root was reset").isEmpty());
+    assertThat(put(member, "--user=root:new")).contains("OK");
+  }
+
+  private Member alone(String... more) {
+    var member = new Member(MemberFlags.alone(directory, "m0").with(more));
+    members.add(member);
+    member.start();
+    Awaitility.await().until(member::hasBeenReady);
+    return member;
+  }
+
+  private Member withPasswordlessRoot() {
+    var member = alone();
+    run(member, "user add root --no-password");
+    run(member, "role add other");
+    assertThat(run(member, "user grant-role root other")).contains("granted");
+    return member;
+  }
+
+  private static void restartWithPassword(Member member, boolean resets) {
+    member.kill();
+    member.start("env", "SAMPO_ROOT_PASSWORD=new", "SAMPO_RESET_ROOT_PASSWORD=" + resets);
+    Awaitility.await().until(member::hasBeenReady);
+  }
+
   private static String put(Member member, String... flags) {
+    return run(member, "put k v", flags);
+  }
+
+  private static String run(Member member, String command, String... flags) {
     var words = new ArrayList<>(Program.client());
-    words.addAll(List.of("put", "k", "v", "--command-timeout=30s", "--dial-timeout=30s"));
+    words.addAll(List.of(command.split(" ")));
+    words.addAll(List.of("--command-timeout=30s", "--dial-timeout=30s"));
     words.add("--endpoints=127.0.0.1:" + member.flags().clientPort());
     words.addAll(List.of(flags));
     var ran = Processes.run(Map.of(), "", words);

@@ -1,17 +1,22 @@
 package sampo.config;
 
+import com.typesafe.config.Config;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of etcd's Auth service.
 ///
 /// @param token the type of token (`--auth-token`)
 /// @param bcryptCost the number of hash rounds for a password, as a power of two (`--bcrypt-cost`)
 /// @param tokenTtl time after which an unused simple token expires (`--auth-token-ttl`)
-public record AuthSettings(Token token, int bcryptCost, Duration tokenTtl) {
+/// @param rootPasswordFile `--auth-root-password-file`
+public record AuthSettings(
+    Token token, int bcryptCost, Duration tokenTtl, @Nullable Path rootPasswordFile) {
 
   private static final int MIN_COST = 4;
   private static final int MAX_COST = 31;
@@ -37,6 +42,19 @@ public record AuthSettings(Token token, int bcryptCost, Duration tokenTtl) {
     if (!tokenTtl.isPositive()) {
       throw new InvalidSettings("--auth-token-ttl must be >0");
     }
+    if (rootPasswordFile != null && rootPasswordFile.toString().isBlank()) {
+      throw new InvalidSettings(
+          "--auth-root-password-file is empty: name a file, or remove the flag");
+    }
+  }
+
+  /// The file with the password of root; empty if there is none. The variables behind `sampo.auth`
+  /// replace the flag, as those of a recovery do.
+  public String effectivePasswordFile(Config config) {
+    String file = config.getString("sampo.auth.root-password-file");
+    boolean hasVariable =
+        !file.isEmpty() || !config.getString("sampo.auth.root-password").isEmpty();
+    return hasVariable || rootPasswordFile == null ? file : rootPasswordFile.toString();
   }
 
   /// Parses `--auth-token`: `simple`, or `jwt,name=value,...`.

@@ -179,7 +179,12 @@ public final class Frontend {
       MemberContext member,
       MemberServices services,
       RequestTimeouts timeouts) {
-    var root = RootUser.of(parts.config().file(), services.auth(), member.permissions());
+    var root =
+        RootUser.of(
+            parts.settings().security().auth(),
+            parts.config().file(),
+            services.auth(),
+            member.permissions());
     if (root != null) {
       timeouts.with("enabling authentication", root::tick);
     }

@@ -53,6 +53,7 @@ final class InitCommandTest {
     assertThat(read.flags())
         .containsKeys(
             "peer-secret-file",
+            "auth-root-password-file",
             "auto-compaction-retention",
             "backup-recipient",
             "initial-snapshot-identity")

@@ -64,7 +64,7 @@ final class ContainerNotice {
     } else if (endpoint.secure() && source instanceof CertificateSource.SelfSigned) {
       lines.add("ETCD_AUTO_TLS=true");
     }
-    String password = ApplicationConf.load().getString("sampo.auth.root-password-file");
+    String password = settings.security().auth().effectivePasswordFile(ApplicationConf.load());
     if (!password.isEmpty()) {
       lines.add("SAMPO_ROOT_PASSWORD_FILE=" + Path.of(password).toAbsolutePath());
     }

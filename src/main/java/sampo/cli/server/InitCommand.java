@@ -116,9 +116,11 @@ public final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, GeneralSecurityException {
+    InitRequest request;
     ClusterDirectory.Result result;
     try {
-      result = ClusterDirectory.update(request(), Invocation.time().instant());
+      request = request();
+      result = ClusterDirectory.update(request, Invocation.time().instant());
     } catch (InvalidSettings | InvalidTls rejected) {
       throw new ParameterException(
           spec.commandLine(), String.valueOf(rejected.getMessage()), rejected);
@@ -139,7 +141,7 @@ public final class InitCommand implements Callable<Integer> {
           "Keep a copy of %s in a safe place: without its backup-key, the backups are lost.%n",
           path("admin"));
     }
-    printInstallation(out, result);
+    printInstallation(out, request.machines(), result);
     printClients(out, result);
     out.flush();
     result.warnings().forEach(one -> spec.commandLine().getErr().println("Warning: " + one));
@@ -175,7 +177,8 @@ public final class InitCommand implements Callable<Integer> {
         caKey);
   }
 
-  private void printInstallation(PrintWriter out, ClusterDirectory.Result result) {
+  private void printInstallation(
+      PrintWriter out, List<Machine> named, ClusterDirectory.Result result) {
     var due =
         result.machines().stream()
             .filter(one -> result.changed().contains(one.name()) || !machines.isEmpty())
@@ -186,7 +189,6 @@ public final class InitCommand implements Callable<Integer> {
     out.printf(
         "%nInstall the files%s, and check the cluster:%n%n",
         machines.isEmpty() ? "" : ", with the package in this directory");
-    var named = request().machines();
     for (var machine : due) {
       String program = named.contains(machine) ? " sampo_*.deb" : "";
       out.printf(

@@ -24,7 +24,7 @@ final class BackupFlags {
   private static final BackupSettings.Keep CONTINUOUS_KEEP =
       new BackupSettings.Keep(DEFAULT_KEEP, Duration.ofDays(2), 7, 4);
 
-  private static final Set<String> OF_ENCRYPTION =
+  static final Set<String> OF_ENCRYPTION =
       Set.of("--backup-recipient", "--backup-sse", "--backup-sse-kms-key");
 
   @Option(
@@ -115,12 +115,6 @@ final class BackupFlags {
         throw new TypeConversionException(String.valueOf(invalid.getMessage()));
       }
     }
-  }
-
-  /// Whether an empty variable or key reaches the flag, instead of counting as not set. An unfilled
-  /// template must not switch encryption off.
-  static boolean takesEmpty(String flag) {
-    return OF_ENCRYPTION.contains("--" + flag);
   }
 
   /// Whether the flag's value is a duration of Sampo's own.

@@ -204,7 +204,7 @@ record ConfigFile(Path file, CommandSpec command) {
   }
 
   private void add(Content content, ConfigSection section, Entry entry) {
-    if (isEmpty(entry.value) && !BackupFlags.takesEmpty(entry.name())) {
+    if (isEmpty(entry.value) && !FlagNames.takesEmpty(entry.name())) {
       return;
     }
     String name = section.flag(entry.name());

@@ -18,7 +18,7 @@ import sampo.config.InvalidSettings;
 import sampo.config.flags.FlagNames.Flag;
 
 /// Flags from environment variables: `ETCD_DATA_DIR` sets `--data-dir`, as in etcd. An empty
-/// variable counts as not set, unless it is about encryption.
+/// variable counts as not set, except for [FlagNames#takesEmpty].
 ///
 /// The flags of a recovery also have a variable such as `SAMPO_CONTINUE_FROM`. It replaces etcd's
 /// variable and the line of a configuration file, so that no file is edited during a disaster.
@@ -183,7 +183,7 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
         .forEach(
             name -> {
               String value = variables.get(FlagNames.variable(name));
-              if (value != null && (!value.isEmpty() || BackupFlags.takesEmpty(name))) {
+              if (value != null && (!value.isEmpty() || FlagNames.takesEmpty(name))) {
                 var today = FlagNames.today(new Flag(name, value)).value();
                 values.add(GoSyntax.translate(option, String.valueOf(today)));
               }

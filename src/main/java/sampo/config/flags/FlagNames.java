@@ -141,4 +141,11 @@ public final class FlagNames implements IParameterPreprocessor {
         ? new Flag(later.name(), earlier.value() + "," + later.value())
         : later;
   }
+
+  /// Whether an empty variable or key reaches the flag, instead of counting as not set. An unfilled
+  /// template must switch neither encryption nor authentication off.
+  static boolean takesEmpty(String flag) {
+    return BackupFlags.OF_ENCRYPTION.contains("--" + flag)
+        || flag.equals("auth-root-password-file");
+  }
 }

@@ -1,6 +1,8 @@
 package sampo.config.flags;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.config.AuthSettings;
@@ -123,6 +125,14 @@ final class ServiceFlags {
       description =
           "Idle time in seconds until a simple token expires (default: ${DEFAULT-VALUE}).")
   private int authTokenTtl;
+
+  @Option(
+      names = "--auth-root-password-file",
+      paramLabel = "FILE",
+      description =
+          "If authentication is off at startup, enable it with this password for root"
+              + " (etcd has no such flag).")
+  private @Nullable Path rootPasswordFile;
 
   @Option(
       names = "--strict-reconfig-check",
@@ -252,6 +262,9 @@ final class ServiceFlags {
   /// @throws InvalidSettings if a value is wrong
   AuthSettings auth() {
     return new AuthSettings(
-        AuthSettings.parseToken(authToken), bcryptCost, Duration.ofSeconds(authTokenTtl));
+        AuthSettings.parseToken(authToken),
+        bcryptCost,
+        Duration.ofSeconds(authTokenTtl),
+        rootPasswordFile);
   }
 }

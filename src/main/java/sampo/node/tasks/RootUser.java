@@ -4,19 +4,24 @@ import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.config.AuthSettings;
 import sampo.config.InvalidSettings;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
+import sampo.etcd.authpb.User;
 import sampo.etcd.etcdserverpb.AuthEnableRequest;
 import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
 import sampo.etcd.etcdserverpb.AuthStatusRequest;
 import sampo.etcd.etcdserverpb.AuthUserAddRequest;
 import sampo.etcd.etcdserverpb.AuthUserChangePasswordRequest;
+import sampo.etcd.etcdserverpb.AuthUserDeleteRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.service.Auth;
@@ -32,7 +37,8 @@ import sampo.util.threads.Failures;
 /// 1. A linearizable read shows whether authentication is on. If it is, nothing changes: the
 ///    password is only the initial one. With `sampo.auth.reset-root-password`, root gets it if a
 ///    login with it fails.
-/// 2. Otherwise the user `root` gets the password and the role `root`.
+/// 2. Otherwise the user `root` gets the password and the role `root`. A user that was added
+///    without a password cannot get one, so it is deleted and added again, with its roles.
 /// 3. Authentication is enabled.
 ///
 /// Several members may run these steps at once, and a failure repeats them.
@@ -71,8 +77,9 @@ public final class RootUser {
   ///
   /// @return null without a root password
   /// @throws InvalidSettings if the file with the password is unreadable or empty
-  public static @Nullable RootUser of(Config config, Auth auth, Permissions permissions) {
-    String file = config.getString("sampo.auth.root-password-file");
+  public static @Nullable RootUser of(
+      AuthSettings settings, Config config, Auth auth, Permissions permissions) {
+    String file = settings.effectivePasswordFile(config);
     String password =
         file.isEmpty() ? config.getString("sampo.auth.root-password") : read(Path.of(file));
     boolean resets = config.getBoolean("sampo.auth.reset-root-password");
@@ -119,6 +126,12 @@ public final class RootUser {
     if (!resets) {
       return CompletableFuture.completedFuture(true);
     }
+    if (passwordlessRoot().isPresent()) {
+      LOGGER.warn(
+          "root was added with --no-password, and cannot get one while authentication is on. Log in"
+              + " with its certificate, and remove SAMPO_RESET_ROOT_PASSWORD");
+      return CompletableFuture.completedFuture(true);
+    }
     var login = AuthenticateRequest.newBuilder().setName(ROOT).setPassword(password).build();
     return succeeds(auth.authenticate(login, MEMBER), EtcdError.AUTH_FAILED)
         .thenCompose(isRight -> isRight ? CompletableFuture.completedFuture(true) : reset());
@@ -146,18 +159,38 @@ public final class RootUser {
     requireNoComment();
     var user = AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(password).build();
     var role = AuthRoleAddRequest.newBuilder().setName(ROOT).build();
-    var grant = AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build();
-    return succeeds(auth.addUser(user, MEMBER), EtcdError.USER_ALREADY_EXISTS)
+    var replaced = passwordlessRoot();
+    var roles = replaced.<List<String>>map(User::getRolesList).orElse(List.of());
+    CompletableFuture<?> deleted =
+        replaced.isEmpty()
+            ? CompletableFuture.completedFuture(true)
+            : auth.deleteUser(AuthUserDeleteRequest.newBuilder().setName(ROOT).build(), ANONYMOUS);
+    return deleted
+        .thenCompose(_ -> succeeds(auth.addUser(user, MEMBER), EtcdError.USER_ALREADY_EXISTS))
         .thenCompose(
             isNew -> isNew ? CompletableFuture.completedFuture(true) : setPassword(ANONYMOUS))
         .thenCompose(_ -> succeeds(auth.addRole(role, MEMBER), EtcdError.ROLE_ALREADY_EXISTS))
-        .thenCompose(_ -> auth.grantRole(grant, MEMBER))
+        .thenCompose(_ -> grant(roles))
+        .thenCompose(_ -> grant(List.of(ROOT)))
         .thenCompose(_ -> auth.enable(AuthEnableRequest.getDefaultInstance(), MEMBER))
         .thenApply(
             _ -> {
               LOGGER.info("authentication is enabled, with the given password for the user root");
               return true;
             });
+  }
+
+  private Optional<User> passwordlessRoot() {
+    return Optional.ofNullable(permissions.state().users().get(ROOT))
+        .filter(user -> user.getOptions().getNoPassword());
+  }
+
+  private CompletableFuture<Void> grant(List<String> roles) {
+    return CompletableFuture.allOf(
+        roles.stream()
+            .map(role -> AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(role).build())
+            .map(request -> auth.grantRole(request, MEMBER))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private CompletableFuture<Boolean> setPassword(Caller caller) {

@@ -238,8 +238,7 @@ public final class ClusterDirectory {
     files.put(name + "/client-ca.pem", files.bytes(Issuer.CA));
     files.put(
         name + "/variables",
-        Variables.line("SAMPO_ROOT_PASSWORD_FILE", "/etc/sampo/root-password")
-            + lines(variables, "", _ -> true));
+        "# sampo init writes this file from admin/variables.\n" + lines(variables, "", _ -> true));
     copySecrets(machine);
     String login =
         "export ETCDCTL_USER=root ETCDCTL_PASSWORD=\"$(cat \"$sampo_directory/root-password\")\"\n";

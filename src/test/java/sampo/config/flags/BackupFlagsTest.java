@@ -70,6 +70,17 @@ final class BackupFlagsTest {
   }
 
   @Test
+  void anEmptyValueDoesNotSwitchAuthenticationOffEither() {
+    String flag = "auth-root-password-file";
+    assertThatThrownBy(() -> ofFlags("--" + flag + "=")).hasMessageContaining("is empty");
+    for (String empty : new String[] {"", "''", "' '", "[]", "null"}) {
+      assertThatThrownBy(() -> ofFile(flag + ": " + empty)).hasMessageContaining("line 2");
+    }
+    assertThatThrownBy(() -> ofVariables(Map.of(FlagNames.variable(flag), "")))
+        .hasMessageContaining("is empty");
+  }
+
+  @Test
   void theFlagsChooseRetentionAndServerSideEncryption() throws IOException {
     assertThat(ofFlags("--backup-continuous").keep())
         .isEqualTo(new Keep(8, Duration.ofDays(2), 7, 4));
