@@ -32,7 +32,9 @@ public final class HostNameResolver extends NameResolverProvider {
   ///
   /// @param address as `host:port`
   public static String target(String address) {
-    return (address.indexOf('_') < 0 ? "dns" : SCHEME) + ":///" + address;
+    // The address becomes the path of a URI, where the brackets of IPv6 must be escaped.
+    String path = address.replace("[", "%5B").replace("]", "%5D");
+    return (address.indexOf('_') < 0 ? "dns" : SCHEME) + ":///" + path;
   }
 
   @Override
