@@ -238,7 +238,7 @@ metrics:
 # Backups and a continuous archive that the members write (docs/guides/backups.md)
 backups:
   url: "" # s3://bucket/prefix
-  # Rejects an installation without url or recipient, as values-production.yaml does.
+  # Rejects an installation without an s3 url or a recipient, as values-production.yaml does.
   required: false
   continuous: true
   # Variables for the members: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL

@@ -3,8 +3,8 @@
 {{- $peer := .Values.auth.peer }}
 {{- $peerCertificates := include "sampo.peerHasCertificates" . }}
 {{- $jwt := and .Values.auth.token.enabled (eq .Values.auth.token.type "jwt") }}
-{{- if and (.Values.backups).required (not (and .Values.backups.url .Values.backups.recipient)) }}
-{{- fail "backups.required needs backups.url, and backups.recipient, the public key to which they are encrypted" }}
+{{- if and (.Values.backups).required (not (and (hasPrefix "s3://" (lower (default "" .Values.backups.url))) .Values.backups.recipient)) }}
+{{- fail "backups.required needs backups.url as s3://BUCKET/PREFIX, and backups.recipient, the public key to which they are encrypted" }}
 {{- end }}
 {{- if and $jwt (not .Values.auth.token.privateKey.existingSecret) }}
 {{- fail "auth.token.type=jwt needs a secret with the private key: auth.token.privateKey.existingSecret" }}

@@ -73,7 +73,7 @@ func TestTheProductionValuesHaveTheProtectionsOfInit(t *testing.T) {
 		t.Fatal(err)
 	}
 	unencrypted := strings.Replace(string(file), `url: ""`, "url: s3://b/p", 1)
-	for _, values := range []string{string(file), unencrypted} {
+	for _, values := range []string{string(file), unencrypted, "backups: {required: true, url: /b, recipient: age1a}"} {
 		if _, err := render(t, values); err == nil || !strings.Contains(err.Error(), "backups.required needs") {
 			t.Errorf("without encrypted backups: %v", err)
 		}
@@ -83,7 +83,8 @@ func TestTheProductionValuesHaveTheProtectionsOfInit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, line := range strings.Split(string(template)+"root-password-file: /", "\n") {
+	found["ETCD_AUTH_ROOT_PASSWORD_FILE"] = found["ETCD_ROOT_PASSWORD_FILE"] // the image's name for it
+	for _, line := range strings.Split(string(template), "\n") {
 		flag, wanted, isSetting := strings.Cut(strings.TrimSpace(line), ": ")
 		value := found["ETCD_"+strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))]
 		if isSetting && flag[0] != '#' && (value == "" || value != wanted && !strings.ContainsAny(wanted, "/%")) {
