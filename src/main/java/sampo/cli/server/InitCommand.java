@@ -57,7 +57,7 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "The name of a new cluster, which its web page shows (default: sampo).")
+      description = "The name of a new cluster, before a random suffix (default: sampo).")
   private @Nullable String name;
 
   @Option(
@@ -94,7 +94,7 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--days",
       paramLabel = "N",
-      description = "Validity of the certificates of this run (default: 730).")
+      description = "Validity of the certificates of this run, up to 3650 (default: 730).")
   private int days = 730;
 
   @Option(
