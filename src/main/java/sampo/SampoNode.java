@@ -33,6 +33,7 @@ import sampo.node.MemberStartup;
 import sampo.node.PortCheck;
 import sampo.node.RepairLimit;
 import sampo.node.StoppedServices;
+import sampo.node.tasks.RootUser;
 import sampo.service.Kv;
 import sampo.service.Leases;
 import sampo.util.threads.Threads;
@@ -149,6 +150,7 @@ public final class SampoNode implements AutoCloseable {
 
   private static SampoNode startOnThisThread(Settings settings) throws InterruptedException {
     PortCheck.requireFree(settings);
+    RootUser.requireUsable(settings.security().auth());
     Running running = run(ForcedCluster.runIfSet(MemberStartup.run(settings)));
     LOGGER.info(
         "{} runs Sampo {}, with the API of etcd {}",

@@ -157,5 +157,6 @@ final class RootPasswordTest {
     var member = start(0, "\n");
     assertThat(member.awaitExit()).isEqualTo(1);
     assertThat(member.log()).anyMatch(line -> line.contains("m0.password is empty"));
+    assertThat(member.flags().dataDir()).doesNotExist();
   }
 }

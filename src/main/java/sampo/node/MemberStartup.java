@@ -22,6 +22,7 @@ import sampo.node.startup.Disk;
 import sampo.node.startup.Standing;
 import sampo.node.startup.Startup;
 import sampo.node.startup.StartupFlags;
+import sampo.node.tasks.RootUser;
 import sampo.storage.IoFailure;
 import sampo.util.time.Time;
 
@@ -55,6 +56,7 @@ public final class MemberStartup {
   public static Settings runWithRecovery(Settings given, ToIntFunction<List<String>> program)
       throws InterruptedException {
     PortCheck.requireFree(given);
+    RootUser.requireUsable(given.security().auth());
     Settings settings = StoredSettings.resolve(given);
     var flags = StartupFlags.of(settings);
     Settings decided = new MemberStartup(settings).decide(flags, false, program);

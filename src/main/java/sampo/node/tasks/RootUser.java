@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.config.ApplicationConf;
 import sampo.config.AuthSettings;
 import sampo.config.InvalidSettings;
 import sampo.etcd.EtcdError;
@@ -46,6 +47,7 @@ public final class RootUser {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
   private static final String ROOT = "root";
+  private static final String RESET = "sampo.auth.reset-root-password";
   private static final Caller MEMBER = Caller.inside(Runnable::run);
 
   /// Is rejected if another member has enabled authentication meanwhile.
@@ -80,18 +82,31 @@ public final class RootUser {
   public static @Nullable RootUser of(
       AuthSettings settings, Config config, Auth auth, Permissions permissions) {
     String file = settings.effectivePasswordFile(config);
-    String password =
-        file.isEmpty() ? config.getString("sampo.auth.root-password") : read(Path.of(file));
-    boolean resets = config.getBoolean("sampo.auth.reset-root-password");
-    if (password.isEmpty() && resets) {
-      throw new InvalidSettings(
-          "SAMPO_RESET_ROOT_PASSWORD needs the new password in SAMPO_ROOT_PASSWORD_FILE");
-    }
+    String password = password(file, config);
     if (password.isEmpty()) {
       return null;
     }
+    if (!file.isEmpty() && password.lines().count() > 1) {
+      LOGGER.warn("all lines of {} together are the password of root, also comments", file);
+    }
     permissions.serveNobodyUntilEnforced();
-    return new RootUser(auth, permissions, password, file, resets);
+    return new RootUser(auth, permissions, password, file, config.getBoolean(RESET));
+  }
+
+  /// Rejects what [#of] would, before the member creates data, joins a cluster or wins an election.
+  public static void requireUsable(AuthSettings settings) {
+    var config = ApplicationConf.load();
+    var _ = password(settings.effectivePasswordFile(config), config);
+  }
+
+  private static String password(String file, Config config) {
+    String password =
+        file.isEmpty() ? config.getString("sampo.auth.root-password") : read(Path.of(file));
+    if (password.isEmpty() && config.getBoolean(RESET)) {
+      throw new InvalidSettings(
+          "SAMPO_RESET_ROOT_PASSWORD needs the new password in SAMPO_ROOT_PASSWORD_FILE");
+    }
+    return password;
   }
 
   private static String read(Path file) {
@@ -99,9 +114,6 @@ public final class RootUser {
       String password = TextDecoder.decode(Files.readAllBytes(file)).replaceFirst("[\r\n]+\\z", "");
       if (password.isEmpty()) {
         throw new InvalidSettings(file + " is empty: write the password of root into it");
-      }
-      if (password.lines().count() > 1) {
-        LOGGER.warn("all lines of {} together are the password of root, also comments", file);
       }
       return password;
     } catch (IOException unreadable) {
