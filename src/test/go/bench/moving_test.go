@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
 
 	"sampo/test/members"
 )
@@ -61,7 +62,10 @@ func TestAMoveThereAndBackLosesNoWriteEventOrLock(t *testing.T) {
 		}
 		checked(client.Txn(t.Context()).Then(puts...).Commit())
 	}
-	objects, keys, passLock := g.witnessObjects(), g.witnessKeys(client), g.queueAtLock(client, 4)
+	withPassword := checked(clientv3.New(clientv3.Config{
+		Endpoints: client.Endpoints(), TLS: g.root, Username: "root", Password: "secret", Logger: zap.NewNop()}))
+	defer withPassword.Close()
+	objects, keys, passLock := g.witnessObjects(), g.witnessKeys(client), g.queueAtLock(withPassword, 4)
 	for _, heading := range []string{"Switch", "Back to etcd"} {
 		g.run(prepared + g.block(heading, ""))
 		t.Logf("%s, with %d keys: writes paused for %.1f s, through kube-apiserver for %.1f s",

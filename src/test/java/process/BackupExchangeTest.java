@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,10 +15,7 @@ import process.fixture.Bytes;
 import process.fixture.Cluster;
 import process.fixture.EtcdCluster;
 import process.fixture.Etcdctl;
-import process.fixture.Folders;
 import process.fixture.Member;
-import process.fixture.Processes;
-import process.fixture.Program;
 import sampo.backup.file.BackupFile;
 import sampo.backup.file.BackupFile.Digest;
 import sampo.etcd.etcdserverpb.CompactionRequest;
@@ -65,25 +60,6 @@ final class BackupExchangeTest {
     return member.kv(Member.TIMEOUT).range(all.build()).getCount();
   }
 
-  /// Makes the data folder of a stopped etcd. Up to etcd 3.5, etcdctl can do it.
-  private static void restore(Path file, Member member) {
-    Folders.delete(member.flags().dataDir());
-    var restored =
-        Processes.run(
-            Map.of("ETCDCTL_API", "3"),
-            "",
-            List.of(
-                Program.onPath("etcdutl") ? "etcdutl" : "etcdctl",
-                "snapshot",
-                "restore",
-                file.toString(),
-                "--data-dir=" + member.flags().dataDir(),
-                "--name=" + member.name(),
-                "--initial-cluster=" + member.flags().initialCluster(),
-                "--initial-advertise-peer-urls=" + member.flags().peerUrl()));
-    assertThat(restored.exitCode()).as("%s", restored).isZero();
-  }
-
   @Test
   void aBackupOfSampoIsOneOfEtcdAndTheOtherWayRound() throws IOException {
     Member source = sampo.awaitLeader();
@@ -97,7 +73,7 @@ final class BackupExchangeTest {
 
     Member target = etcd.member(0);
     target.kill();
-    restore(file, target);
+    Backups.restoreForEtcd(file, target);
     target.start();
     target.awaitServing();
     assertThat(count(target, half)).isEqualTo(KEYS / 2);

@@ -59,7 +59,9 @@ final class ClientCalls implements AutoCloseable {
   ClientCalls(ActorSystem<?> system, ClientSettings settings, Route route) {
     this.threads = ClientThreads.of(system);
     this.route = route;
-    this.history = new HistoryChanges(threads.time());
+    this.history =
+        new HistoryChanges(
+            threads.time(), system.settings().config().getBoolean("sampo.client.check-cluster-id"));
     this.recipes = RecipeSettings.of(system.settings().config());
     this.updates = new KeyUpdates(recipes.combineUpdates());
     this.limit =

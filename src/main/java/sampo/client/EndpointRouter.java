@@ -35,6 +35,7 @@ final class EndpointRouter implements Route {
     var threads = ClientThreads.of(system);
     for (var url : settings.endpoints().urls()) {
       var member = new GrpcMember(url, settings.endpoints()::files, threads, watches);
+      member.atLostConnection(login::connectionLost);
       connections.put(
           member, new MemberConnection(member, settings.knockTimeout(), login, threads.time()));
     }

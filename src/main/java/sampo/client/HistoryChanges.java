@@ -16,7 +16,7 @@ import sampo.util.time.Time;
 ///
 /// A response is of another history in these cases:
 ///
-/// - It has another cluster id.
+/// - It has another cluster id, unless `sampo.client.check-cluster-id` is off.
 /// - It is linearizable, and has a lower revision than the client had seen before the request.
 /// - Its revision has grown faster than any cluster writes. Restores add 10^9 by default.
 final class HistoryChanges {
@@ -46,6 +46,7 @@ final class HistoryChanges {
   record Seen(long changes, long cluster, long revision, long nanos) {}
 
   private final Time time;
+  private final boolean checksClusterId;
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
   /// Changes only under the lock of this object.
@@ -53,8 +54,13 @@ final class HistoryChanges {
 
   private volatile @Nullable ByteString readableKey;
 
-  HistoryChanges(Time time) {
+  HistoryChanges(Time time, boolean checksClusterId) {
     this.time = time;
+    this.checksClusterId = checksClusterId;
+  }
+
+  boolean checksClusterId() {
+    return checksClusterId;
   }
 
   Seen seen() {
@@ -95,7 +101,8 @@ final class HistoryChanges {
   /// Whether the history that was seen cannot have led to this response.
   private boolean isElsewhere(ResponseHeader header) {
     long seconds = TimeUnit.NANOSECONDS.toSeconds(time.nanoTime() - seen.nanos);
-    return (seen.cluster != 0
+    return (checksClusterId
+            && seen.cluster != 0
             && header.getClusterId() != 0
             && header.getClusterId() != seen.cluster)
         || (seen.revision != 0

@@ -6,12 +6,18 @@ import sampo.etcd.etcdserverpb.ResponseHeader;
 /// cluster at the same address, can contradict it. Used by one thread after the other.
 final class SeenHistory {
 
+  private final boolean checksClusterId;
+
   /// 0 while it is unknown.
   private volatile long cluster;
 
   /// A revision that the cluster has certainly had. The position of a watch is none, because a
   /// watch may start in the future.
   private volatile long revision;
+
+  SeenHistory(boolean checksClusterId) {
+    this.checksClusterId = checksClusterId;
+  }
 
   void note(ResponseHeader header) {
     noteCluster(header);
@@ -27,7 +33,8 @@ final class SeenHistory {
   }
 
   boolean isOfOtherCluster(ResponseHeader header) {
-    return cluster != 0 && header.getClusterId() != 0 && header.getClusterId() != cluster;
+    long other = header.getClusterId();
+    return checksClusterId && cluster != 0 && other != 0 && other != cluster;
   }
 
   /// This proves another history only for a linearizable read, because any member may lag.

@@ -73,6 +73,11 @@ final class WatchRequests implements WatchSteps.Requests {
   }
 
   @Override
+  public boolean checksClusterId() {
+    return calls.history().checksClusterId();
+  }
+
+  @Override
   public WatchSteps.Requests open() {
     return new WatchRequests(calls.nextWatch(), threads, settings, route, calls);
   }

@@ -59,6 +59,11 @@ final class WatchSteps {
       return 0;
     }
 
+    /// Whether another cluster id alone shows another history.
+    default boolean checksClusterId() {
+      return true;
+    }
+
     /// The requests of one run of a watch, which ends with [#close].
     default Requests open() {
       return this;
@@ -93,7 +98,7 @@ final class WatchSteps {
 
   private final WatchCreateRequest request;
   private final Requests requests;
-  private final SeenHistory seen = new SeenHistory();
+  private final SeenHistory seen;
 
   /// The changes of the history before the position of this watch; [#UNKNOWN] while it has none.
   private volatile long historyChanges = UNKNOWN;
@@ -101,6 +106,7 @@ final class WatchSteps {
   private WatchSteps(WatchCreateRequest request, Requests requests) {
     this.request = request;
     this.requests = requests;
+    this.seen = new SeenHistory(requests.checksClusterId());
   }
 
   /// @param isListed whether the watch begins with a list

@@ -23,7 +23,7 @@ final class HistoryChangesTest {
   private static final RangeRequest LINEARIZABLE = RangeRequest.getDefaultInstance();
 
   private final ManualTime time = new ManualTime();
-  private final HistoryChanges history = new HistoryChanges(time);
+  private HistoryChanges history = new HistoryChanges(time, true);
 
   private static RangeResponse at(long cluster, long revision) {
     var header = ResponseHeader.newBuilder().setClusterId(cluster).setRevision(revision);
@@ -69,6 +69,15 @@ final class HistoryChangesTest {
     assertThat(changesAfter(LINEARIZABLE, at(CLUSTER, 50_000_000))).isZero();
     assertThat(changesAfter(LINEARIZABLE, at(CLUSTER, 1_000_000_040))).isOne();
     assertThat(changesAfter(LINEARIZABLE, at(CLUSTER + 1, 1_000_000_040))).isEqualTo(2);
+  }
+
+  @Test
+  void withoutTheCheckOfTheClusterIdOnlyRevisionsCount() {
+    history = new HistoryChanges(time, false);
+    seeRevision100();
+    assertThat(changesAfter(LINEARIZABLE, at(CLUSTER + 1, 100))).isZero();
+    assertThat(changesAfter(LINEARIZABLE, at(CLUSTER + 2, 99))).isOne();
+    assertThat(changesAfter(LINEARIZABLE, at(CLUSTER + 3, 1_000_000_040))).isEqualTo(2);
   }
 
   @Test

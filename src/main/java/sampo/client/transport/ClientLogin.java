@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,11 @@ import sampo.etcd.etcdserverpb.AuthenticateResponse;
 ///
 /// The client sends requests without a token until a member demands one. It then authenticates with
 /// its password, and sends the token that it gets with every request.
+///
+/// After a restore, etcd does not reject a simple token from before: the request waits until the
+/// new log reaches the index in the token. So the first request after a lost connection also
+/// authenticates again. It does not wait for that, because after a failover the old token is valid
+/// and the logins of all clients may take long.
 public final class ClientLogin {
 
   /// Each change of users and roles makes the tokens before it invalid.
@@ -28,9 +34,16 @@ public final class ClientLogin {
   private final AtomicReference<@Nullable CompletableFuture<Optional<AskProtocol.Answer>>> asking =
       new AtomicReference<>();
 
+  private final AtomicBoolean mayBeFromBeforeRestore = new AtomicBoolean();
+
   /// @param user the name and the password; null for a client without a user
   public ClientLogin(@Nullable AuthenticateRequest user) {
     this.user = user;
+  }
+
+  /// Notes that a connection to an endpoint has ended.
+  public void connectionLost() {
+    mayBeFromBeforeRestore.set(true);
   }
 
   /// Sends a request to a member. If the member demands another token, gets one and sends the
@@ -43,6 +56,15 @@ public final class ClientLogin {
       AskProtocol.Kind kind,
       Function<@Nullable String, CompletionStage<AskProtocol.Answer>> ask,
       Function<ByteString, CompletionStage<AskProtocol.Answer>> authenticate) {
+    if (mayBeFromBeforeRestore.compareAndSet(true, false) && now().isPresent()) {
+      renew(now(), authenticate)
+          .whenComplete(
+              (refusal, failure) -> {
+                if (failure != null || refusal.isPresent()) {
+                  mayBeFromBeforeRestore.set(true);
+                }
+              });
+    }
     return ask(kind, ask, authenticate, 1);
   }
 

@@ -6,6 +6,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -50,7 +51,7 @@ public final class GrpcMember
   private static final String HTTP = "http://";
   private static final String HTTPS = "https://";
 
-  private static final Metadata.Key<String> TOKEN =
+  static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
   /// A member that has no leader refuses a call with this, instead of keeping it until its timeout.
@@ -99,6 +100,21 @@ public final class GrpcMember
             .keepAliveTimeout(PING_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
             .executor(threads.own())
             .build();
+  }
+
+  /// Runs a step whenever an established connection ends, until this member is closed.
+  public void atLostConnection(Runnable step) {
+    var state = channel.getState(false);
+    if (state != ConnectivityState.SHUTDOWN) {
+      channel.notifyWhenStateChanged(
+          state,
+          () -> {
+            if (state == ConnectivityState.READY) {
+              step.run();
+            }
+            atLostConnection(step);
+          });
+    }
   }
 
   public static boolean hasTls(String url) {

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
   private record Reply(AskProtocol.Answer answer, long next) {}
 
   private final Member member;
+  private final @Nullable String token;
   private final ClientCall<WatchRequest, WatchResponse> call;
 
   /// The first revision that the client does not have.
@@ -67,6 +69,7 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
   private @Nullable CompletableFuture<AskProtocol.Answer> waiting;
   private @Nullable Reply early;
   private boolean isResponseDue;
+  private boolean isCreated;
   private boolean isOver;
 
   /// The id of the member's cluster; 0 before the watcher is created.
@@ -75,8 +78,9 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
   /// How the stream has ended; null before that.
   private @Nullable Status ended;
 
-  private GrpcWatch(Member member, Channel channel, long next) {
+  private GrpcWatch(Member member, Channel channel, @Nullable String token, long next) {
     this.member = member;
+    this.token = token;
     this.next = next;
     this.firstNew = next;
     this.call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
@@ -86,16 +90,21 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
   ///
   /// @param headers require a leader
   static GrpcWatch open(Member member, Channel channel, Metadata headers, WatchPoll first) {
-    var watch = new GrpcWatch(member, channel, first.create().getStartRevision());
+    String token = headers.get(GrpcMember.TOKEN);
+    var watch = new GrpcWatch(member, channel, token, first.create().getStartRevision());
     var create = first.create().toBuilder().clearFragment().clearProgressNotify().clearWatchId();
     watch.call.start(watch, headers);
     watch.call.sendMessage(WatchRequest.newBuilder().setCreateRequest(create).build());
     return watch;
   }
 
-  /// Whether the stream of this member can answer a request.
-  synchronized boolean serves(Member asked, WatchPoll poll) {
-    return member == asked && !isOver && next == poll.create().getStartRevision();
+  /// Whether the stream of this member can answer a request. A restored etcd may never create a
+  /// watcher with the token that [ClientLogin] has replaced.
+  synchronized boolean serves(Member asked, Metadata headers, WatchPoll poll) {
+    return member == asked
+        && !isOver
+        && next == poll.create().getStartRevision()
+        && (isCreated || Objects.equals(token, headers.get(GrpcMember.TOKEN)));
   }
 
   /// Waits for the next events.
@@ -221,6 +230,7 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
     cluster = header.getClusterId();
     long first;
     synchronized (this) {
+      isCreated = true;
       first = next;
       if (header.getRevision() >= first - 1) {
         requestResponse();

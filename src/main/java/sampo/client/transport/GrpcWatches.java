@@ -27,7 +27,7 @@ public final class GrpcWatches implements AutoCloseable {
       Duration timeout) {
     long watch = poll.create().getWatchId();
     var open = streams.get(watch);
-    if (open == null || !open.serves(member, poll)) {
+    if (open == null || !open.serves(member, headers, poll)) {
       if (open != null) {
         open.close();
       }

@@ -58,6 +58,19 @@ final class ClientLoginTest {
   }
 
   @Test
+  void aLostConnectionRenewsTheTokenOnceAndNoRequestWaitsForThat() {
+    assertThat(ask(AskProtocol.Kind.PUT, OLD)).isEqualTo(DONE);
+    login.connectionLost();
+    var slowLogin = new CompletableFuture<AskProtocol.Answer>();
+    var answer = login.ask(AskProtocol.Kind.PUT, token -> asked(token, OLD), who -> slowLogin);
+    assertThat(answer).isCompletedWithValue(DONE);
+    slowLogin.complete(new AskProtocol.Refused(EtcdError.NO_LEADER));
+    ask(AskProtocol.Kind.PUT, OLD);
+    ask(AskProtocol.Kind.PUT, OLD);
+    assertThat(tokens).containsExactly("null", "token1", "token1", "token2", "token2");
+  }
+
+  @Test
   void aUserWithoutPermissionIsTold() {
     var answer =
         login.ask(

@@ -137,6 +137,22 @@ final class GrpcWatchTest {
     assertThat(watch.next(from(5), TIMEOUT)).isCompletedExceptionally();
   }
 
+  @Test
+  void aNewTokenReplacesOnlyAStreamWhoseWatcherIsNotCreated() {
+    var channel = channel(listener -> stream = listener);
+    var watch = GrpcWatch.open(MEMBER, channel, withToken("old"), from(5));
+    assertThat(watch.serves(MEMBER, withToken("old"), from(5))).isTrue();
+    assertThat(watch.serves(MEMBER, withToken("new"), from(5))).isFalse();
+    Objects.requireNonNull(stream).onMessage(events().toBuilder().setCreated(true).build());
+    assertThat(watch.serves(MEMBER, withToken("new"), from(5))).isTrue();
+  }
+
+  private static Metadata withToken(String token) {
+    var headers = new Metadata();
+    headers.put(GrpcMember.TOKEN, token);
+    return headers;
+  }
+
   /// etcd does it when its member takes a snapshot of the leader, in some versions up to 3.5.21.
   @Test
   void eventsThatComeAgainAreLeftOut() throws Exception {
