@@ -97,6 +97,14 @@ final class InitCommandTest {
   }
 
   @Test
+  void onlyDoubtfulChoicesGetAWarning() {
+    assertThat(init(NEW + " --env AWS_REGION=r --days 3650")).doesNotContain("Warning");
+    directory = temporary.resolve("other");
+    assertThat(init("m1=localhost m2=b m3=c DB_4=d --backups /b"))
+        .contains("cannot reach m1=localhost", "even number");
+  }
+
+  @Test
   void valuesStayTextInAShellAlsoAfterAMove() {
     init(NEW + " --env AWS_SECRET_ACCESS_KEY=old");
     init("--env AWS_SECRET_ACCESS_KEY=$(id)`id`\"\\#%s");
@@ -181,7 +189,8 @@ final class InitCommandTest {
     ca("root", "ed25519", CA);
     ca("own", kind, CA + " -CA ../root.pem -CAkey ../root.key -addext subjectKeyIdentifier=0102");
     sh("cat ../root.pem ../own.pem | sed 's/$/\\r/' >../bundle.pem");
-    assertThat(init(NEW + " --ca-cert %/bundle.pem --ca-key %/own.key")).contains("also root");
+    assertThat(init(NEW + " --ca-cert %/bundle.pem --ca-key %/own.key"))
+        .contains("also root", "expire early, with their CA");
     sh(
         "openssl verify -CAfile ../root.pem -untrusted m1/cert.pem m1/cert.pem; cmp ../own.pem"
             + " m1/client-ca.pem");
@@ -230,6 +239,8 @@ final class InitCommandTest {
           m1=a --client x --password-client x | both
           m1=a --env NOT_SET | no value
           m1=a --env ETCD_NAME=x | cluster.yml
+          m1=a --env AWS_REGION=r AWS_SECRET_ACCESS_KEY=secret | --env before each
+          m1=a --env AWS_ENDPOINT_URL=10.0.0.9:9000 | must be http://
           m1=a --days 0 | --days
           m1=a --ca-cert x | both --ca-cert and --ca-key
           m1=a --backups backups | absolute path
@@ -249,7 +260,7 @@ final class InitCommandTest {
     assertRejected("s1=staging --backups s3://bucket/b", "another --dir");
     assertRejected("--name staging", "another --dir");
     sh("rm admin/backup-key");
-    init("--renew");
+    assertThat(init("--renew")).contains("backup-key is missing");
     assertRejected("m4=d", "backup-key is missing");
     sh("rm m1/cert.pem");
     assertRejected("--renew", "move key.pem aside");

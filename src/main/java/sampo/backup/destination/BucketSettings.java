@@ -4,7 +4,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,18 +87,7 @@ record BucketSettings(
     Optional<String> text =
         setting("aws.endpointUrlS3", "AWS_ENDPOINT_URL_S3")
             .or(() -> setting("aws.endpointUrl", "AWS_ENDPOINT_URL"));
-    if (text.isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      var url = new URI(text.get());
-      if (text.get().matches("https?://[^@]+") && url.getHost() != null) {
-        return Optional.of(url);
-      }
-    } catch (URISyntaxException invalid) {
-      // The message below covers this case, without the text, which may contain a password.
-    }
-    throw new IOException("AWS_ENDPOINT_URL must be http://HOST[:PORT] or https://HOST[:PORT]");
+    return text.isEmpty() ? Optional.empty() : Optional.of(Location.Bucket.endpoint(text.get()));
   }
 
   private Region region() {

@@ -1,5 +1,8 @@
 package sampo.backup.destination;
 
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -43,6 +46,21 @@ public sealed interface Location {
                 + " to the prefix");
       }
       return new Bucket(path.substring(0, slash), path.substring(slash + 1));
+    }
+
+    /// Parses the value of `AWS_ENDPOINT_URL`.
+    ///
+    /// @throws IOException if it is no such URL
+    public static URI endpoint(String text) throws IOException {
+      try {
+        var url = new URI(text);
+        if (text.matches("https?://[^@]+") && url.getHost() != null) {
+          return url;
+        }
+      } catch (URISyntaxException invalid) {
+        // The message below covers this case, without the text, which may contain a password.
+      }
+      throw new IOException("AWS_ENDPOINT_URL must be http://HOST[:PORT] or https://HOST[:PORT]");
     }
 
     @Override

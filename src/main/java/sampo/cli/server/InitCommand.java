@@ -106,7 +106,9 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--ca-key",
       paramLabel = "PEM",
-      description = "The key of the CA, which is not copied (default: admin/ca-key.pem).")
+      description =
+          "The key of the CA, which is not copied (default: admin/ca-key.pem). Give an encrypted"
+              + " one as <(openssl pkey -in FILE).")
   private @Nullable Path caKey;
 
   @Option(names = "--quiet", description = "Print only errors.")

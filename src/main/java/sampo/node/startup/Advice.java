@@ -28,6 +28,10 @@ final class Advice {
   /// Stands for a remedy that would split the cluster if a silent member is only starting.
   private static final String MANUAL = "see \"Why a member waits\" in startup.md";
 
+  /// Beside a running member, those that wait are not at their peer ports, and so seem silent.
+  private static final String START_SILENT =
+      " Unless they wait too, first start %s, which may have data.";
+
   private Advice() {}
 
   private static Wait waits(Cause cause, Collection<String> members, String reason) {
@@ -210,8 +214,7 @@ final class Advice {
             .filter(each -> !each.isEmpty())
             .orElse("NAME");
     List<String> silent = evidence.silent();
-    String first =
-        silent.isEmpty() ? "" : " First start %s, which may have data.".formatted(silent);
+    String first = silent.isEmpty() ? "" : START_SILENT.formatted(silent);
     return waits(
         Cause.NO_LEADER,
         running.keySet(),

@@ -92,9 +92,7 @@ public final class ClusterDirectory {
     if (isNew) {
       warn(members, variables);
     }
-    if (request.users().contains("root")) {
-      warnings.add("The certificate of the client root is that of an administrator.");
-    }
+    warnAtEachRun(machines);
     files.write();
     return new Result(isNew, files.directories(), machines, issuer.expiry(), warnings);
   }
@@ -311,10 +309,39 @@ public final class ClusterDirectory {
             + more);
   }
 
+  private void warnAtEachRun(List<Machine> machines) {
+    if (request.users().contains("root")) {
+      warnings.add("The certificate of the client root is that of an administrator.");
+    }
+    if (!machines.stream().allMatch(Machine::isLoopback)) {
+      machines.stream()
+          .filter(Machine::isLoopback)
+          .forEach(
+              one ->
+                  warnings.add(
+                      "The other machines cannot reach %s. Change its host in %s."
+                          .formatted(one, files.path(MACHINES))));
+    }
+    SECRETS.stream()
+        .map(secret -> "admin/" + secret)
+        .filter(original -> !files.has(original))
+        .forEach(
+            original ->
+                warnings.add(
+                    files.path(original) + " is missing: copy it from /etc/sampo of a member."));
+    if (issuer.isLimitedByCa()) {
+      warnings.add(
+          "The certificates expire early, with their CA. Renew the CA with its key, and then run"
+              + " sampo init --renew, for an existing CA with --ca-cert and --ca-key.");
+    }
+  }
+
   /// Warns of the choices for a new cluster that work, but are easily regretted.
   private void warn(MemberFiles members, Map<String, String> variables) {
     if (request.machines().size() < 3) {
       warnings.add("A cluster of fewer than three machines stops when one of them fails.");
+    } else if (request.machines().size() % 2 == 0) {
+      warnings.add("An even number of machines tolerates no more failures than one machine less.");
     }
     if (request.caCertificate() != null) {
       warnings.add(

@@ -31,6 +31,7 @@ final class Issuer {
   private final Instant now;
   private @Nullable CertifiedKey ca;
   private Instant expiry = Instant.MAX;
+  private boolean isLimitedByCa;
 
   Issuer(PlannedFiles files, InitRequest request, Instant now) {
     this.files = files;
@@ -112,12 +113,20 @@ final class Issuer {
 
   private CertifiedKey sign(CertifiedKey.Subject subject, @Nullable CertifiedKey old)
       throws IOException, GeneralSecurityException {
+    Instant end = now.plus(request.validity());
+    // Certificates have whole seconds.
+    isLimitedByCa = ca().expiry().plusSeconds(1).isBefore(end);
     try {
-      return ca().issue(subject, old, now, now.plus(request.validity()));
+      return ca().issue(subject, old, now, end);
     } catch (CertificateException rejected) {
       throw new InvalidSettings(
           "%s cannot sign for %s: %s".formatted(caFile(), subject.unit(), rejected.getMessage()));
     }
+  }
+
+  /// Whether a certificate of this run is valid for a shorter time than the request asks.
+  boolean isLimitedByCa() {
+    return isLimitedByCa;
   }
 
   /// When the first certificate expires that [#issue] has seen.

@@ -19,6 +19,10 @@ public record Machine(String name, List<String> hosts) {
   private static final Pattern DNS_NAME =
       Pattern.compile("(?=.{1,253}$)\\w[\\w-]{0,62}(\\.\\w[\\w-]{0,62})*");
 
+  /// A variable that lacks its `--env`. Its value may be a secret, which must not be looked up in
+  /// DNS.
+  private static final Pattern VARIABLE = Pattern.compile("[A-Z]{2,}_[A-Z]{2,}[A-Z0-9_]*");
+
   /// Parses `NAME=HOST[,HOST...]`. As in `--initial-cluster`, commas may separate machines too.
   ///
   /// @throws InvalidSettings if the text is something else
@@ -26,6 +30,11 @@ public record Machine(String name, List<String> hosts) {
     var machines = new ArrayList<Machine>();
     for (String one : text.split(",(?=[^,]*=)", -1)) {
       String[] parts = one.split("=", 2);
+      if (VARIABLE.matcher(parts[0].strip()).matches()) {
+        throw new InvalidSettings(
+            "%s looks like a variable: give --env before each one. For a machine, use lower case"
+                .formatted(parts[0].strip()));
+      }
       var hosts = parts.length < 2 ? List.<String>of() : Urls.parts(parts[1]);
       if (hosts.isEmpty() || hosts.getFirst().startsWith("*")) {
         throw new InvalidSettings(
@@ -85,6 +94,10 @@ public record Machine(String name, List<String> hosts) {
   /// The host as it stands before a colon.
   public String hostInUrl() {
     return host().contains(":") ? "[" + host() + "]" : host();
+  }
+
+  boolean isLoopback() {
+    return host().matches("localhost|127\\.[\\d.]+|::1");
   }
 
   /// Whether both would have one directory, also on a file system that ignores case, or one URL.

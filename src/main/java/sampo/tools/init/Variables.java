@@ -1,9 +1,11 @@
 package sampo.tools.init;
 
+import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import sampo.backup.destination.Location;
 import sampo.config.InvalidSettings;
 
 /// Environment variables, in the lines that a shell and systemd read alike.
@@ -43,6 +45,13 @@ public final class Variables {
           name
               + " has no effect beside a configuration file: put the setting into"
               + " admin/cluster.yml");
+    }
+    if (name.matches("AWS_ENDPOINT_URL(_S3)?") && !value.isBlank()) {
+      try {
+        var _ = Location.Bucket.endpoint(value.strip());
+      } catch (IOException wrong) {
+        throw new InvalidSettings(String.valueOf(wrong.getMessage()));
+      }
     }
     return "%s='%s'\n".formatted(name, value);
   }

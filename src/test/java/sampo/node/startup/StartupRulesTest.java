@@ -171,7 +171,8 @@ final class StartupRulesTest {
   void aStoppedMemberIsAdvisedBeforeARecovery() {
     empty("a", Backups.NONE);
     runs("c", 0, 5);
-    waits("a", Cause.NO_LEADER, "First start [b:1], which may have data. If most members");
+    waits(
+        "a", Cause.NO_LEADER, "wait too, first start [b:1], which may have data. If most members");
   }
 
   @Test
