@@ -39,6 +39,21 @@ public final class SecretLines {
   private static final Pattern NO_SECRET =
       Pattern.compile(".*(?:https?|file|ssh|git)://.*|[xX]+|(?:[A-Z][a-z]{1,20}){1,20}");
 
+  /// A value that its label calls public, a checksum with such a remark, or the output of
+  /// sha256sum.
+  private static final Pattern PUBLIC_VALUE =
+      Pattern.compile(
+          ("(?i)(?:[a-z]{1,20}[_.-]){0,3}(?:%1$s|arn)[:=].*"
+                  + "|\\p{XDigit}{32,}+\\s[^#;/<]*\\b(?:%1$s)\\b.*"
+                  + "|\\p{XDigit}{32,}+ [ *](?:-|[\\w/-]*\\.[\\w.]+)")
+              .formatted("git|commit|revision|sha\\d{0,3}|md5|checksum|digest|fingerprint"));
+
+  private static final Pattern PLAIN = Pattern.compile("[\\w:/.+@=,-]+");
+  private static final Pattern LABEL_OR_DATE =
+      Pattern.compile(
+          "^(?:id|[A-Za-z][a-z_.-]{2,}|[A-Z_]{3,})[:=][^=]|20\\d\\d-\\d\\d-\\d\\d|20\\d{6}T\\d{4}");
+  private static final Pattern RANDOM_RUN = Pattern.compile("[A-Za-z0-9+/]{20}");
+
   /// The first and the last characters of text that has several lines. Keys and certificates are
   /// among it, because some of their lines are the same for everybody.
   private static final Map<Pattern, String> BLOCKS =
@@ -98,8 +113,11 @@ public final class SecretLines {
     // Files that were appended to each other may have several marks and encodings.
     String whole = SecretFile.bare(saved);
     String first = whole.split("\\s", 2)[0];
-    if (BINARY.matcher(whole).find() || (SecretFile.isLongEnough(first) && isToken(first))) {
+    if (BINARY.matcher(whole).find()) {
       return Kind.RANDOM;
+    }
+    if (SecretFile.isLongEnough(first) && isToken(first)) {
+      return isMetadata(whole, first) ? Kind.WORDS : Kind.RANDOM;
     }
     String line = TRAILING.split(whole, 2)[0].strip();
     boolean isShort = !SecretFile.isLongEnough(line);
@@ -108,6 +126,15 @@ public final class SecretLines {
     }
     // A short secret is a mistake that must be reported, not skipped.
     return (isShort ? BASE64 : HEXADECIMAL).matcher(line).matches() ? Kind.RANDOM : Kind.WORDS;
+  }
+
+  /// Whether a line is what templates write about a file, such as a time, an id or a commit.
+  private static boolean isMetadata(String line, String firstWord) {
+    return PUBLIC_VALUE.matcher(line).matches()
+        || (PLAIN.matcher(firstWord).matches()
+            && LABEL_OR_DATE.matcher(firstWord).find()
+            && !RANDOM_RUN.matcher(firstWord).find()
+            && !HEXADECIMAL.matcher(firstWord).matches());
   }
 
   private static boolean isComment(String line) {

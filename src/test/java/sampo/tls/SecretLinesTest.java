@@ -61,6 +61,17 @@ final class SecretLinesTest {
         "commit " + "1e".repeat(20),
         "#" + "1e".repeat(32),
         "//" + "1e".repeat(31),
+        "generated_at=2030-01-01T10:41:09.123456+00:00",
+        "2030-01-01T10:41:09.123456789+00:00",
+        "build-20300101T104109Z-linux-x86_64-17",
+        "arn:aws:secretsmanager:eu-west-1:123456789012:secret:production/sampo/cluster/peer-AbC1dE",
+        "id:123e4567-e89b-12d3-a456-426614174000",
+        "HOST=ip-10-0-12-34.eu-west-1.compute.internal:2380",
+        "deploy@ip-10-0-12-34.eu-west-1.compute.internal",
+        "sha256:" + "1e".repeat(32),
+        "GIT_COMMIT=" + "1e".repeat(20),
+        "1e".repeat(20) + " (git revision of the template)",
+        "1e".repeat(32) + "  secret.j2",
         "[peers]");
   }
 
@@ -108,6 +119,12 @@ final class SecretLinesTest {
         HexFormat.of().formatHex(SecretKeys.of(secret, "sampo peers 1").publicBytes());
     assertThat(keys(secret)).singleElement().asString().endsWith(released);
     assertThat(keys("# a comment\n" + secret)).isEqualTo(keys(secret));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SECRET=%s", "2030-01-01-%s", "v2:%s", "%s # since commit 3fa9c1"})
+  void aLabelledSecretCountsBesideAPlainOne(String form) throws IOException {
+    assertThat(keys(SECRET + "\n" + form.formatted("1e".repeat(32)))).hasSize(2);
   }
 
   @Test

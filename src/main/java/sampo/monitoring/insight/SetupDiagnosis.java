@@ -62,7 +62,9 @@ final class SetupDiagnosis {
                 "",
                 "A rotation of the peer secret is unfinished, and no member is locked out. Remove"
                     + " the old secret once all members present the new one. "
-                    + fingerprints(),
+                    + fingerprints()
+                    + " If you have begun no rotation, a line may be text: see \"Text in the secret"
+                    + " file\" in security.md.",
                 ""));
   }
 
