@@ -94,6 +94,9 @@ final class MovedClientsTest {
     restoreIntoSampo(client);
     get(get(third).lost());
     await().until(() -> updates.stream().anyMatch(WatchUpdate.Compacted.class::isInstance));
+    assertThat(member.sampo("doctor", "--user=root:secret"))
+        .as("etcd has kept the time of Sampo's backup, and has written since")
+        .contains("to the state of an unknown time");
   }
 
   private SampoClientBuilder builder() {

@@ -22,6 +22,7 @@ import sampo.etcd.authpb.Role;
 import sampo.etcd.authpb.User;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.raft.Lineage;
+import sampo.raft.Recovered;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.IndexEstimate;
 import sampo.state.mvcc.RestoredRows;
@@ -95,6 +96,7 @@ final class EtcdFile extends BackupFile {
     try {
       var reading = new Reading(rows, Throttle.FULL);
       reading.readAll();
+      rows.lineage(reading.restoredLineage());
       long revision = Math.addExact(reading.revision, bump);
       rows.finish(revision, bump > 0 ? revision : reading.compacted);
     } catch (BoltException damage) {
@@ -204,6 +206,7 @@ final class EtcdFile extends BackupFile {
     final CRC32C hash = new CRC32C();
     private final LiveKeys keys = new LiveKeys(0, 1);
     final IndexEstimate index = new IndexEstimate();
+    private Lineage child = Lineage.NONE;
     long leaseBytes;
     String version = "";
     long rows;
@@ -282,11 +285,16 @@ final class EtcdFile extends BackupFile {
 
     private void readCluster(BoltCursor row) throws IOException {
       if (Arrays.equals(row.key(), Bucket.LINEAGE)) {
-        Lineage child = lineage(row);
-        if (into != null) {
-          into.lineage(child);
-        }
+        child = lineage(row);
       }
+    }
+
+    /// etcd keeps the lineage of Sampo's backup, whose time is not that of later revisions.
+    Lineage restoredLineage() {
+      Recovered saved = child.recovered();
+      return saved == null || saved.revision() == revision
+          ? child
+          : child.with(new Recovered(saved.kind(), revision, 0));
     }
 
     private void readRevision(BoltCursor row) throws IOException {
