@@ -36,7 +36,14 @@ final class DashboardPictures {
   private static final Path BACKUPS =
       Path.of("target", "pictures-" + System.nanoTime()).toAbsolutePath();
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3).with("--backup-dir=" + BACKUPS);
+  @RegisterExtension
+  static final Cluster cluster =
+      Cluster.of(3)
+          .with(
+              "--initial-cluster-token=production",
+              "--backup-dir=" + BACKUPS,
+              "--backup-continuous");
+
   @RegisterExtension static final Browser browser = new Browser();
 
   @Test
