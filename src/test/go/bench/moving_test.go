@@ -62,8 +62,9 @@ func TestAMoveThereAndBackLosesNoWriteEventOrLock(t *testing.T) {
 		}
 		checked(client.Txn(t.Context()).Then(puts...).Commit())
 	}
+	// One endpoint, because another member of etcd may reject a token that it has not applied yet, which ends a watch.
 	withPassword := checked(clientv3.New(clientv3.Config{
-		Endpoints: client.Endpoints(), TLS: g.root, Username: "root", Password: "secret", Logger: zap.NewNop()}))
+		Endpoints: []string{g.endpoint(1)}, TLS: g.root, Username: "root", Password: "secret", Logger: zap.NewNop()}))
 	defer withPassword.Close()
 	objects, keys, passLock := g.witnessObjects(), g.witnessKeys(client), g.queueAtLock(withPassword, 4)
 	for _, heading := range []string{"Switch", "Back to etcd"} {

@@ -124,7 +124,9 @@ func (g *guide) queueAtLock(client *clientv3.Client, sessions int) (pass func())
 	return func() {
 		require.True(t, checked(client.Txn(ctx).If(queue[0].IsOwner()).Commit()).Succeeded, "the holder has lost its lock")
 		for _, result := range results {
-			require.Empty(t, result, "a session no longer waits")
+			if len(result) > 0 {
+				t.Fatalf("a session no longer waits: %v", <-result)
+			}
 		}
 		require.NoError(t, queue[0].Unlock(ctx))
 		queue, results = queue[1:], results[1:]
