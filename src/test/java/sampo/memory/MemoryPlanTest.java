@@ -73,19 +73,24 @@ final class MemoryPlanTest {
     var plan = launched(heap);
     var clients = clients(plan, 0);
     var besideFullIndex = clients(plan, plan.indexLimit());
-    var row =
+    var parts =
         String.format(
             Locale.ROOT,
-            "| %,d MB | %,d MB | %,d MB | %,d MB | %,d (%,d) | %,d (%,d) |",
+            "| %,d MB | %,d MB | %,d MB | %,d MB |",
             heap,
             plan.indexLimit() >> 20,
             plan.shared() >> 20,
-            clients.calls().claimLimit() >> 20,
+            clients.calls().claimLimit() >> 20);
+    var counts =
+        String.format(
+            Locale.ROOT,
+            "| %,d MB | %,d | %,d | %,d | %,d |",
+            heap,
             sessions(clients),
             sessions(besideFullIndex),
             watchers(clients),
             watchers(besideFullIndex));
-    assertThat(Files.readString(Path.of("docs", "guides", "sizing.md"))).contains(row);
+    assertThat(Files.readString(Path.of("docs", "guides", "sizing.md"))).contains(parts, counts);
   }
 
   /// A full index leaves memory for reads, deletions and compactions.
