@@ -21,15 +21,15 @@
     mvn clean verify        Error Prone, NullAway, the format check and the tests within one JVM;
                             clean, because the compiler skips classes that -Dfast has compiled
     mvn -Dfast test         the inner loop: no Error Prone, no format check
-    mvn -Dfast -Dtest=X test  one test class, whatever its tags are
+    mvn -Dfast -Dtest=X test  one test class in src/test, whatever its tags are
     mvn -Dformat validate   format the sources
     mvn package -DskipTests target/sampo.jar, the program with all of its libraries
     mvn install -DskipTests also the modules, with sources and Javadoc, in the local repository
     mvn deploy -DskipTests -DaltDeploymentRepository=ID::URL    the same in another repository
 
-    All modules have their sources in src/main, and each compiles the packages of its property
-    module.classes against only its own dependencies. This pom has no dependencies and no
-    dependencyManagement: sampo-bom would pass them on to applications.
+    The client and the Pekko bindings have their sources in their modules; those of the server are
+    in src. This pom has no dependencies and no dependencyManagement: sampo-bom would pass them on
+    to applications.
 
     Maven itself may run on JDK 17 or later; the compiler and the tests run on the JDK 25 that
     the toolchains plugin finds in the usual folders. .mvn/jvm.config lets Maven do without the C2
@@ -51,20 +51,27 @@
     <!-- ops/test runs the static checks in another directory, beside the tests. -->
     <output.directory>target</output.directory>
 
-    <!--
-      The packages of sampo-client and sampo-pekko, which run on the Java of the application. The two
-      single classes cannot leave their packages, because released public methods throw, take or
-      return them (docs/reference/compatibility.md).
-    -->
+    <!-- sampo-client and sampo-pekko run on the Java of the application. -->
     <application.release>17</application.release>
-    <client.classes>sampo/api/ask/**,sampo/client/**,sampo/etcd/**,sampo/net/**,sampo/remoting/*,sampo/tls/**,sampo/util/**,sampo/config/InvalidSettings.*,sampo/raft/WriteId.*</client.classes>
-    <pekko.classes>sampo/pekko/**</pekko.classes>
-    <client.protos>ask.proto,*/*.proto</client.protos>
-    <!-- What a module compiles, and has in its jar of sources; and what its Javadoc describes. -->
-    <module.classes>**/*.java</module.classes>
-    <module.documented>${module.classes}</module.documented>
-    <!-- Where Javadoc finds further sources: nowhere, as for the compiler. -->
-    <module.sourcepath>.</module.sourcepath>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <library.failures.ignore>false</library.failures.ignore>
+
+    <!--
+      docs/internals/testing.md explains the tags. The phase `test` runs the tests without processes;
+      ops/test selects others for each of its stages.
+    -->
+    <excludedGroups>process,torture,long</excludedGroups>
+    <!-- The temporary files of tests: a directory below target, which Surefire creates and deletes. -->
+    <tempDir>surefire</tempDir>
+    <!--
+      More options for the JVMs that run tests. The optimizing compiler (C2) would take a third of
+      their processor time, so it compiles only what is very busy.
+    -->
+    <test.jvm>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jvm>
+
+    <!-- The profiles checked and format run the formatter. -->
+    <format.phase>none</format.phase>
+    <format.mode>check</format.mode>
 
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
@@ -101,6 +108,7 @@
     <jspecify.version>1.0.1</jspecify.version>
 
     <junit.version>5.13.4</junit.version>
+    <junit.platform.version>1.13.4</junit.platform.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.0</awaitility.version>
     <jqwik.version>1.9.3</jqwik.version>
@@ -132,9 +140,6 @@
           <version>3.10.3</version>
           <configuration>
             <protocVersion>${protobuf.version}</protocVersion>
-            <sourceDirectories>
-              <sourceDirectory>${project.basedir}/../../src/main/proto</sourceDirectory>
-            </sourceDirectories>
             <ignoreProjectDependencies>true</ignoreProjectDependencies>
             <binaryMavenPlugins>
               <binaryMavenPlugin>
@@ -175,24 +180,17 @@
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-Xlint:all</arg>
-              <!-- No sources there: javac would otherwise find those of the other modules. -->
-              <arg>-sourcepath</arg>
-              <arg>${project.basedir}</arg>
             </compilerArgs>
-            <includes>${module.classes}</includes>
           </configuration>
         </plugin>
-        <!-- All tests belong to the module server. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
-          <executions>
-            <execution>
-              <id>default-test</id>
-              <phase>none</phase>
-            </execution>
-          </executions>
+          <configuration>
+            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm} -Djava.io.tmpdir=${project.build.directory}/${tempDir}</argLine>
+            <trimStackTrace>true</trimStackTrace>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -204,6 +202,15 @@
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
             </archive>
+          </configuration>
+        </plugin>
+        <!-- It starts the java of the toolchain. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
+          <configuration>
+            <executable>java</executable>
           </configuration>
         </plugin>
         <!-- Only the server has an SBOM, but its goal runs in the reactor, where the other modules resolve. -->
@@ -235,12 +242,64 @@
           </execution>
         </executions>
       </plugin>
+      <!--
+        The protos of the server, into the directory that it shares with this project. In its module the
+        plugin would need the fixtures of the tests, which mvn compile does not build.
+      -->
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <inherited>false</inherited>
+        <configuration>
+          <importPaths>
+            <importPath>modules/client/src/main/proto</importPath>
+          </importPaths>
+        </configuration>
+      </plugin>
+      <!-- The formatter, for all modules. It parses with the compiler of the JDK that it runs on. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <inherited>false</inherited>
+        <dependencies>
+          <dependency>
+            <groupId>com.google.googlejavaformat</groupId>
+            <artifactId>google-java-format</artifactId>
+            <version>${googlejavaformat.version}</version>
+          </dependency>
+        </dependencies>
+        <configuration>
+          <includePluginDependencies>true</includePluginDependencies>
+          <arguments>
+            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
+            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
+            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
+            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
+            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
+            <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
+            <argument>--sun-misc-unsafe-memory-access=allow</argument>
+            <argument>-XX:TieredStopAtLevel=1</argument>
+            <argument>-classpath</argument>
+            <classpath/>
+            <argument>ops/build/Format.java</argument>
+            <argument>${format.mode}</argument>
+          </arguments>
+        </configuration>
+        <executions>
+          <execution>
+            <id>format</id>
+            <phase>${format.phase}</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
         <version>3.3.1</version>
         <configuration>
-          <includes>${module.classes}</includes>
           <excludeResources>true</excludeResources>
         </configuration>
         <executions>
@@ -258,12 +317,10 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <version>3.12.0</version>
         <configuration>
-          <sourceFileIncludes>${module.documented}</sourceFileIncludes>
           <detectOfflineLinks>false</detectOfflineLinks>
           <doclint>none</doclint>
           <quiet>true</quiet>
           <use>false</use>
-          <additionalOptions>-sourcepath '${module.sourcepath}'</additionalOptions>
           <additionalJOptions>-J-XX:TieredStopAtLevel=1</additionalJOptions>
         </configuration>
         <executions>
@@ -317,6 +374,9 @@
           <name>!fast</name>
         </property>
       </activation>
+      <properties>
+        <format.phase>prepare-package</format.phase>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -371,6 +431,69 @@
                   </configuration>
                 </execution>
               </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <id>format</id>
+      <activation>
+        <property>
+          <name>format</name>
+        </property>
+      </activation>
+      <properties>
+        <format.phase>validate</format.phase>
+        <format.mode>replace</format.mode>
+      </properties>
+    </profile>
+    <!-- A test class that is named runs, whatever its tags are. -->
+    <profile>
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>none</excludedGroups>
+      </properties>
+    </profile>
+    <!--
+      mvn -Dbuilt test runs compiled tests, and changes no class, so that several runs can share a
+      build. Maven finds the classes of another module only after its phases, hence they are skipped.
+    -->
+    <profile>
+      <id>built</id>
+      <activation>
+        <property>
+          <name>built</name>
+        </property>
+      </activation>
+      <properties>
+        <protobuf.skip>true</protobuf.skip>
+        <mdep.skip>true</mdep.skip>
+        <!-- ops/test learns of these failures from its listener, and goes on to the tests of the server. -->
+        <library.failures.ignore>true</library.failures.ignore>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-resources-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skipMain>true</skipMain>
+                <skip>true</skip>
+              </configuration>
             </plugin>
           </plugins>
         </pluginManagement>

@@ -166,7 +166,7 @@ choose_heap() {
 needs_build() {
   [[ -d $root/src && -z ${keep_jar:-} ]] || return 1
   [[ -f $jar && -f $target/.built ]] || return 0
-  [[ -n $(find "$root/pom.xml" "$root"/modules/*/pom.xml "$root/src/main" -newer "$target/.built" -print -quit) ]]
+  [[ -n $(find "$root/pom.xml" "$root"/modules/*/pom.xml "$root/src/main" "$root"/modules/*/src/main -newer "$target/.built" -print -quit) ]]
 }
 
 # Builds the jar if necessary. A lock prevents two builds at the same time.
@@ -180,8 +180,8 @@ build_if_needed() {
   ) 9>"$target/.build-lock"
 }
 
-# Deletes the classes of a build with another pom.xml, which assigns the packages to the modules. The compiler first deletes
-# what it has written last time. So a class that has moved from the server to the client would be missing from the jar.
+# Deletes the classes of a build with another pom.xml. Maven keeps what it no longer builds or copies, so a class that has
+# moved to another module would be in the jar twice.
 forget_other_builds() {
   ! cmp -s "$root/pom.xml" "$target/.built-pom" || return 0
   rm -rf -- "$target/classes" "$target/test-classes" "$target/maven-status" "$root"/modules/*/target

@@ -16,7 +16,9 @@
 
   <properties>
     <maven.compiler.release>${application.release}</maven.compiler.release>
-    <module.classes>${pekko.classes}</module.classes>
+    <!-- A run goes on to the server, which fails if no test has the name of -Dtest. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <maven.test.failure.ignore>${library.failures.ignore}</maven.test.failure.ignore>
   </properties>
 
   <dependencies>
@@ -73,17 +75,44 @@
       <version>${pekko.management.version}</version>
       <scope>provided</scope>
     </dependency>
-  </dependencies>
 
-  <build>
-    <sourceDirectory>../../src/main/java</sourceDirectory>
-    <resources>
-      <resource>
-        <directory>../../src/main/resources</directory>
-        <includes>
-          <include>sampo-pekko.conf</include>
-        </includes>
-      </resource>
-    </resources>
-  </build>
+    <!-- tests -->
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-client</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <version>${junit.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <version>${junit.platform.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <version>${assertj.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>${awaitility.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.jqwik</groupId>
+      <artifactId>jqwik</artifactId>
+      <version>${jqwik.version}</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>

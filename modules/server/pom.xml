@@ -15,24 +15,10 @@
   <description>An etcd for the JVM: a Raft-replicated, strictly serializable key-value store.</description>
 
   <properties>
-    <!--
-      docs/internals/testing.md explains the tags. The phase `test` runs the tests without processes;
-      ops/test selects others for each of its stages.
-    -->
-    <excludedGroups>process,torture,long</excludedGroups>
-    <!-- The temporary files of tests: a directory below target, which Surefire creates and deletes. -->
-    <tempDir>surefire</tempDir>
-    <!--
-      More options for the JVMs that run tests. The optimizing compiler (C2) would take a third of
-      their processor time, so it compiles only what is very busy.
-    -->
-    <test.jvm>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jvm>
-
+    <!-- The parent cleans the directory of this module, and then generates sources into it. -->
+    <maven.clean.skip>true</maven.clean.skip>
     <!-- The classes of @Sampo that run in the JVM of an application's tests. -->
     <junit.classes>sampo/junit/Sampo*,sampo/junit/Shared*,sampo/junit/TestMember.*,sampo/junit/Child*,sampo/junit/Jdks.*,sampo/junit/package-info.*</junit.classes>
-    <module.documented>sampo/*.java,sampo/client/*.java,sampo/config/**,sampo/etcd/*.java,sampo/junit/*.java,sampo/pekko/**</module.documented>
-    <!-- The documented classes use others, which are not on the class path of Javadoc. -->
-    <module.sourcepath>${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/protobuf${path.separator}${project.basedir}/../client/${output.directory}/generated-sources/protobuf</module.sourcepath>
   </properties>
 
   <dependencyManagement>
@@ -98,6 +84,40 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- The fixtures and settings of all tests. First, so that their reference.conf overrides those of Pekko. -->
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-client</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-client</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <!-- so that an application which embeds a member needs no other artifact of Sampo -->
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-pekko</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <!-- It adds nothing to a class path, but makes Maven build the jar of the classifier java first. -->
+    <dependency>
+      <groupId>sampo</groupId>
+      <artifactId>sampo-java</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+
     <!-- actors -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -485,13 +505,6 @@
       <version>${opentelemetry.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- run by ops/build/Format.java, which sees the test class path -->
-    <dependency>
-      <groupId>com.google.googlejavaformat</groupId>
-      <artifactId>google-java-format</artifactId>
-      <version>${googlejavaformat.version}</version>
-      <scope>test</scope>
-    </dependency>
     <!-- for ops/build/FastStart.java and ops/build/PublicClasses.java -->
     <dependency>
       <groupId>org.ow2.asm</groupId>
@@ -536,61 +549,13 @@
         </includes>
         <filtering>true</filtering>
       </resource>
-      <resource>
-        <directory>../client/${output.directory}/classes</directory>
-        <includes>
-          <include>**/*.class</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../pekko/${output.directory}/classes</directory>
-        <includes>
-          <include>**/*.class</include>
-        </includes>
-      </resource>
     </resources>
     <testResources>
       <testResource>
         <directory>../../src/test/resources</directory>
       </testResource>
     </testResources>
-    <pluginManagement>
-      <plugins>
-        <!-- on the toolchain's JDK, as the formatter parses with the compiler it runs on -->
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
-          <configuration>
-            <executable>java</executable>
-            <workingDirectory>../..</workingDirectory>
-            <classpathScope>test</classpathScope>
-            <arguments>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-              <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-              <argument>--sun-misc-unsafe-memory-access=allow</argument>
-              <argument>-XX:TieredStopAtLevel=1</argument>
-              <argument>-classpath</argument>
-              <classpath/>
-              <argument>ops/build/Format.java</argument>
-            </arguments>
-          </configuration>
-        </plugin>
-      </plugins>
-    </pluginManagement>
     <plugins>
-      <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <excludes>${client.protos}</excludes>
-        </configuration>
-      </plugin>
-
       <!-- LevelDB JNI for ARM64. One file of each jar is taken, and sampo.storage.NativeLibrary has its
            SHA-256. As dependencies, these jars would give applications all classes of LevelDB JNI twice. -->
       <plugin>
@@ -633,13 +598,13 @@
           <!-- for the tools in ops/dev -->
           <execution>
             <id>test-classpath</id>
-            <phase>generate-sources</phase>
+            <phase>generate-test-sources</phase>
             <goals>
               <goal>build-classpath</goal>
             </goals>
             <configuration>
               <outputFile>${project.build.directory}/test.classpath</outputFile>
-              <excludeGroupIds>sampo</excludeGroupIds>
+              <excludeTypes>pom</excludeTypes>
             </configuration>
           </execution>
         </executions>
@@ -658,12 +623,18 @@
             <configuration>
               <release>${application.release}</release>
               <includes>${junit.classes}</includes>
+              <!-- No sources there: javac would otherwise compile other classes for this release. -->
+              <compilerArgs combine.children="append">
+                <arg>-sourcepath</arg>
+                <arg>${project.basedir}</arg>
+              </compilerArgs>
             </configuration>
           </execution>
           <execution>
             <id>default-compile</id>
             <configuration>
-              <excludes>${client.classes},${pekko.classes},${junit.classes}</excludes>
+              <excludes>${junit.classes}</excludes>
+              <implicit>none</implicit>
             </configuration>
           </execution>
         </executions>
@@ -674,15 +645,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <workingDirectory>../..</workingDirectory>
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm} -Djava.io.tmpdir=${project.build.directory}/${tempDir}</argLine>
-          <trimStackTrace>true</trimStackTrace>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <phase>test</phase>
-          </execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -696,12 +659,32 @@
           </archive>
         </configuration>
       </plugin>
-      <!-- Applications may name the jars of the other modules as classifiers of this one. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileIncludes>sampo/*.java,sampo/config/**,sampo/junit/*.java</sourceFileIncludes>
+          <!-- The documented classes use others, which are not on the class path of Javadoc. -->
+          <additionalOptions>-sourcepath '${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/protobuf'</additionalOptions>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <version>3.6.1</version>
         <executions>
+          <execution>
+            <id>protos</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${project.build.directory}/generated-sources/protobuf</source>
+              </sources>
+            </configuration>
+          </execution>
+          <!-- Applications may name the jars of the other modules as classifiers of this one. -->
           <execution>
             <id>classifiers</id>
             <goals>
@@ -850,6 +833,10 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
+        <configuration>
+          <workingDirectory>../..</workingDirectory>
+          <classpathScope>test</classpathScope>
+        </configuration>
         <executions>
           <execution>
             <id>fast-start</id>
@@ -858,7 +845,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <arguments combine.self="override">
+              <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-classpath</argument>
@@ -876,13 +863,13 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <arguments combine.self="override">
+              <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-classpath</argument>
                 <classpath/>
                 <argument>ops/build/PublicClasses.java</argument>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                <argument>${project.build.directory}/sampo.jar</argument>
               </arguments>
             </configuration>
           </execution>
@@ -904,47 +891,6 @@
   </build>
 
   <profiles>
-    <!--
-      This artifact contains the classes of sampo-client and sampo-pekko, so that applications need no
-      other. These two only make Maven build the other modules first, and add nothing to a class path.
-      With -Dbuilt, this module alone runs compiled tests: mvn -Dbuilt -pl modules/server surefire:test
-    -->
-    <profile>
-      <id>build-order</id>
-      <activation>
-        <property>
-          <name>!built</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>sampo</groupId>
-          <artifactId>sampo-pekko</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>provided</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>sampo</groupId>
-          <artifactId>sampo-java</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>provided</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
     <!-- Tests that open LevelDB without a member leave it to LevelDB JNI to find its library. -->
     <profile>
       <id>linux-arm64</id>
@@ -967,18 +913,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- A test class that is named runs, whatever its tags are. -->
-    <profile>
-      <id>named-test</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <excludedGroups>none</excludedGroups>
-      </properties>
     </profile>
     <profile>
       <id>checked</id>
@@ -1008,6 +942,18 @@
                 <configuration>
                   <rules>
                     <requireUpperBoundDeps/>
+                  </rules>
+                </configuration>
+              </execution>
+              <!-- It needs the classes of the other modules. -->
+              <execution>
+                <id>duplicate-classes</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
                     <banDuplicateClasses>
                       <findAllDuplicates>true</findAllDuplicates>
                       <scopes>
@@ -1016,25 +962,6 @@
                       </scopes>
                     </banDuplicateClasses>
                   </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>format-check</id>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <arguments combine.children="append">
-                    <argument>--dry-run</argument>
-                    <argument>--set-exit-if-changed</argument>
-                  </arguments>
                 </configuration>
               </execution>
             </executions>
@@ -1049,36 +976,6 @@
                   <compilerArgs combine.children="append">
                     <arg>-Xplugin:ErrorProne ${errorprone.main}</arg>
                   </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>format</id>
-      <activation>
-        <property>
-          <name>format</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>format</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <arguments combine.children="append">
-                    <argument>--replace</argument>
-                  </arguments>
                 </configuration>
               </execution>
             </executions>

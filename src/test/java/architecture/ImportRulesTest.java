@@ -11,6 +11,7 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import build.Modules;
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -184,7 +185,7 @@ final class ImportRulesTest {
     ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
     return new ClassFileImporter()
         .withImportOption(file -> GENERATED.stream().noneMatch(name -> isIn(name, file)))
-        .importPath(Path.of("target", "classes"));
+        .importPaths(Modules.CLASSES);
   }
 
   private static boolean isIn(String name, Location file) {
@@ -238,14 +239,16 @@ final class ImportRulesTest {
 
   @Test
   void noPackageHasMoreThan45Files() throws IOException {
-    try (var files = Files.walk(Path.of("src/main/java"))) {
-      var counts =
-          files
-              .filter(Files::isRegularFile)
-              .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
-      assertThat(counts)
-          .isNotEmpty()
-          .allSatisfy((name, count) -> assertThat(count).as("%s", name).isLessThanOrEqualTo(45));
+    for (Path root : Modules.MAIN_SOURCES) {
+      try (var files = Files.walk(root)) {
+        var counts =
+            files
+                .filter(Files::isRegularFile)
+                .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
+        assertThat(counts)
+            .isNotEmpty()
+            .allSatisfy((name, count) -> assertThat(count).as("%s", name).isLessThanOrEqualTo(45));
+      }
     }
   }
 

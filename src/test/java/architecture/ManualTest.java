@@ -46,7 +46,7 @@ final class ManualTest {
   @Test
   void sourcesNamePagesAndSectionsThatExist() {
     var broken =
-        Stream.of("pom.xml", "ops", "samples", "src")
+        Stream.of("pom.xml", "modules", "ops", "samples", "src")
             .map(Path::of)
             .flatMap(ManualTest::files)
             // Released files name the pages of their release.

@@ -2,6 +2,7 @@ package architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import build.Modules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Modifier;
@@ -32,7 +33,8 @@ final class PromisedClassesTest {
   }
 
   private static Set<String> publicClasses(String name) throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("target/classes", name.split("\\.")))) {
+    try (Stream<Path> files =
+        Files.list(Modules.find("target/classes/" + name.replace('.', '/')))) {
       return files
           .map(file -> file.getFileName().toString())
           .filter(file -> file.endsWith(".class") && !file.contains("$") && !file.contains("-"))
@@ -45,7 +47,7 @@ final class PromisedClassesTest {
   /// A class that was released as public, but is not for applications, is marked so.
   private static boolean isInternal(String name, String type) {
     try {
-      var source = Path.of("src/main/java", name.split("\\.")).resolve(type + ".java");
+      var source = Modules.find("src/main/java/" + name.replace('.', '/')).resolve(type + ".java");
       return Files.readAllLines(source).contains("@InternalApi");
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
@@ -66,7 +68,7 @@ final class PromisedClassesTest {
   void promisedPackagesHaveOnlyPublicClassesForApplications() throws IOException {
     assertThat(promisedPackages()).contains("sampo.client", "sampo.pekko");
     for (var name : promisedPackages()) {
-      var folder = Path.of("src/main/java", name.split("\\."));
+      var folder = Modules.find("src/main/java/" + name.replace('.', '/'));
       var described =
           LINK.matcher(Files.readString(folder.resolve("package-info.java")))
               .results()

@@ -40,19 +40,18 @@ record Source(Path path, String text, CompilationUnitTree tree, SourcePositions 
     return sources;
   }
 
-  /// Every Java file below a folder, in the order of their paths; none if there is no such folder.
-  static List<Source> below(Path root) throws IOException {
-    if (!Files.exists(root)) {
-      return List.of();
+  /// Every Java file below some directories, in the order of their paths.
+  static List<Source> below(List<Path> roots) throws IOException {
+    var files = new ArrayList<Text>();
+    for (Path root : roots) {
+      try (Stream<Path> paths = Files.walk(root)) {
+        paths
+            .filter(path -> path.toString().endsWith(".java"))
+            .sorted()
+            .forEach(path -> files.add(read(path)));
+      }
     }
-    try (Stream<Path> paths = Files.walk(root)) {
-      return parse(
-          paths
-              .filter(path -> path.toString().endsWith(".java"))
-              .sorted()
-              .map(Source::read)
-              .toList());
-    }
+    return parse(files);
   }
 
   private static Text read(Path path) {

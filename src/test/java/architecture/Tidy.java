@@ -125,7 +125,7 @@ final class Tidy {
   }
 
   private static boolean isTest(Source source) {
-    return source.path().toString().startsWith("src/test/");
+    return source.path().toString().contains("src/test/");
   }
 
   static List<String> emptyNames(Source source) {

@@ -2,6 +2,7 @@ package architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import build.Modules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.Test;
 
 /// All source files follow the rules of [Tidy].
 final class TidyTest {
-  private static final Path MAIN = Path.of("src", "main", "java");
   private static final Path TEST = Path.of("src", "test", "java");
 
   /// The tests that may sleep: one paces its requests, and nothing tells the other when remoting
@@ -41,8 +41,8 @@ final class TidyTest {
 
   @BeforeAll
   static void parse() throws IOException {
-    main = Source.below(MAIN);
-    test = Source.below(TEST);
+    main = Source.below(Modules.MAIN_SOURCES);
+    test = Source.below(Modules.TEST_SOURCES);
   }
 
   @Test
@@ -143,8 +143,7 @@ final class TidyTest {
   }
 
   private static Path packageOf(Path file) {
-    Path root = file.startsWith(MAIN) ? MAIN : TEST;
-    return root.relativize(file.getParent());
+    return Path.of(file.getParent().toString().replaceFirst(".*?src/(main|test)/java/", ""));
   }
 
   private static Stream<String> everywhere(Function<Source, List<String>> rule) {

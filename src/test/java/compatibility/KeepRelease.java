@@ -2,6 +2,7 @@ package compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import build.Modules;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import io.grpc.Channel;
@@ -399,7 +400,7 @@ final class KeepRelease {
     int path = words.indexOf("-cp") + 1;
     var libraries =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> entry.endsWith(".jar") && !entry.contains("pekko-discovery"));
+            .filter(entry -> Modules.isLibrary(entry) && !entry.contains("pekko-discovery"));
     words.set(
         path,
         String.join(

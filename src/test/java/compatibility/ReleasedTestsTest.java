@@ -3,6 +3,7 @@ package compatibility;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import build.Modules;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +57,6 @@ final class ReleasedTestsTest {
 
   private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
   private static final Path AOT_CACHE = Path.of("target", "members.aot");
-  private static final Path CLASSES = Path.of("target", "classes").toAbsolutePath();
 
   private final Path directory =
       Path.of("target", "process", "ReleasedTests-" + System.nanoTime()).toAbsolutePath();
@@ -160,10 +160,10 @@ final class ReleasedTestsTest {
   }
 
   private String classPath() {
-    var jars =
+    var today =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> entry.endsWith(".jar"));
-    return Stream.concat(Stream.of(compiled, CLASSES).map(String::valueOf), jars)
+            .filter(entry -> !Modules.hasTests(entry));
+    return Stream.concat(Stream.of(compiled.toString()), today)
         .collect(joining(File.pathSeparator));
   }
 

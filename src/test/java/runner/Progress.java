@@ -16,11 +16,14 @@ final class Progress {
   private static final int MAX_LINE_LENGTH = 500;
 
   private final boolean isMaven;
+  private final boolean showsGoals;
 
   /// The number of lines to show before Maven's next own line.
   private int detailLines = MAX_DETAIL_LINES;
 
-  Progress(boolean isMaven) {
+  /// @param showsGoals false for a run of Maven that skips its long goals
+  Progress(boolean isMaven, boolean showsGoals) {
+    this.showsGoals = showsGoals;
     this.isMaven = isMaven;
   }
 
@@ -37,7 +40,7 @@ final class Progress {
     var goal = GOAL.matcher(line);
     if (goal.find()) {
       detailLines = MAX_DETAIL_LINES;
-      return Optional.of(goal.group(1));
+      return showsGoals ? Optional.of(goal.group(1)) : Optional.empty();
     }
     detailLines = 0;
     return TEST_CLASS

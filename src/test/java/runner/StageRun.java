@@ -55,6 +55,8 @@ final class StageRun {
     var reported = Result.read(results).stream().skip(before).map(Result::kind).toList();
     if (code != 0 && !reported.contains(Kind.FAILED)) {
       add(Kind.FAILED, command.name(), "exit code " + code);
+    } else if (command.role() == Role.JUNIT && reported.isEmpty()) {
+      add(Kind.FAILED, command.name(), "no test has run");
     } else if (code == 0 && command.role() == Role.TEST && !reported.contains(Kind.SKIPPED)) {
       add(Kind.PASSED, command.name(), "");
     }
@@ -75,7 +77,7 @@ final class StageRun {
       output.skipNBytes(Files.size(log));
       var process = Children.start(builder);
       process.getOutputStream().close();
-      var progress = new Progress(words.contains("mvn"));
+      var progress = new Progress(words.contains("mvn"), command.role() != Role.JUNIT);
       var suspensions = new Suspensions(process);
       String rest = "";
       for (boolean hasEnded = false; !hasEnded; ) {

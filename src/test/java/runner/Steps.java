@@ -83,10 +83,6 @@ record Steps(Options options) {
     steps.add(prepare("ops/dev/test-tools", options.tier().name().toLowerCase(Locale.ROOT)));
     options.locale.ifPresent(
         name -> steps.add(prepare("ops/dev/test-locale", name, TARGET + "/locales")));
-    // The gate compiles everything: Maven overlooks some changes of the client.
-    if (options.stages.containsAll(Stage.upTo(Stage.Tier.GATE))) {
-      steps.add(prepare("rm", "-f", "target/.built-pom"));
-    }
     steps.add(prepare("bash", "-ec", "source ops/lib.sh; forget_other_builds"));
     steps.add(prepare("rm", "-rf", "target/process", "target/surefire-reports"));
     return steps;
@@ -132,13 +128,13 @@ record Steps(Options options) {
         name ->
             words.addAll(
                 List.of("env", "LOCPATH=" + TARGET + "/locales", "LC_ALL=" + name, "LANGUAGE=")));
-    words.addAll(mavenWords("surefire:test -pl modules/server -Dbuilt -Dfast -DfailIfNoTests"));
+    words.addAll(mavenWords("test -Dbuilt -Dfast -Dsurefire.failIfNoSpecifiedTests=false"));
     words.addAll(List.of("-Dgroups=" + tags, "-DexcludedGroups=" + (withLong ? "none" : "long")));
     // This order begins with the longest classes.
     words.addAll(List.of("-DforkCount=" + forks, "-Dsurefire.runOrder=reversealphabetical"));
     words.addAll(properties(stage));
     words.addAll(options.forMaven);
-    return new Command(Role.JUNIT, "mvn surefire:test", words);
+    return new Command(Role.JUNIT, "mvn test", words);
   }
 
   private List<String> properties(Stage stage) {

@@ -66,6 +66,12 @@ final class TestRunTest {
   }
 
   @Test
+  void aStageInWhichNoTestRunsFailsTheRun() throws Exception {
+    stage(Stage.UNITS, Role.JUNIT, "true");
+    assertThat(passes()).isFalse();
+  }
+
+  @Test
   void aJvmThatDiesWithoutAFailedTestFailsTheRun() throws Exception {
     stage(Stage.UNITS, Role.JUNIT, "kill -9 $$");
     assertThat(passes()).isFalse();

@@ -1,5 +1,6 @@
 package simulation;
 
+import build.Modules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -14,13 +15,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The class files of this program that a class needs, and the dependencies between their packages.
 final class ClassFiles {
 
   private static final List<Path> FOLDERS =
-      List.of(Path.of("target", "classes"), Path.of("target", "test-classes"));
+      Stream.of(Modules.CLASSES, Modules.TEST_CLASSES).flatMap(List::stream).toList();
 
   /// The names of our classes in constant pools, where they stand alone or in descriptors. After
   /// each name comes a character that is in no name.

@@ -1,12 +1,12 @@
 package simulation;
 
+import build.Modules;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 ///    shared with the tests, together with their machine code, which saves most of the time.
 /// 3. [FirstNoticed] runs in the copy.
 final class Mutant extends ClassLoader {
-
-  private static final Path SOURCES = Path.of("src", "main", "java");
 
   private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
 
@@ -123,7 +121,7 @@ final class Mutant extends ClassLoader {
 
   private static String source(String type) {
     try {
-      return Files.readString(SOURCES.resolve(type.replace('.', '/') + ".java"));
+      return Files.readString(Modules.find("src/main/java/" + type.replace('.', '/') + ".java"));
     } catch (IOException missing) {
       throw new UncheckedIOException(missing);
     }

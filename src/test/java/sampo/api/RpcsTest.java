@@ -32,9 +32,11 @@ final class RpcsTest {
   @Test
   void everyMethodOfTheProtoFilesHasARow() throws IOException {
     var declared = new ArrayList<String>();
-    try (var files = Files.walk(Path.of("src", "main", "proto"))) {
-      for (var file : files.filter(Files::isRegularFile).toList()) {
-        declared.addAll(methodsOf(Files.readString(file)));
+    for (var root : List.of("src/main/proto", "modules/client/src/main/proto")) {
+      try (var files = Files.walk(Path.of(root))) {
+        for (var file : files.filter(Files::isRegularFile).toList()) {
+          declared.addAll(methodsOf(Files.readString(file)));
+        }
       }
     }
     assertThat(rows().map(rpc -> rpc.method().getFullMethodName()))

@@ -1,11 +1,11 @@
 package sampo.cli;
 
+import build.Modules;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
-import java.io.File;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -50,7 +50,7 @@ final class SettingsPage {
   }
 
   private static Config file(String name) {
-    return ConfigFactory.parseFile(new File("src/main/resources", name))
+    return ConfigFactory.parseFile(Modules.find("src/main/resources/" + name).toFile())
         .resolve(ConfigResolveOptions.noSystem());
   }
 

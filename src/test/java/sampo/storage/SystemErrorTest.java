@@ -35,7 +35,7 @@ final class SystemErrorTest {
             "--enable-native-access=ALL-UNNAMED",
             "-XX:TieredStopAtLevel=1",
             "-cp",
-            "target/classes:target/test-classes",
+            System.getProperty("java.class.path"),
             Failing.class.getName());
     java.environment().remove("LANGUAGE");
     java.environment().put("LOCPATH", locales.toString());

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import process.fixture.Member;
+import sampo.fixture.AwaitTimeout;
 import sampo.fixture.ManualTime;
 
 final class WorkerTest {
@@ -130,6 +130,6 @@ final class WorkerTest {
         });
     time.advance(SECOND);
     worker.close();
-    assertThat(interrupted).succeedsWithin(Member.TIMEOUT);
+    assertThat(interrupted).succeedsWithin(AwaitTimeout.TIMEOUT);
   }
 }

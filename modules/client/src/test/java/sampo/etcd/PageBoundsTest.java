@@ -9,7 +9,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import process.fixture.Bytes;
 
 /// The work of a scan grows with the number of keys, whatever they look like.
 final class PageBoundsTest {
@@ -25,17 +24,18 @@ final class PageBoundsTest {
 
     ByteString key(int i, Random random) {
       return switch (this) {
-        case DECIMAL -> Bytes.of("key" + i);
+        case DECIMAL -> ByteString.copyFromUtf8("key" + i);
         case BINARY ->
             ByteString.copyFrom(new byte[] {-1, (byte) (i >> 16), (byte) (i >> 8), (byte) i});
-        case RANDOM -> Bytes.of(Long.toHexString(random.nextLong()));
+        case RANDOM -> ByteString.copyFromUtf8(Long.toHexString(random.nextLong()));
         case KUBERNETES ->
-            Bytes.of(
+            ByteString.copyFromUtf8(
                 "/registry/"
                     + List.of("events", "pods", "secrets").get(i % 3)
                     + ("/team-" + (int) Math.sqrt(random.nextInt(i + 1) / 10.0))
                     + ("/web-" + Long.toString(random.nextLong() >>> 1, 36)));
-        case LONG_PREFIXES -> Bytes.of("/" + (i / 1000) + "/long".repeat(10) + "/" + i);
+        case LONG_PREFIXES ->
+            ByteString.copyFromUtf8("/" + (i / 1000) + "/long".repeat(10) + "/" + i);
       };
     }
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import process.fixture.Member;
+import sampo.fixture.AwaitTimeout;
 import sampo.fixture.ManualTime;
 
 /// [Time#SYSTEM], on executors with and without timers. Durations have only lower bounds.
@@ -41,7 +41,7 @@ final class TimeTest {
   private Thread awaitTask(Executor executor) {
     var ran = new CompletableFuture<Thread>();
     time.schedule(SOON, executor, () -> ran.complete(Thread.currentThread()));
-    assertThat(ran).succeedsWithin(Member.TIMEOUT);
+    assertThat(ran).succeedsWithin(AwaitTimeout.TIMEOUT);
     return ran.join();
   }
 
@@ -90,7 +90,7 @@ final class TimeTest {
           interrupted.complete(Thread.interrupted());
         };
     timer.complete(time.schedule(Duration.ZERO, executor(hasTimers), task));
-    assertThat(interrupted).succeedsWithin(Member.TIMEOUT).isEqualTo(false);
+    assertThat(interrupted).succeedsWithin(AwaitTimeout.TIMEOUT).isEqualTo(false);
   }
 
   @ParameterizedTest

@@ -1,6 +1,10 @@
 package runner;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -10,10 +14,18 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
-import runner.Result.Kind;
 
 /// Appends JUnit's results to the file that `-Dtest.results` names. JUnit finds it as a service.
+///
+/// The lines are those of `runner.Result`, which `ops/test` compiles without this module.
 public final class ResultListener implements TestExecutionListener {
+
+  private enum Kind {
+    PASSED,
+    FAILED,
+    SKIPPED,
+    CLASS
+  }
 
   private static final AtomicBoolean PLAN_IS_RUNNING = new AtomicBoolean();
 
@@ -80,9 +92,20 @@ public final class ResultListener implements TestExecutionListener {
   }
 
   private void add(Kind kind, TestIdentifier test, String detail) {
-    if (isOutermost) {
-      file.ifPresent(new Result(kind, nameOf(test), detail)::appendTo);
+    if (isOutermost && file.isPresent()) {
+      var line = "%s\t%s\t%s\n".formatted(kind, field(nameOf(test)), field(detail));
+      try {
+        Files.writeString(file.get(), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      } catch (IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
     }
+  }
+
+  /// Short, so that a line is one write; and printable, because a message may have any character.
+  private static String field(String text) {
+    var beginning = text.substring(0, Math.min(text.length(), 300));
+    return beginning.replaceAll("[\\p{Cntrl}\\p{Cs} ]+", " ").strip();
   }
 
   /// The name that `-Dtest` takes.
