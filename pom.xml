@@ -54,6 +54,8 @@
     <!-- sampo-client and sampo-pekko run on the Java of the application. -->
     <application.release>17</application.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <!-- Only the server, which is last, fails if it has no test with the name of -Dtest. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <library.failures.ignore>false</library.failures.ignore>
 
     <!--

@@ -16,8 +16,6 @@
 
   <properties>
     <maven.compiler.release>${application.release}</maven.compiler.release>
-    <!-- A run goes on to the server, which fails if no test has the name of -Dtest. -->
-    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <maven.test.failure.ignore>${library.failures.ignore}</maven.test.failure.ignore>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>An etcd for the JVM: a Raft-replicated, strictly serializable key-value store.</description>
 
   <properties>
+    <surefire.failIfNoSpecifiedTests>true</surefire.failIfNoSpecifiedTests>
     <!-- The parent cleans the directory of this module, and then generates sources into it. -->
     <maven.clean.skip>true</maven.clean.skip>
     <!-- The classes of @Sampo that run in the JVM of an application's tests. -->
