@@ -52,6 +52,11 @@ public final class SecretLines {
   private static final Pattern LABEL_OR_DATE =
       Pattern.compile(
           "^(?:id|[A-Za-z][a-z_.-]{2,}|[A-Z_]{3,})[:=][^=]|20\\d\\d-\\d\\d-\\d\\d|20\\d{6}T\\d{4}");
+
+  /// A value that its label calls secret, unless it is the name of one in AWS.
+  private static final Pattern SECRET_LABEL =
+      Pattern.compile("(?i)[\\w.-]{0,40}(?:secret|key|token|password|passphrase)[:=](?!arn:)");
+
   private static final Pattern RANDOM_RUN = Pattern.compile("[A-Za-z0-9+/]{20}");
 
   /// The first and the last characters of text that has several lines. Keys and certificates are
@@ -133,6 +138,7 @@ public final class SecretLines {
     return PUBLIC_VALUE.matcher(line).matches()
         || (PLAIN.matcher(firstWord).matches()
             && LABEL_OR_DATE.matcher(firstWord).find()
+            && !SECRET_LABEL.matcher(firstWord).lookingAt()
             && !RANDOM_RUN.matcher(firstWord).find()
             && !HEXADECIMAL.matcher(firstWord).matches());
   }

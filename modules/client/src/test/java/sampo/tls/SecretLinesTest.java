@@ -65,6 +65,8 @@ final class SecretLinesTest {
         "2030-01-01T10:41:09.123456789+00:00",
         "build-20300101T104109Z-linux-x86_64-17",
         "arn:aws:secretsmanager:eu-west-1:123456789012:secret:production/sampo/cluster/peer-AbC1dE",
+        "secret=arn:aws:secretsmanager:eu-west-1:123456789012:secret:peer-AbC1dE",
+        "secret_id=123e4567-e89b-12d3-a456-426614174000",
         "id:123e4567-e89b-12d3-a456-426614174000",
         "HOST=ip-10-0-12-34.eu-west-1.compute.internal:2380",
         "deploy@ip-10-0-12-34.eu-west-1.compute.internal",
@@ -119,6 +121,15 @@ final class SecretLinesTest {
         HexFormat.of().formatHex(SecretKeys.of(secret, "sampo peers 1").publicBytes());
     assertThat(keys(secret)).singleElement().asString().endsWith(released);
     assertThat(keys("# a comment\n" + secret)).isEqualTo(keys(secret));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"secret=", "PEER_SECRET=", "key:", "api-token=", "Password=", "passphrase:"})
+  void aSentenceBesideALabelledUuidIsSkipped(String label) throws IOException {
+    String secret = label + "123e4567-e89b-12d3-a456-426614174000";
+    assertThat(keys(secret + "\nDiese Datei wird zentral verwaltet, bitte nicht anfassen"))
+        .isEqualTo(keys(secret));
   }
 
   @ParameterizedTest
