@@ -184,7 +184,7 @@ build_if_needed() {
 # moved to another module would be in the jar twice.
 forget_other_builds() {
   ! cmp -s "$root/pom.xml" "$target/.built-pom" || return 0
-  rm -rf -- "$target/classes" "$target/test-classes" "$target/maven-status" "$root"/modules/*/target
+  rm -rf -- "$target"/{classes,test-classes,maven-status,generated-sources,protobuf-maven-plugin} "$root"/modules/*/target
   mkdir -p "$target"
   cp -- "$root/pom.xml" "$target/.built-pom"
 }

@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
-import sampo.backup.history.WallClock;
+import sampo.history.WallClock;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.MemberId;

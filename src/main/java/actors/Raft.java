@@ -21,7 +21,7 @@ import sampo.raft.proposal.RequestId;
 ///
 /// The direction of a message is a type, so that a role names only the messages that it handles and
 /// ignores the other directions as a whole. A new message needs its record here, a case in the role
-/// that handles it, and a codec in `sampo.remoting.wire.RaftCodecs`.
+/// that handles it, and a codec in `sampo.wire.RaftCodecs`.
 public final class Raft {
 
   private Raft() {}

@@ -33,7 +33,7 @@ type entry struct {
 }
 
 // journals has all entries that were found in the members' journals, also those that were overwritten later. It reads
-// the files itself, as sampo.storage.RecordLog and sampo.remoting.wire.JournalSerializer describe them.
+// the files itself, as sampo.storage.RecordLog and sampo.wire.JournalSerializer describe them.
 type journals map[entryID]entry
 
 // read adds the journal of a member that is down.

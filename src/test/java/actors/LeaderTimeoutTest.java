@@ -9,9 +9,9 @@ import actors.Raft.FollowerTimer;
 import actors.Raft.LeaderTimer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import sampo.components.NodeConfig;
 import sampo.config.flags.Flags;
 import sampo.fixture.LongTimeouts;
-import sampo.node.components.NodeConfig;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
 

@@ -19,9 +19,9 @@ import org.apache.pekko.actor.typed.Behavior;
 import process.fixture.Ports;
 import sampo.api.ask.AskProtocol;
 import sampo.config.ApplicationConf;
+import sampo.peerport.InboundFilter;
+import sampo.peerport.MemberRefProvider;
 import sampo.raft.MemberId;
-import sampo.remoting.peerport.InboundFilter;
-import sampo.remoting.peerport.MemberRefProvider;
 
 /// The actor systems of members, with the remoting of a release and no actors yet. Their ids are 1,
 /// 2 and so on.

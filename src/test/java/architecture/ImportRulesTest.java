@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -36,79 +35,128 @@ import org.junit.jupiter.api.Test;
 /// step.
 final class ImportRulesTest {
 
-  /// The layers, from the top down. A package imports from layers below its own only.
-  private static final List<List<String>> LAYERS =
-      List.of(
-          List.of("sampo.cli"),
-          List.of(
-              "sampo.cli.admin",
-              "sampo.cli.diagnose",
-              "sampo.cli.server",
-              "sampo.cli.transfer",
-              "sampo.junit"),
-          List.of("sampo.cli.kv"),
-          List.of("sampo.cli.syntax"),
-          List.of("sampo.cli.connect"),
-          List.of("sampo.cli.output"),
-          List.of("sampo.cli.process"),
-          List.of(
-              "sampo",
-              "sampo.cli.text",
-              "sampo.pekko.state",
-              "sampo.tools.bench",
-              "sampo.tools.copy",
-              "sampo.tools.init",
-              "sampo.tools.probe",
-              "sampo.tools.proxy"),
-          List.of("sampo.node", "sampo.pekko", "sampo.tools.client"),
-          List.of("sampo.node.observe", "sampo.node.tasks"),
-          List.of("sampo.node.components"),
-          List.of("sampo.node.datadir"),
-          List.of("sampo.node.startup"),
-          List.of(
-              "sampo.api.dashboard",
-              "sampo.api.gateway",
-              "sampo.api.grpc",
-              "sampo.client",
-              "sampo.config.flags"),
-          List.of("sampo.api.grpc.port"),
-          List.of(
-              "sampo.api.grpc.call",
-              "sampo.api.http",
-              "sampo.api.pekko",
-              "sampo.client.transport",
-              "sampo.remoting.peerport"),
-          List.of("sampo.api"),
-          List.of("sampo.service.locks", "sampo.service.space"),
-          List.of("sampo.service"),
-          List.of("sampo.monitoring.metrics", "sampo.service.request", "sampo.remoting.wire"),
-          List.of("actors"),
-          List.of("actors.exchange", "actors.snapshot"),
-          List.of("actors.peers", "actors.runtime", "sampo.backup.past"),
-          List.of("sampo.backup.archive"),
-          List.of("sampo.backup.file"),
-          List.of("sampo.state.apply"),
-          List.of("sampo.state.integrity", "sampo.state.lease", "sampo.state.watch"),
-          List.of("sampo.state.mvcc", "sampo.state.auth", "sampo.raft.journal"),
-          List.of("sampo.monitoring.insight", "sampo.memory", "sampo.state.mvcc.read"),
-          List.of("sampo.monitoring.audit", "sampo.config", "sampo.raft.impairment"),
-          List.of("sampo.state.mvcc.index", "sampo.raft.proposal", "sampo.storage", "sampo.tls"),
-          List.of("sampo.tools.verify.leases"),
-          List.of("sampo.tools.verify.watches"),
-          List.of("sampo.tools.verify"),
-          List.of("sampo.api.ask", "sampo.backup.undo"),
-          List.of("sampo.backup.history", "sampo.raft"),
-          List.of("sampo.backup.destination", "sampo.net", "sampo.remoting"),
-          List.of(
-              "sampo.backup.bolt",
-              "sampo.etcd",
-              "sampo.fairness",
-              "sampo.util",
-              "sampo.util.text",
-              "sampo.util.threads"),
-          List.of("sampo.util.time"));
+  /// The top-level packages, a layer in each line. One imports only from the lines below its own,
+  /// with all its subpackages. Names are below `sampo`, except for `sampo` and `actors`.
+  private static final Layers TOP_LEVEL =
+      Layers.of(
+          """
+          junit
+          cli
+          sampo pekko tools
+          node client
+          health autobackup
+          components
+          datadir
+          startup peerport
+          api wire
+          service
+          actors monitoring
+          config
+          backup
+          state
+          memory raft
+          history net remoting storage tls
+          etcd fairness util
+          """);
 
-  /// The messages of etcd's API and of the log. Every package may import them.
+  /// The layers within the top-level packages that have subpackages.
+  private static final Layers SUBPACKAGES =
+      Layers.of(
+          """
+          cli
+          cli.admin cli.diagnose cli.server cli.transfer
+          cli.kv
+          cli.syntax
+          cli.connect
+          cli.output
+          cli.process
+          cli.text
+
+          pekko.state
+          pekko
+
+          tools.bench tools.copy tools.init tools.probe tools.proxy
+          tools.client
+          tools.verify.leases
+          tools.verify.watches
+          tools.verify
+
+          node
+          node.observe node.tasks
+
+          client
+          client.transport
+
+          api.dashboard api.gateway api.grpc
+          api.grpc.port
+          api.grpc.call api.http api.pekko
+          api
+          api.ask
+
+          service.locks service.space
+          service
+          service.request
+
+          actors
+          actors.exchange actors.snapshot
+          actors.peers actors.runtime
+
+          monitoring.metrics
+          monitoring.insight
+          monitoring.audit
+
+          config.flags
+          config
+
+          backup.past
+          backup.archive
+          backup.file
+          backup.undo
+          backup.destination
+          backup.bolt
+
+          state.apply
+          state.integrity state.lease state.watch
+          state.mvcc state.auth
+          state.mvcc.read
+          state.mvcc.index
+
+          raft.journal
+          raft.impairment
+          raft.proposal
+          raft
+
+          util util.text util.threads
+          util.time
+          """);
+
+  /// @param lines the number of each package's line
+  private record Layers(Map<String, Integer> lines) {
+
+    static Layers of(String text) {
+      var lines = new HashMap<String, Integer>();
+      for (String line : text.lines().filter(one -> !one.isEmpty()).toList()) {
+        int number = lines.size();
+        for (String name : line.split(" ", -1)) {
+          lines.put(name.matches("sampo|actors.*") ? name : "sampo." + name, number);
+        }
+      }
+      return new Layers(lines);
+    }
+
+    boolean forbids(String from, String to) {
+      return !from.equals(to)
+          && lines.containsKey(from)
+          && lines.containsKey(to)
+          && lines.get(to) <= lines.get(from);
+    }
+  }
+
+  private static String topLevel(String name) {
+    return name.replaceFirst("^(actors|sampo\\.\\w+)\\..*", "$1");
+  }
+
+  /// The messages of etcd's API and of the log. They are in no layer of [#SUBPACKAGES].
   private static final List<String> GENERATED =
       List.of(
           "sampo.api.ask.wire",
@@ -117,24 +165,38 @@ final class ImportRulesTest {
           "sampo.etcd.mvccpb",
           "sampo.etcd.v3electionpb",
           "sampo.etcd.v3lockpb",
-          "sampo.backup.history.wire",
+          "sampo.history.wire",
           "sampo.monitoring.insight.wire",
           "sampo.raft.proposal.wire");
 
   /// Packages with public types that only some packages may import.
   private static final Map<String, List<String>> PRIVATE =
       Map.of(
-          "sampo.state.mvcc.index", List.of("sampo.state.mvcc", "sampo.state.mvcc.read"),
-          "sampo.client.transport", List.of("sampo.client"),
-          "sampo.node..", List.of("sampo", "sampo.cli..", "sampo.node.."),
+          "sampo.state.mvcc.index",
+          List.of("sampo.state.mvcc", "sampo.state.mvcc.read"),
+          "sampo.client.transport",
+          List.of("sampo.client"),
           "sampo.service.request",
-              List.of("sampo.service..", "sampo.api..", "sampo.node..", "sampo.remoting.peerport"),
-          "sampo.tools.bench", List.of("sampo.cli.."),
-          "sampo.tools.client", List.of("sampo.cli..", "sampo.tools.."),
-          "sampo.tools.copy", List.of("sampo.cli.."),
-          "sampo.tools.init", List.of("sampo.cli.."),
-          "sampo.tools.probe", List.of("sampo.cli.."),
-          "sampo.tools.proxy", List.of("sampo.cli.."));
+          List.of(
+              "sampo.service..",
+              "sampo.api..",
+              "sampo.node..",
+              "sampo.autobackup",
+              "sampo.components",
+              "sampo.health",
+              "sampo.peerport"),
+          "sampo.tools.bench",
+          List.of("sampo.cli.."),
+          "sampo.tools.client",
+          List.of("sampo.cli..", "sampo.tools.."),
+          "sampo.tools.copy",
+          List.of("sampo.cli.."),
+          "sampo.tools.init",
+          List.of("sampo.cli.."),
+          "sampo.tools.probe",
+          List.of("sampo.cli.."),
+          "sampo.tools.proxy",
+          List.of("sampo.cli.."));
 
   private static final String[] WITH_PEKKO = {
     "actors..",
@@ -142,11 +204,14 @@ final class ImportRulesTest {
     "sampo.api.ask",
     "sampo.api.pekko",
     "sampo.client..",
+    "sampo.components",
     "sampo.junit",
     "sampo.node..",
+    "sampo.health",
+    "sampo.peerport",
     "sampo.pekko..",
     "sampo.remoting..",
-    "sampo.remoting.wire"
+    "sampo.wire"
   };
 
   private static final String[] WITH_GRPC = {
@@ -234,7 +299,11 @@ final class ImportRulesTest {
             .filter(type -> !type.getSimpleName().equals("package-info"))
             .map(JavaClass::getPackageName)
             .collect(Collectors.toSet());
-    assertThat(LAYERS.stream().flatMap(List::stream)).containsExactlyInAnyOrderElementsOf(packages);
+    var byTop = packages.stream().collect(Collectors.groupingBy(ImportRulesTest::topLevel));
+    assertThat(TOP_LEVEL.lines().keySet()).containsExactlyInAnyOrderElementsOf(byTop.keySet());
+    assertThat(SUBPACKAGES.lines().keySet())
+        .containsExactlyInAnyOrderElementsOf(
+            byTop.values().stream().filter(all -> all.size() > 1).flatMap(List::stream).toList());
   }
 
   @Test
@@ -252,18 +321,28 @@ final class ImportRulesTest {
     }
   }
 
-  /// This rule also excludes circles of imports.
+  /// This rule and the next also exclude cycles of imports.
   @Test
-  void packagesImportOnlyFromLayersBelow() {
-    var layers = new HashMap<String, Integer>();
-    IntStream.range(0, LAYERS.size()).forEach(i -> LAYERS.get(i).forEach(p -> layers.put(p, i)));
+  void topLevelPackagesImportOnlyFromLayersBelow() {
+    assertThat(importsThat(i -> TOP_LEVEL.forbids(topLevel(i.from()), topLevel(i.to())))).isEmpty();
+  }
+
+  @Test
+  void subpackagesImportOnlyFromLayersBelow() {
     assertThat(
             importsThat(
                 i ->
-                    layers.containsKey(i.from())
-                        && layers.containsKey(i.to())
-                        && layers.get(i.to()) <= layers.get(i.from())))
+                    topLevel(i.from()).equals(topLevel(i.to()))
+                        && SUBPACKAGES.forbids(i.from(), i.to())))
         .isEmpty();
+  }
+
+  @Test
+  void theRuleFindsAnImportFromAboveOrFromTheSameLayer() {
+    assertThat(TOP_LEVEL.forbids(topLevel("sampo.state.mvcc"), topLevel("sampo.backup.bolt")))
+        .isTrue();
+    assertThat(TOP_LEVEL.forbids(topLevel("actors.peers"), topLevel("sampo.monitoring"))).isTrue();
+    assertThat(TOP_LEVEL.forbids("sampo.backup", "sampo.state")).isFalse();
   }
 
   @Test
@@ -302,7 +381,7 @@ final class ImportRulesTest {
   void onlyTheStartupReadsTheMembersOfTheFlags() {
     noClasses()
         .that()
-        .resideOutsideOfPackages("sampo.config..", "sampo.node.startup")
+        .resideOutsideOfPackages("sampo.config..", "sampo.startup")
         .and()
         .haveNameNotMatching(
             ".*\\.(DirectoryOwner|RestoredMembers|MovedPeers|SnapshotCommand\\$.*)")

@@ -37,7 +37,7 @@ final class Stranger implements AutoCloseable {
                 "pekko.loggers",
                 List.of("org.apache.pekko.event.slf4j.Slf4jLogger"),
                 "pekko.actor.serializers.sampo-raft",
-                "sampo.remoting.wire.RaftSerializer",
+                "sampo.wire.RaftSerializer",
                 "pekko.actor.serialization-bindings",
                 Map.of(
                     "\"actors.peers.PeerMessage\"",

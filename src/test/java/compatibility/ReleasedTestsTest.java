@@ -30,7 +30,7 @@ import process.fixture.ReleasedJar;
 ///
 /// 1. It takes the sources and documents of the release from git, and gives them today's `ops`.
 /// 2. It applies [#DIFFERENCES], which changes the expectations of corrected wrong results, and the
-///    calls of changed classes that are not public.
+///    calls of changed classes that are not public. [MovedImports] follows those that have moved.
 /// 3. It compiles the tests with the release's own fixtures and resources, so today's fixtures are
 ///    free to change.
 /// 4. It runs the tests. All must pass.
@@ -71,6 +71,7 @@ final class ReleasedTestsTest {
         Processes.run(Map.of(), "", commit).exitCode() == 0,
         "this clone has no commit " + RELEASE.commit());
     extract();
+    MovedImports.follow(sources);
     var files = sourceFiles();
     compile(files);
     var wanted = Pattern.compile(System.getProperty("released.tests", "")).asPredicate();

@@ -15,8 +15,8 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import sampo.api.ask.AskSerializer;
 import sampo.client.Application;
 import sampo.raft.journal.JournalDamaged;
-import sampo.remoting.wire.JournalSerializer;
-import sampo.remoting.wire.RaftSerializer;
+import sampo.wire.JournalSerializer;
+import sampo.wire.RaftSerializer;
 
 /// The messages of other members and of applications, and the events of the journal. An input has a
 /// byte that chooses the serializer, the manifest, a space, and the message.

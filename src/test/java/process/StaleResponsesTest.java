@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Cluster;
 import process.fixture.Member;
-import sampo.backup.history.wire.HistoryGrpc;
 import sampo.client.ClientSettings;
 import sampo.client.SampoClient;
 import sampo.etcd.etcdserverpb.AuthGrpc;
@@ -51,6 +50,7 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 import sampo.etcd.v3electionpb.ElectionGrpc;
 import sampo.etcd.v3lockpb.LockGrpc;
+import sampo.history.wire.HistoryGrpc;
 
 /// Holds a member that has missed a write, and runs without the others, against the table of
 /// `docs/reference/guarantees.md`. It must respond to the requests that may be stale, and to no

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import sampo.config.RestoreSettings;
 import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
-import sampo.node.startup.MemberRecord;
-import sampo.node.startup.StartupFlags;
+import sampo.startup.MemberRecord;
+import sampo.startup.StartupFlags;
 
 /// Checks the rules of an [Installation] against the contents of its disks, never against the
 /// evidence of a member.

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import sampo.config.InitialCluster;
-import sampo.node.startup.Disk;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.raft.journal.JournalEvent;
+import sampo.startup.Disk;
 import sampo.state.mvcc.RestoredRows;
 import sampo.storage.MemoryBackend;
 

@@ -13,10 +13,10 @@ import sampo.config.InitialCluster;
 import sampo.config.RestoreSettings;
 import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
-import sampo.node.startup.Decision;
-import sampo.node.startup.Disk;
-import sampo.node.startup.StartupFlags;
 import sampo.raft.MemberId;
+import sampo.startup.Decision;
+import sampo.startup.Disk;
+import sampo.startup.StartupFlags;
 
 /// A machine in a [Life], with its settings, its disks, and a service manager that restarts the
 /// process. The process runs a [LifeStartup] and then a [LifeMember], as `SampoNode` does.

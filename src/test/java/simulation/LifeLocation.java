@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import sampo.config.RestoreSettings;
-import sampo.node.startup.Backups;
-import sampo.node.startup.DataState;
-import sampo.node.startup.MemberRecord;
 import sampo.raft.Lineage;
+import sampo.startup.Backups;
+import sampo.startup.DataState;
+import sampo.startup.MemberRecord;
 
 /// A model of a backup location in a [Life]. It keeps the end of each timeline in place of files.
 final class LifeLocation {

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 /// The bugs in startups and recoveries.
 final class LifeMutations {
 
-  private static final String STARTUP = "sampo.node.startup.";
+  private static final String STARTUP = "sampo.startup.";
   private static final String RULES = STARTUP + "StartupRules";
   private static final String RECOVERY = STARTUP + "RecoveryRules";
   private static final String EVIDENCE = STARTUP + "Evidence";

@@ -17,8 +17,8 @@ import sampo.config.InitialCluster;
 import sampo.config.RestoreSettings;
 import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
-import sampo.node.startup.Decision;
 import sampo.raft.MemberId;
+import sampo.startup.Decision;
 
 /// Follows the advice of the members of a [Life] until all serve again, which is the rule
 /// `AdviceHelps`. It acts only on a symptom that lasts: a [Decision.Cause], an exit, a rejection by

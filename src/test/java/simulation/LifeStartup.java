@@ -14,14 +14,14 @@ import sampo.api.ask.AskProtocol;
 import sampo.config.Identity;
 import sampo.config.InitialCluster;
 import sampo.config.Settings.ClusterState;
-import sampo.node.startup.Backups;
-import sampo.node.startup.Decision;
-import sampo.node.startup.Disk;
-import sampo.node.startup.Machine;
-import sampo.node.startup.MemberRecord;
-import sampo.node.startup.Standing;
-import sampo.node.startup.Startup;
-import sampo.node.startup.StartupFlags;
+import sampo.startup.Backups;
+import sampo.startup.Decision;
+import sampo.startup.Disk;
+import sampo.startup.Machine;
+import sampo.startup.MemberRecord;
+import sampo.startup.Standing;
+import sampo.startup.Startup;
+import sampo.startup.StartupFlags;
 
 /// Runs the shipped [Startup] in a [Life]. It stands in for `MemberStartup`, `PeerSurvey` and
 /// `LocalMachine`, and must change with them.

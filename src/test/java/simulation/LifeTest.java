@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import sampo.node.startup.Decision;
+import sampo.startup.Decision;
 
 /// Many lives of a cluster. Only this class finds a startup decision that is wrong after a rare
 /// sequence of losses and recoveries.

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.remoting.wire.JournalSerializer;
+import sampo.wire.JournalSerializer;
 
 /// The cost of one lone request to three members. With few requests nothing is batched, so a new
 /// message would add to the CPU time of every request. docs/internals/benchmarks.md explains the

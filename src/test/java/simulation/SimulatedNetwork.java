@@ -11,8 +11,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import sampo.raft.MemberId;
-import sampo.remoting.wire.RaftSerializer;
 import sampo.state.mvcc.BackupSource;
+import sampo.wire.RaftSerializer;
 
 /// The links between members. Each direction of a link delays, loses, duplicates and reorders
 /// messages as the [Weather] says. A direction can be cut, which drops its messages, or held, which

@@ -8,7 +8,6 @@
 /// | [sampo.backup.file] | the format of a backup |
 /// | [sampo.backup.bolt] | the pages of etcd's files |
 /// | [sampo.backup.destination] | directories, buckets and encryption |
-/// | [sampo.backup.history] | the times of revisions |
 @NullMarked
 package sampo.backup;
 

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import sampo.backup.archive.Keep;
 import sampo.backup.destination.Destination;
 import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
@@ -40,39 +41,12 @@ public record BackupSettings(
     if (interval.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new InvalidSettings("--backup-interval must be at least 1s");
     }
-  }
-
-  /// The rules of retention. A backup stays if any of them keeps it.
-  ///
-  /// @param newest the number of the newest backups (`--backup-keep`)
-  /// @param period how far back every time stays restorable; zero for no such rule
-  ///   (`--backup-retention`)
-  /// @param daily the number of days whose last backup stays (`--backup-keep-daily`)
-  /// @param weekly the same for weeks (`--backup-keep-weekly`)
-  public record Keep(int newest, Duration period, int daily, int weekly) {
-
-    /// Leaves retention to the bucket (`--backup-delete=false`).
-    public static final Keep ALL = newest(Integer.MAX_VALUE);
-
-    /// @throws InvalidSettings if a value is wrong
-    public Keep {
-      if (newest < 1) {
-        throw new InvalidSettings("--backup-keep must be at least 1");
-      }
-      if (period.isNegative() || daily < 0 || weekly < 0) {
-        throw new InvalidSettings(
-            "--backup-retention, --backup-keep-daily and --backup-keep-weekly cannot be negative");
-      }
+    if (keep.newest() < 1) {
+      throw new InvalidSettings("--backup-keep must be at least 1");
     }
-
-    /// Whether the member deletes any file.
-    public boolean deletes() {
-      return !equals(ALL);
-    }
-
-    /// Keeps a number of backups, and no others.
-    public static Keep newest(int count) {
-      return new Keep(count, Duration.ZERO, 0, 0);
+    if (keep.period().isNegative() || keep.daily() < 0 || keep.weekly() < 0) {
+      throw new InvalidSettings(
+          "--backup-retention, --backup-keep-daily and --backup-keep-weekly cannot be negative");
     }
   }
 

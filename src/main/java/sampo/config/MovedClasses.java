@@ -20,14 +20,18 @@ final class MovedClasses {
           Map.entry("actors.Handshake$Refusal", "actors.peers"),
           Map.entry("actors.JoinRequests$Join", "actors.peers"),
           Map.entry("actors.PeerMessage", "actors.peers"),
-          Map.entry("sampo.raft.remoting.PeerInstrument", "sampo.remoting.peerport"),
-          Map.entry("sampo.raft.remoting.RemotingLogFilter", "sampo.remoting.peerport"),
-          Map.entry("sampo.raft.wire.JournalSerializer", "sampo.remoting.wire"),
-          Map.entry("sampo.raft.wire.RaftSerializer", "sampo.remoting.wire"),
-          Map.entry("sampo.remoting.PeerInstrument", "sampo.remoting.peerport"),
-          Map.entry("sampo.remoting.RemotingLogFilter", "sampo.remoting.peerport"),
-          Map.entry("sampo.wire.JournalSerializer", "sampo.remoting.wire"),
-          Map.entry("sampo.wire.RaftSerializer", "sampo.remoting.wire"));
+          Map.entry("sampo.raft.remoting.PeerInstrument", "sampo.peerport"),
+          Map.entry("sampo.raft.remoting.RemotingLogFilter", "sampo.peerport"),
+          Map.entry("sampo.raft.wire.JournalSerializer", "sampo.wire"),
+          Map.entry("sampo.raft.wire.RaftSerializer", "sampo.wire"),
+          Map.entry("sampo.remoting.PeerInstrument", "sampo.peerport"),
+          Map.entry("sampo.remoting.RemotingLogFilter", "sampo.peerport"),
+          Map.entry("sampo.remoting.peerport.PeerInstrument", "sampo.peerport"),
+          Map.entry("sampo.remoting.peerport.RemotingLogFilter", "sampo.peerport"),
+          Map.entry("sampo.remoting.wire.JournalSerializer", "sampo.wire"),
+          Map.entry("sampo.remoting.wire.RaftSerializer", "sampo.wire"),
+          Map.entry("sampo.wire.JournalSerializer", "sampo.wire"),
+          Map.entry("sampo.wire.RaftSerializer", "sampo.wire"));
 
   private MovedClasses() {}
 

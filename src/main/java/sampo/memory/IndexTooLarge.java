@@ -1,9 +1,8 @@
 package sampo.memory;
 
-import sampo.config.InvalidSettings;
-
-/// A member cannot start, because its heap cannot hold the index. Its data are unchanged.
-public final class IndexTooLarge extends InvalidSettings {
+/// A member cannot start, because its heap cannot hold the index. Its data are unchanged. The
+/// message is one line for the operator.
+public final class IndexTooLarge extends RuntimeException {
 
   private static final long serialVersionUID = 1;
 

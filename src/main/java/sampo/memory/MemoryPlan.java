@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import sampo.config.InvalidSettings;
 import sampo.util.time.Time;
 
 /// How the memory of a member is divided, so that clients can never make it hold more than there
@@ -87,7 +86,7 @@ public record MemoryPlan(Config config, long heap, long direct) {
   /// The plan for the memory of this process.
   ///
   /// @param config has sizes or percentages
-  /// @throws InvalidSettings if the parts are larger than the heap
+  /// @throws IllegalArgumentException if the parts are larger than the heap
   public static MemoryPlan of(Config config) {
     return of(config, Runtime.getRuntime().maxMemory(), maxDirectMemory());
   }
@@ -100,7 +99,7 @@ public record MemoryPlan(Config config, long heap, long direct) {
     }
     var plan = new MemoryPlan(sizes, heap, direct);
     if (plan.shared() < MIN_SHARED_BYTES) {
-      throw new InvalidSettings(plan.tooSmall());
+      throw new IllegalArgumentException(plan.tooSmall());
     }
     return plan;
   }
@@ -118,7 +117,7 @@ public record MemoryPlan(Config config, long heap, long direct) {
     try {
       return (long) (heap * Double.parseDouble(text.substring(0, text.length() - 1)) / 100);
     } catch (NumberFormatException malformed) {
-      throw new InvalidSettings(
+      throw new IllegalArgumentException(
           "%s must be a size such as 32 MiB, or a part of the heap such as 5%%, not \"%s\""
               .formatted(setting, text));
     }

@@ -20,15 +20,15 @@ import sampo.api.grpc.port.Port;
 import sampo.api.http.HttpConnections;
 import sampo.api.http.HttpLimits;
 import sampo.api.http.HttpPorts;
+import sampo.components.Certificates;
+import sampo.components.CloseStack;
+import sampo.components.MemberComponents;
 import sampo.config.HttpSettings;
 import sampo.config.HttpUrl;
 import sampo.config.ThreadCount;
 import sampo.memory.ClientMemory;
 import sampo.monitoring.metrics.GrpcMetrics;
 import sampo.monitoring.metrics.SlowCalls;
-import sampo.node.components.Certificates;
-import sampo.node.components.CloseStack;
-import sampo.node.components.MemberComponents;
 import sampo.service.request.MemberContext;
 import sampo.util.time.Time;
 

@@ -11,9 +11,9 @@ import org.slf4j.LoggerFactory;
 import sampo.backup.file.BackupFile;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
-import sampo.node.datadir.DataDirectory;
-import sampo.node.datadir.IdleDirectory;
-import sampo.node.startup.Disk;
+import sampo.datadir.DataDirectory;
+import sampo.datadir.IdleDirectory;
+import sampo.startup.Disk;
 import sampo.storage.IoFailure;
 
 /// Makes a member the only one of a new cluster, before it opens a port for clients or peers.

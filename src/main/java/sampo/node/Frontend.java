@@ -20,24 +20,24 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import sampo.api.EventLoops;
 import sampo.api.MemberServices;
 import sampo.api.pekko.AskServer;
+import sampo.autobackup.MemberBackups;
 import sampo.backup.file.EtcdBackup;
+import sampo.components.CloseStack;
+import sampo.components.MemberAuth;
+import sampo.components.MemberComponents;
 import sampo.config.ThreadCount;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.Member;
+import sampo.health.ImpairmentChecks;
+import sampo.health.WaitingMembers;
 import sampo.monitoring.insight.Delays;
 import sampo.monitoring.metrics.ProcessMetrics;
 import sampo.monitoring.metrics.PromotionMetrics;
-import sampo.node.components.CloseStack;
-import sampo.node.components.MemberAuth;
-import sampo.node.components.MemberComponents;
 import sampo.node.observe.EtcdLog;
-import sampo.node.observe.ImpairmentChecks;
 import sampo.node.observe.InsightMetrics;
 import sampo.node.observe.MemberInsight;
 import sampo.node.observe.MemberMetrics;
-import sampo.node.observe.WaitingMembers;
 import sampo.node.tasks.DiskCompaction;
-import sampo.node.tasks.MemberBackups;
 import sampo.node.tasks.RootUser;
 import sampo.node.tasks.SelfPublication;
 import sampo.raft.MemberId;
@@ -251,7 +251,8 @@ public final class Frontend {
       MemberServices services,
       CloseStack open) {
     if (parts.settings().service().backups().location() != null) {
-      var backups = open.add(MemberBackups.start(parts, member, requests, members(parts)));
+      var self = SelfPublication.of(parts.settings());
+      var backups = open.add(MemberBackups.start(parts, member, requests, self, members(parts)));
       services.history().saveBackupsWith(backups::request);
     }
   }

@@ -24,8 +24,8 @@ import sampo.api.http.HttpLimits;
 import sampo.api.http.MemberHealth;
 import sampo.api.http.Routes;
 import sampo.api.http.StreamEndpoint;
+import sampo.components.MemberComponents;
 import sampo.monitoring.metrics.GrpcMetrics;
-import sampo.node.components.MemberComponents;
 import sampo.service.request.MemberContext;
 
 /// The services of a member over HTTP/1.1: health checks, metrics and the JSON gateway.

@@ -11,20 +11,20 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.autobackup.BackupLocation;
+import sampo.components.NodeConfig;
 import sampo.config.HttpUrl;
 import sampo.config.Identity;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
-import sampo.node.components.NodeConfig;
-import sampo.node.datadir.IdleDirectory;
-import sampo.node.startup.Backups;
-import sampo.node.startup.DataState;
-import sampo.node.startup.Decision;
-import sampo.node.startup.Disk;
-import sampo.node.startup.Machine;
-import sampo.node.tasks.BackupLocation;
+import sampo.datadir.IdleDirectory;
 import sampo.raft.EntryId;
 import sampo.raft.Lineage;
+import sampo.startup.Backups;
+import sampo.startup.DataState;
+import sampo.startup.Decision;
+import sampo.startup.Disk;
+import sampo.startup.Machine;
 import sampo.util.time.Time;
 
 /// The data directory, the backup location and the connections of a member that starts.

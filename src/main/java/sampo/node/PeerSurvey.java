@@ -30,16 +30,16 @@ import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.AskProtocol.Announcement;
+import sampo.components.Certificates;
+import sampo.components.NodeConfig;
 import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
+import sampo.health.WaitingMembers;
 import sampo.monitoring.metrics.Metrics;
-import sampo.node.components.Certificates;
-import sampo.node.components.NodeConfig;
-import sampo.node.observe.WaitingMembers;
-import sampo.node.startup.Standing;
+import sampo.peerport.JoiningRefProvider;
 import sampo.remoting.StalledConnections;
-import sampo.remoting.peerport.JoiningRefProvider;
+import sampo.startup.Standing;
 
 /// Asks the other processes of a cluster for their [Standing], before this one starts its member.
 ///

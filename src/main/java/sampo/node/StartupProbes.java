@@ -22,15 +22,15 @@ import sampo.api.http.HttpPorts;
 import sampo.api.http.Request;
 import sampo.api.http.Response;
 import sampo.api.http.StreamEndpoint;
+import sampo.components.Certificates;
+import sampo.components.CloseStack;
+import sampo.components.NodeConfig;
 import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.memory.ClientMemory;
 import sampo.monitoring.metrics.Metrics;
-import sampo.node.components.Certificates;
-import sampo.node.components.CloseStack;
-import sampo.node.components.NodeConfig;
-import sampo.node.startup.Decision;
+import sampo.startup.Decision;
 import sampo.util.time.Time;
 
 /// Responds over HTTP/1.1 while a process restores a backup or waits for the others.

@@ -8,10 +8,10 @@ import org.slf4j.LoggerFactory;
 import sampo.api.ask.AskProtocol.NotStarted.Intent;
 import sampo.config.HttpUrl;
 import sampo.config.Settings;
+import sampo.datadir.PeerUrlChoice;
+import sampo.datadir.StoredMembers;
 import sampo.etcd.etcdserverpb.MemberListResponse;
-import sampo.node.datadir.PeerUrlChoice;
-import sampo.node.datadir.StoredMembers;
-import sampo.node.startup.Standing;
+import sampo.startup.Standing;
 
 /// Lets the data of a member outrank its `--initial-` flags, before its startup is decided.
 ///

@@ -8,11 +8,11 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.backup.history.ClockReading;
-import sampo.backup.history.HistoryException;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.CompactionRequest;
+import sampo.history.ClockReading;
+import sampo.history.HistoryException;
 import sampo.service.request.MemberContext;
 import sampo.util.threads.Failures;
 

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Test;
 import process.fixture.Ports;
 import sampo.backup.destination.FaultyLink;
 import sampo.config.ApplicationConf;
+import sampo.peerport.PeerPortSettings;
 import sampo.raft.MemberId;
 import sampo.remoting.Capability;
-import sampo.remoting.peerport.PeerPortSettings;
 
 /// Large messages have a connection of their own, with those peers that announce it.
 final class BulkConnectionTest {

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import sampo.peerport.InboundFilter;
+import sampo.peerport.PeerContacts;
 import sampo.raft.HistoryFence;
 import sampo.raft.MemberId;
-import sampo.remoting.peerport.InboundFilter;
-import sampo.remoting.peerport.PeerContacts;
 
 /// Members that introduce themselves to each other over real remoting.
 @Timeout(60)

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import sampo.backup.history.wire.HistoryGrpc;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
+import sampo.history.wire.HistoryGrpc;
 
 /// The table has every method of the API, and says of each what its clients rely on.
 final class RpcsTest {

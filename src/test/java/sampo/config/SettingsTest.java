@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import sampo.components.NodeConfig;
 import sampo.config.flags.Flags;
-import sampo.node.components.NodeConfig;
 
 /// The flags, defaults and rules of etcd.
 final class SettingsTest {

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sampo.config.ApplicationConf;
-import sampo.config.InvalidSettings;
 import sampo.fixture.ManualTime;
 
 /// The parts of the memory fit into the heap, and are those that the documentation lists.
@@ -147,7 +146,7 @@ final class MemoryPlanTest {
   @Test
   void aHeapThatIsTooSmallIsRefused() {
     assertThatThrownBy(() -> plan(64))
-        .isInstanceOf(InvalidSettings.class)
+        .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("the heap of 64 MiB is too small");
   }
 }

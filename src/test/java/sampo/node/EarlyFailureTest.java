@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
+import sampo.components.CloseStack;
+import sampo.components.DiskSpace;
+import sampo.components.MemberActors;
+import sampo.components.MemberComponents;
+import sampo.components.NodeConfig;
 import sampo.config.flags.Flags;
-import sampo.node.components.CloseStack;
-import sampo.node.components.DiskSpace;
-import sampo.node.components.MemberActors;
-import sampo.node.components.MemberComponents;
-import sampo.node.components.NodeConfig;
-import sampo.node.datadir.DataDirectory;
-import sampo.node.tasks.CorruptionChecks;
+import sampo.datadir.DataDirectory;
+import sampo.health.CorruptionChecks;
 import sampo.util.time.Time;
 
 /// The Raft actor may fail, for example on a damaged journal, while the start of the member still

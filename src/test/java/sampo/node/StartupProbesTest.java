@@ -13,7 +13,7 @@ import process.fixture.Ports;
 import sampo.cli.RunInJvm;
 import sampo.config.flags.Configuration;
 import sampo.fixture.ManualTime;
-import sampo.node.startup.Decision;
+import sampo.startup.Decision;
 import sampo.tls.TestCa;
 
 /// A process that waits says why at its client URLs. Only this class finds that this ignores client

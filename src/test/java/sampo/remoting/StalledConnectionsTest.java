@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import sampo.config.ApplicationConf;
-import sampo.remoting.peerport.JoiningRefProvider;
+import sampo.peerport.JoiningRefProvider;
 
 @Timeout(60)
 final class StalledConnectionsTest {

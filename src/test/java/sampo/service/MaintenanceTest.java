@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import sampo.backup.history.wire.FindRevisionRequest;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.DefragmentRequest;
@@ -24,6 +23,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fairness.Backlog;
 import sampo.fixture.JvmCluster;
 import sampo.fixture.JvmMember;
+import sampo.history.wire.FindRevisionRequest;
 import sampo.raft.MemberId;
 import sampo.service.request.Caller;
 

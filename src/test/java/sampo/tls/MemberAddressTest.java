@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sampo.peerport.PeerTls;
 import sampo.raft.MemberId;
-import sampo.remoting.peerport.PeerTls;
 
 /// A member sends what it replicates only to processes that have proved to be members.
 final class MemberAddressTest {

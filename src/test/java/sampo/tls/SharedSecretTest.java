@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import sampo.remoting.peerport.PeerTls;
+import sampo.peerport.PeerTls;
 
 /// Members that know each other by a secret. Handshakes run in memory, without sockets.
 ///

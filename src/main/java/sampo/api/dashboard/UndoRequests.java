@@ -17,8 +17,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.api.MemberServices;
 import sampo.api.http.Request;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
 import sampo.backup.past.Past;
 import sampo.backup.past.PastSearch;
 import sampo.backup.past.StoreHistory;
@@ -32,6 +30,8 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
 import sampo.service.request.Caller;
 
 /// Restores keys to a time or takes back revisions, from the store's history, with the [PastSearch]

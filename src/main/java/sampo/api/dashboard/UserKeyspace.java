@@ -3,11 +3,6 @@ package sampo.api.dashboard;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import sampo.api.MemberServices;
-import sampo.backup.history.wire.FindRevisionRequest;
-import sampo.backup.history.wire.FindRevisionResponse;
-import sampo.backup.history.wire.HistoryGrpc;
-import sampo.backup.history.wire.TimeMarksRequest;
-import sampo.backup.history.wire.TimeMarksResponse;
 import sampo.backup.past.HistoryRequests;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
@@ -16,6 +11,11 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.history.wire.FindRevisionRequest;
+import sampo.history.wire.FindRevisionResponse;
+import sampo.history.wire.HistoryGrpc;
+import sampo.history.wire.TimeMarksRequest;
+import sampo.history.wire.TimeMarksResponse;
 import sampo.service.request.Caller;
 
 /// The requests of an undo from the page, authorized and audited as those of its user. The methods

@@ -14,12 +14,12 @@ import java.util.function.DoubleConsumer;
 import java.util.function.Predicate;
 import sampo.backup.destination.Destination;
 import sampo.backup.file.BackupFile;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.PastKeys;
-import sampo.backup.history.TimeMark;
 import sampo.etcd.KeyRange;
 import sampo.etcd.mvccpb.Event;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.PastKeys;
+import sampo.history.TimeMark;
 import sampo.raft.Lineage;
 
 /// Reads the past from the backups and segments in one destination. It shows the files as they were

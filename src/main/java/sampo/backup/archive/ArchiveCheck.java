@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
 import java.util.function.DoubleConsumer;
 import sampo.backup.destination.AccessFailure;
 import sampo.backup.destination.Destination;
-import sampo.backup.history.Times;
+import sampo.history.Times;
 
 /// Reads and verifies all backups and segments of a destination.
 public final class ArchiveCheck {

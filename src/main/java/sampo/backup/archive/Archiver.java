@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.backup.destination.Destination;
 import sampo.backup.destination.Upload;
-import sampo.backup.history.TimeMark;
+import sampo.history.TimeMark;
 import sampo.raft.Lineage;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreTail.Cut;

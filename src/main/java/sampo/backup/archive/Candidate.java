@@ -2,7 +2,7 @@ package sampo.backup.archive;
 
 import java.time.Instant;
 import java.util.Map;
-import sampo.backup.history.Times;
+import sampo.history.Times;
 
 /// A timeline in a destination, as a user needs to know it for a choice.
 ///

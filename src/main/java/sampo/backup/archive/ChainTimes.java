@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import sampo.backup.destination.AccessFailure;
 import sampo.backup.destination.Destination;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.TimeMark;
-import sampo.backup.history.Timeline;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.TimeMark;
+import sampo.history.Timeline;
 
 /// The times of the revisions of a chain. The names of the segments tell which few must be read.
 record ChainTimes(Destination destination, Chain chain) {

@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import sampo.monitoring.insight.BackupState.Problem;
 
 /// The newest state that the files of a member restore with the key of its current recipients.
 ///
@@ -13,6 +12,17 @@ import sampo.monitoring.insight.BackupState.Problem;
 /// @param backup the newest backup that is a base for it
 public record Restorable(
     Problem problem, long millis, long revision, @Nullable SavedBackup backup) {
+
+  /// Why the location does not restore what the member has written there. A new backup ends each.
+  public enum Problem {
+    NONE,
+    /// No backup is there, or the last one has vanished.
+    NO_BACKUP,
+    /// Changes after the last backup are missing.
+    BROKEN_CHAIN,
+    /// The files are encrypted to other recipients than the current ones.
+    OTHER_RECIPIENTS
+  }
 
   public static final Restorable NOTHING = new Restorable(Problem.NO_BACKUP, 0, 0, null);
 

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import sampo.config.BackupSettings;
 import sampo.raft.Lineage;
 
 /// Chooses the files that a member deletes: only those of its store's own past, and none that a
@@ -98,7 +97,7 @@ public final class Retention {
   }
 
   /// The expired files, in an order that leaves what is restorable consistent.
-  public List<Deletion> expired(BackupSettings.Keep keep, Instant now) {
+  public List<Deletion> expired(Keep keep, Instant now) {
     own.backups().stream().filter(b -> b.isWhole() || b.isAdopted()).forEach(backups::addFirst);
     long later = Long.MAX_VALUE;
     for (SavedBackup backup : backups) {
@@ -112,7 +111,7 @@ public final class Retention {
     return backups.isEmpty() ? List.of() : expired();
   }
 
-  private void keepNewest(BackupSettings.Keep keep, Instant now) {
+  private void keepNewest(Keep keep, Instant now) {
     backups.stream().limit(keep.newest()).forEach(replayable::add);
     for (SavedBackup backup : keep.period().isPositive() ? backups : List.<SavedBackup>of()) {
       replayable.add(backup);

@@ -11,9 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.archive.Point.Route;
 import sampo.backup.destination.Destination;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.Times;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.Times;
 
 /// Finds the files that lead to a moment, among those of all members of a timeline. It never
 /// returns another state than the requested one without saying so.

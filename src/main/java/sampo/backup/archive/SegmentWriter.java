@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
-import sampo.backup.history.TimeMark;
+import sampo.history.TimeMark;
 import sampo.raft.Lineage;
 import sampo.state.mvcc.RowKey;
 import sampo.state.mvcc.StoreTail;

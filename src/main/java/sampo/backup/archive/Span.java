@@ -5,7 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import sampo.backup.history.Times;
+import sampo.history.Times;
 
 /// An interval in which every time and revision can be restored.
 public record Span(Instant from, long fromRevision, Instant to, long toRevision) {

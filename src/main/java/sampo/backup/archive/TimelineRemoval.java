@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import sampo.backup.history.Times;
+import sampo.history.Times;
 import sampo.raft.Lineage;
 
 /// Decides whether a timeline may be removed, and which files are only its own. It stays unless:

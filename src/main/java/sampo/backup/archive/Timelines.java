@@ -72,7 +72,7 @@ public final class Timelines {
   ///
   /// @param declared the clusters that were restored from a declared state
   /// @throws UncertainTimelineException if several timelines are left
-  /// @throws sampo.backup.history.HistoryException if the newest changes are behind a gap
+  /// @throws sampo.history.HistoryException if the newest changes are behind a gap
   public Point newest(Set<Long> declared, Path scratch) throws IOException {
     return new Archive(destination, scratch, current(timelines, declared), List.of(), false)
         .newest();

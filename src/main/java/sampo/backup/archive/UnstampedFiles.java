@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sampo.backup.file.BackupFile;
-import sampo.backup.history.TimeMark;
+import sampo.history.TimeMark;
 import sampo.raft.Lineage;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreTail.Position;

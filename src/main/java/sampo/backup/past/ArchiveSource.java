@@ -16,9 +16,9 @@ import sampo.backup.archive.Timelines;
 import sampo.backup.destination.AccessFailure;
 import sampo.backup.destination.Destination;
 import sampo.backup.file.BackupFile;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.Times;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.Times;
 import sampo.raft.Lineage;
 
 /// The scheduled backups and the continuous archive in one location. Unless the user chooses

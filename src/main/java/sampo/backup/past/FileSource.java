@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import sampo.backup.archive.Archive;
 import sampo.backup.file.BackupFile;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.PastKeys;
 import sampo.etcd.KeyRange;
+import sampo.history.HistoryException;
+import sampo.history.PastKeys;
 
 /// One backup file of Sampo or etcd. It has the revisions since its last compaction, and no times.
 public final class FileSource implements Source {

@@ -1,11 +1,11 @@
 package sampo.backup.past;
 
 import org.jspecify.annotations.Nullable;
-import sampo.backup.history.wire.FindRevisionRequest;
-import sampo.backup.history.wire.FindRevisionResponse;
-import sampo.backup.history.wire.TimeMarksRequest;
-import sampo.backup.history.wire.TimeMarksResponse;
 import sampo.backup.undo.Keyspace;
+import sampo.history.wire.FindRevisionRequest;
+import sampo.history.wire.FindRevisionResponse;
+import sampo.history.wire.TimeMarksRequest;
+import sampo.history.wire.TimeMarksResponse;
 
 /// A [Keyspace] with the requests of `history.proto`.
 public interface HistoryRequests extends Keyspace {

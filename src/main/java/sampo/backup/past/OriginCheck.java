@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import sampo.backup.file.BackupFile;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.PastKeys;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.history.HistoryException;
+import sampo.history.PastKeys;
 import sampo.util.text.Characters;
 
 /// Rejects backups that are not of the running cluster. The lineage decides that. Files of etcd and

@@ -3,8 +3,8 @@ package sampo.backup.past;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import sampo.backup.history.PastKeys;
 import sampo.backup.undo.StoredKeys;
+import sampo.history.PastKeys;
 
 /// A state of the past.
 ///

@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.archive.PastState;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.Times;
 import sampo.backup.past.Source.State;
 import sampo.backup.past.Source.Wanted;
 import sampo.etcd.KeyRange;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.Times;
 
 /// Chooses the source of a past state.
 ///

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.PastKeys;
 import sampo.etcd.KeyRange;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.PastKeys;
 
 /// A place that may have a past state. Its files are verified before a state is returned.
 public sealed interface Source permits StoreSource, ArchiveSource, FileSource {

@@ -5,19 +5,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.TimeMark;
-import sampo.backup.history.Timeline;
-import sampo.backup.history.Times;
-import sampo.backup.history.wire.FindRevisionRequest;
-import sampo.backup.history.wire.FindRevisionResponse;
-import sampo.backup.history.wire.TimeMarksRequest;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.ResponseHeader;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.TimeMark;
+import sampo.history.Timeline;
+import sampo.history.Times;
+import sampo.history.wire.FindRevisionRequest;
+import sampo.history.wire.FindRevisionResponse;
+import sampo.history.wire.TimeMarksRequest;
 
 /// The history that the store of a cluster has when a command or a request begins. etcd and older
 /// releases of Sampo have revisions, but no times.

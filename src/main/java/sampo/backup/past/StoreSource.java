@@ -2,8 +2,8 @@ package sampo.backup.past;
 
 import java.time.Instant;
 import java.util.Optional;
-import sampo.backup.history.HistoryException;
 import sampo.backup.undo.StoredKeys;
+import sampo.history.HistoryException;
 
 /// The history of the store, back to the last compaction.
 record StoreSource(StoreHistory store) implements Source {

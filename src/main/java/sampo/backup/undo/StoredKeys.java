@@ -1,11 +1,11 @@
 package sampo.backup.undo;
 
 import java.util.List;
-import sampo.backup.history.PastKeys;
 import sampo.etcd.KeyRange;
 import sampo.etcd.Pager;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.history.PastKeys;
 
 /// The key-values of a range at one revision of the cluster's store, in pages of about 1 MiB.
 /// [#next] fails with COMPACTED once that revision is compacted.

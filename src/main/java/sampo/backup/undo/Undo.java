@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import sampo.backup.history.PastKeys;
 import sampo.etcd.KeyRange;
 import sampo.etcd.LockRecipe;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.history.PastKeys;
 
 /// Brings a range of keys back to a past state.
 ///

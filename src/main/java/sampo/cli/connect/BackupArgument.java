@@ -15,7 +15,7 @@ import sampo.backup.destination.AccessFailure;
 import sampo.backup.destination.Encryption;
 import sampo.backup.file.BackupFile;
 import sampo.backup.file.BackupFile.Digest;
-import sampo.backup.history.Times;
+import sampo.history.Times;
 
 /// The argument of a command that reads one backup, or all files of a `--backup-dir`.
 public record BackupArgument(String text, BackupSource source) {

@@ -9,10 +9,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
-import sampo.backup.history.TimeMark;
-import sampo.backup.history.Times;
 import sampo.cli.text.GoText;
 import sampo.etcd.mvccpb.Event;
+import sampo.history.TimeMark;
+import sampo.history.Times;
 import sampo.util.text.Characters;
 
 /// Prints events, which arrive in order, as the lines of `sampo history`. Revisions that only put

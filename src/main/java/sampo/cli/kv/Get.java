@@ -11,7 +11,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import sampo.backup.history.Moment;
 import sampo.backup.past.StoreHistory;
 import sampo.cli.connect.ClientOptions;
 import sampo.cli.connect.Keys;
@@ -23,6 +22,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeRequest.SortOrder;
 import sampo.etcd.etcdserverpb.RangeRequest.SortTarget;
 import sampo.etcd.etcdserverpb.RangeResponse;
+import sampo.history.Moment;
 import sampo.tools.client.Connection;
 
 /// `sampo get`.

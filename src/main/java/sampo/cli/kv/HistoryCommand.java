@@ -15,9 +15,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import sampo.backup.archive.Archive;
 import sampo.backup.archive.NoBackupException;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.TimeMark;
 import sampo.backup.past.ArchiveSource;
 import sampo.backup.past.StoreHistory;
 import sampo.cli.connect.ClientOptions;
@@ -25,6 +22,9 @@ import sampo.cli.connect.ExitCodes;
 import sampo.cli.output.Output;
 import sampo.cli.output.OutputFormat;
 import sampo.cli.process.CommandFailed;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.TimeMark;
 import sampo.tools.client.Connection;
 
 /// `sampo history`. It reads compacted changes from the archive, and the others as [StoredChanges].

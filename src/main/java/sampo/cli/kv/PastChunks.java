@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import sampo.backup.history.PastKeys;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.history.PastKeys;
 
 /// The response to a range request from key-values of a backup, in chunks as [RangeChunks] has
 /// them.

@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import sampo.backup.file.BackupFile;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
 import sampo.backup.past.ArchiveSource;
 import sampo.backup.past.FileSource;
 import sampo.backup.past.Past;
@@ -16,6 +14,8 @@ import sampo.cli.connect.BackupArgument;
 import sampo.cli.connect.BackupSource;
 import sampo.cli.connect.ExitCodes;
 import sampo.etcd.KeyRange;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
 
 /// The options that say where a past state is read. [PastSearch] chooses among these sources.
 final class SourceOptions {

@@ -14,8 +14,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import sampo.backup.archive.Archive;
 import sampo.backup.file.BackupFile;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
 import sampo.backup.past.ArchiveSource;
 import sampo.backup.past.StoreHistory;
 import sampo.backup.undo.Action;
@@ -34,6 +32,8 @@ import sampo.cli.process.InputLines;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.KeyRange;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
 import sampo.tools.client.Connection;
 
 /// `sampo undo`.

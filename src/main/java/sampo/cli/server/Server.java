@@ -27,10 +27,10 @@ import sampo.config.flags.Configuration;
 import sampo.config.flags.Environment;
 import sampo.config.flags.FlagNames;
 import sampo.config.flags.Flags;
+import sampo.datadir.PrivateFiles;
 import sampo.memory.IndexTooLarge;
 import sampo.node.MemberStartup;
 import sampo.node.StatefulSet;
-import sampo.node.datadir.PrivateFiles;
 import sampo.tls.CertificateParser;
 
 /// `sampo server`: runs one member until the process gets a signal to stop.
@@ -118,13 +118,14 @@ public final class Server implements Callable<Integer> {
   private SampoNode startMember(Settings settings) throws Exception {
     try {
       return start(settings, start, words -> program.get().execute(words.toArray(String[]::new)));
-    } catch (IndexTooLarge tooLarge) {
+    } catch (InvalidSettings rejected) {
       // A second JVM would find a pipe empty, and start with the default settings.
       Path file = spec.findOption("--config-file").getValue();
-      if (file == null || file.toString().isEmpty() || Files.isRegularFile(file)) {
+      if (rejected.getCause() instanceof IndexTooLarge
+          && (file == null || file.toString().isEmpty() || Files.isRegularFile(file))) {
         LargerHeap.restart(LOGGER);
       }
-      throw tooLarge;
+      throw rejected;
     }
   }
 

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import sampo.backup.archive.ArchiveCheck;
-import sampo.backup.history.Times;
+import sampo.history.Times;
 
 /// The content of a `--backup-dir`, as `snapshot status` prints it.
 record ArchiveStatus(List<ArchiveCheck.Cluster> clusters) {

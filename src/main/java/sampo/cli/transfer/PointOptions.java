@@ -14,9 +14,9 @@ import picocli.CommandLine.Spec;
 import sampo.backup.archive.Archive;
 import sampo.backup.archive.Point;
 import sampo.backup.destination.Destination;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.Times;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.Times;
 
 /// The options that choose the state that is restored from a `--backup-dir`.
 final class PointOptions {

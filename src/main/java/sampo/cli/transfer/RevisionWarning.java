@@ -2,10 +2,10 @@ package sampo.cli.transfer;
 
 import java.io.IOException;
 import java.util.Optional;
+import sampo.autobackup.MemberRecords;
 import sampo.backup.archive.SavedBackup;
 import sampo.backup.archive.Timelines;
 import sampo.cli.connect.BackupArgument;
-import sampo.node.tasks.MemberRecords;
 
 /// Warns if a restored member would use revisions again that its backup location knows.
 final class RevisionWarning {

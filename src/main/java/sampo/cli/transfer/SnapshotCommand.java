@@ -30,10 +30,10 @@ import sampo.cli.connect.BackupSource;
 import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
 import sampo.config.Urls;
-import sampo.node.datadir.EtcdWalCheck;
-import sampo.node.datadir.PrivateFiles;
-import sampo.node.datadir.RestoredDirectory;
-import sampo.node.datadir.RestoredMembers;
+import sampo.datadir.EtcdWalCheck;
+import sampo.datadir.PrivateFiles;
+import sampo.datadir.RestoredDirectory;
+import sampo.datadir.RestoredMembers;
 import sampo.raft.Recovered;
 
 /// `sampo snapshot`: backups of Sampo and of etcd. The subcommands take the options of `etcdctl

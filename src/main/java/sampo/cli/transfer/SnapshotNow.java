@@ -11,13 +11,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
-import sampo.backup.history.wire.HistoryGrpc;
-import sampo.backup.history.wire.SaveBackupRequest;
-import sampo.backup.history.wire.SaveBackupResponse;
 import sampo.cli.connect.ClientOptions;
 import sampo.cli.connect.ExitCodes;
 import sampo.etcd.etcdserverpb.ClusterGrpc;
 import sampo.etcd.etcdserverpb.MemberListRequest;
+import sampo.history.wire.HistoryGrpc;
+import sampo.history.wire.SaveBackupRequest;
+import sampo.history.wire.SaveBackupResponse;
 import sampo.tools.client.Connection;
 
 /// `sampo snapshot now`. It asks one member after the other, those of `--endpoints` first, until

@@ -24,10 +24,10 @@ import sampo.backup.file.BackupFile;
 import sampo.cli.connect.ClientOptions;
 import sampo.cli.process.CommandFailed;
 import sampo.cli.process.ProgressBar;
+import sampo.datadir.PrivateFiles;
 import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.SnapshotRequest;
 import sampo.etcd.etcdserverpb.SnapshotResponse;
-import sampo.node.datadir.PrivateFiles;
 import sampo.storage.Directories;
 import sampo.tools.client.Connection;
 

@@ -14,12 +14,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import sampo.autobackup.MemberRecords;
 import sampo.backup.archive.TimelineRemoval;
 import sampo.backup.archive.Timelines;
 import sampo.backup.destination.Destination;
 import sampo.backup.destination.Location;
 import sampo.cli.connect.BackupSource;
-import sampo.node.tasks.MemberRecords;
 import sampo.util.time.Time;
 
 /// `sampo snapshot timelines`.

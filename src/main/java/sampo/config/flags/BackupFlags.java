@@ -9,6 +9,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
+import sampo.backup.archive.Keep;
 import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
 import sampo.backup.destination.ServerSideEncryption;
@@ -21,8 +22,7 @@ final class BackupFlags {
 
   private static final Duration DEFAULT_INTERVAL = Duration.ofHours(6);
   private static final int DEFAULT_KEEP = 8;
-  private static final BackupSettings.Keep CONTINUOUS_KEEP =
-      new BackupSettings.Keep(DEFAULT_KEEP, Duration.ofDays(2), 7, 4);
+  private static final Keep CONTINUOUS_KEEP = new Keep(DEFAULT_KEEP, Duration.ofDays(2), 7, 4);
 
   static final Set<String> OF_ENCRYPTION =
       Set.of("--backup-recipient", "--backup-sse", "--backup-sse-kms-key");
@@ -162,7 +162,7 @@ final class BackupFlags {
   }
 
   /// `--backup-keep` alone means exactly that number of backups.
-  private BackupSettings.Keep keep() {
+  private Keep keep() {
     if (location == null && (retention != null || daily != null || weekly != null)) {
       throw new InvalidSettings(
           "--backup-retention, --backup-keep-daily and --backup-keep-weekly need --backup-dir");
@@ -173,13 +173,13 @@ final class BackupFlags {
             "--backup-delete=false keeps every file: remove --backup-keep, --backup-retention,"
                 + " --backup-keep-daily and --backup-keep-weekly");
       }
-      return BackupSettings.Keep.ALL;
+      return Keep.ALL;
     }
     var defaults =
         continuous && keep == null
             ? CONTINUOUS_KEEP
-            : BackupSettings.Keep.newest(keep == null ? DEFAULT_KEEP : keep);
-    return new BackupSettings.Keep(
+            : Keep.newest(keep == null ? DEFAULT_KEEP : keep);
+    return new Keep(
         defaults.newest(),
         retention == null ? defaults.period() : retention,
         daily == null ? defaults.daily() : daily,

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import sampo.backup.archive.Restorable;
 
 /// The rules by which a member finds out what is wrong with its backups. They read the metrics that
 /// the alerts read, so that both agree.
@@ -41,7 +42,7 @@ record BackupDiagnosis(
     if (state == null) {
       return;
     }
-    if (!state.failure().isEmpty() || state.problem() != BackupState.Problem.NONE) {
+    if (!state.failure().isEmpty() || state.problem() != Restorable.Problem.NONE) {
       found.add(
           "backup-unverified",
           warning,

@@ -1,6 +1,7 @@
 package sampo.monitoring.insight;
 
 import java.util.List;
+import sampo.backup.archive.Restorable.Problem;
 
 /// The report `backups` of a member that has a `--backup-dir`. Times are in milliseconds since
 /// 1970, and 0 if unknown.
@@ -57,16 +58,5 @@ public record BackupState(
     /// It restores the state of the `--initial-snapshot` flags.
     DECLARED,
     FAILS
-  }
-
-  /// Why the location does not restore what the member has written there. A new backup ends each.
-  public enum Problem {
-    NONE,
-    /// No backup is there, or the last one has vanished.
-    NO_BACKUP,
-    /// Changes after the last backup are missing.
-    BROKEN_CHAIN,
-    /// The files are encrypted to other recipients than the current ones.
-    OTHER_RECIPIENTS
   }
 }

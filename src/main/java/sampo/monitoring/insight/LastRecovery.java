@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Optional;
-import sampo.backup.history.Times;
+import sampo.history.Times;
 import sampo.raft.Lineage;
 import sampo.raft.Recovered;
 

@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import sampo.components.MemberComponents;
 import sampo.config.HttpSettings;
 import sampo.fairness.Backlog;
 import sampo.monitoring.insight.Delays;
 import sampo.monitoring.insight.Insight;
 import sampo.monitoring.insight.Load;
 import sampo.monitoring.metrics.Metrics;
-import sampo.node.components.MemberComponents;
 import sampo.util.text.Characters;
 
 /// The load of a member as metrics.

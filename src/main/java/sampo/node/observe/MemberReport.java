@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import sampo.api.dashboard.Reports;
+import sampo.components.MemberActors;
+import sampo.components.MemberComponents;
 import sampo.config.SampoVersion;
 import sampo.monitoring.insight.LastRecovery;
 import sampo.monitoring.metrics.ProcessMetrics;
-import sampo.node.components.MemberActors;
-import sampo.node.components.MemberComponents;
+import sampo.peerport.PeerTraffic;
 import sampo.raft.MemberId;
-import sampo.remoting.peerport.PeerTraffic;
 import sampo.util.threads.Worker;
 
 /// The report of a member about itself on the web pages of all members: its role, its progress, its

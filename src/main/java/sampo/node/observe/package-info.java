@@ -1,5 +1,5 @@
-/// The observability of a running member: metrics, health checks, the reports for the web page, and
-/// etcd's log lines.
+/// The wiring of a running member's metrics, of its reports for the web page, and of etcd's log
+/// lines.
 @NullMarked
 package sampo.node.observe;
 

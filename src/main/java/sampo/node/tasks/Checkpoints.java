@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.node.components.MemberComponents;
+import sampo.components.MemberComponents;
 import sampo.state.mvcc.IndexCheckpoint;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.View;

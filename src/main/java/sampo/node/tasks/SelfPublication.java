@@ -46,7 +46,7 @@ public final class SelfPublication {
     this.nanoTime = nanoTime;
   }
 
-  static PublishMember of(Settings settings) {
+  public static PublishMember of(Settings settings) {
     return PublishMember.newBuilder()
         .setMemberId(settings.memberId().value())
         .setName(settings.name())

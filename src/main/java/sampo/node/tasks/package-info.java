@@ -1,5 +1,5 @@
-/// A member's background tasks: scheduled backups, checkpoints of the index, corruption checks, the
-/// compaction of LevelDB's files, and the publication of its URLs.
+/// A member's background tasks: checkpoints of the index, the compaction of LevelDB's files, the
+/// root user, and the publication of its URLs.
 @NullMarked
 package sampo.node.tasks;
 

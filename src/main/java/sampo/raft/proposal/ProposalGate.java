@@ -5,8 +5,8 @@ import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
-import sampo.backup.history.ClockReading;
 import sampo.etcd.EtcdError;
+import sampo.history.ClockReading;
 import sampo.raft.proposal.wire.Proposal;
 
 /// The only way of a proposal into the log, so that every member can read and apply each entry.

@@ -1,13 +1,13 @@
 package sampo.state.apply;
 
 import com.google.protobuf.Message;
-import sampo.backup.history.ClockReading;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantResponse;
 import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
 import sampo.etcd.etcdserverpb.LeaseRevokeResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;
+import sampo.history.ClockReading;
 import sampo.raft.Entry;
 import sampo.raft.proposal.wire.MemberChange;
 import sampo.raft.proposal.wire.Proposal;

@@ -12,7 +12,7 @@
 /// - `sampo.service.CorruptionWatch` is the periodic comparison of the leader, which raises the
 ///   CORRUPT alarm.
 /// - `sampo.service.StartCheck` is the comparison of a member before it serves clients.
-/// - `sampo.node.tasks.CorruptionChecks` connects these parts in a running member.
+/// - `sampo.health.CorruptionChecks` connects these parts in a running member.
 @NullMarked
 package sampo.state.integrity;
 

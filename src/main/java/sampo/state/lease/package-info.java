@@ -14,8 +14,7 @@
 /// - `sampo.service.Leases`: etcd's Lease service, which receives the requests of clients.
 /// - `actors.Lessor`: the actor of each member that has the deadlines while the member leads, and
 ///   forwards requests to the leader otherwise. `actors.LessorState` is its behaviour.
-/// - `sampo.remoting.wire.LessorCodecs`: the bytes of the messages between the lessors of the
-///   members.
+/// - `sampo.wire.LessorCodecs`: the bytes of the messages between the lessors of the members.
 /// - `sampo.state.apply.StateMachine`: applies grants, revocations, expiries and checkpoints.
 ///
 /// The package uses neither Pekko nor gRPC, and receives the time from its callers.

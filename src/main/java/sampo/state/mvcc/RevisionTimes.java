@@ -9,13 +9,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import sampo.backup.history.ClockReading;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.OpenMark;
-import sampo.backup.history.TimeMark;
-import sampo.backup.history.Timeline;
-import sampo.backup.history.WallClock;
+import sampo.history.ClockReading;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.OpenMark;
+import sampo.history.TimeMark;
+import sampo.history.Timeline;
+import sampo.history.WallClock;
 import sampo.storage.Backend;
 
 /// The times at which revisions were written: the newest [TimeMark]s, each in a row. They are

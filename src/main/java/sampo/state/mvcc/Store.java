@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import sampo.backup.history.OpenMark;
+import sampo.history.OpenMark;
 import sampo.raft.Lineage;
 import sampo.raft.TermMarks;
 import sampo.state.mvcc.index.IndexEdit;

@@ -14,7 +14,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.backup.destination.Location;
-import sampo.config.BackupSettings.Keep;
 import sampo.raft.Lineage;
 import sampo.state.mvcc.StoreTail.Position;
 

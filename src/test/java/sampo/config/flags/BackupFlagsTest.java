@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import sampo.backup.archive.Keep;
 import sampo.backup.destination.ServerSideEncryption;
 import sampo.config.BackupSettings;
-import sampo.config.BackupSettings.Keep;
 import sampo.config.InvalidSettings;
 
 /// A setting of backups means what it says, or is rejected, wherever it is set.

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sampo.backup.archive.Restorable.Problem;
 import sampo.backup.destination.AccessFailure;
 import sampo.monitoring.insight.BackupState.AutoRestore;
-import sampo.monitoring.insight.BackupState.Problem;
 
 final class BackupDiagnosisTest {
 

@@ -16,15 +16,15 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import sampo.backup.history.ClockReading;
-import sampo.backup.history.HistoryException;
-import sampo.backup.history.Moment;
-import sampo.backup.history.OpenMark;
-import sampo.backup.history.TimeMark;
-import sampo.backup.history.Timeline;
-import sampo.backup.history.WallClock;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.history.ClockReading;
+import sampo.history.HistoryException;
+import sampo.history.Moment;
+import sampo.history.OpenMark;
+import sampo.history.TimeMark;
+import sampo.history.Timeline;
+import sampo.history.WallClock;
 import sampo.storage.MemoryBackend;
 
 final class RevisionTimesTest {

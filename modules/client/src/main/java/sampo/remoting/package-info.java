@@ -1,6 +1,6 @@
 /// Extensions of Pekko remoting that applications need too, and the capabilities that processes
 /// announce to each other. Part of `sampo-client`, whose settings name some of these classes;
-/// `sampo.remoting.peerport` has those of members.
+/// `sampo.peerport` has those of members.
 @NullMarked
 package sampo.remoting;
 

@@ -1,0 +1,221 @@
+package sampo.autobackup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import sampo.backup.archive.Candidate;
+import sampo.backup.archive.Timelines;
+import sampo.backup.destination.AccessFailure;
+import sampo.backup.destination.Destination;
+import sampo.backup.destination.Encryption;
+import sampo.backup.file.BackupFile;
+import sampo.config.BackupSettings;
+import sampo.config.RestoreSettings;
+import sampo.config.Settings;
+import sampo.history.HistoryException;
+import sampo.startup.Backups;
+import sampo.startup.DataState;
+import sampo.startup.Machine;
+import sampo.startup.MemberRecord;
+import sampo.storage.IoFailure;
+
+/// A member's `--backup-dir`, as evidence for its startup.
+public final class BackupLocation {
+
+  /// A member that has written this shortly before the last file is taken for a member at the end.
+  /// An idle one writes a segment more often.
+  private static final Duration RECENT = Duration.ofMinutes(10);
+
+  /// The first reading has a fifth of the usual timeouts, because a new member waits for it.
+  private static final int FIRST_TIMEOUT_DIVISOR = 5;
+
+  /// @param failure why no state can be restored; null if one can, or there is no backup
+  record Reading(Backups backups, Declaration.Use use, @Nullable Exception failure) {
+
+    /// Whether the choice was made and its file was fetched, but no key decrypts it.
+    boolean lacksKey() {
+      return failure instanceof AccessFailure access && access.kind() == AccessFailure.Kind.NO_KEY;
+    }
+  }
+
+  private final Settings settings;
+  private final RestoreSettings declared;
+  private final BackupSettings backups;
+  private final Declaration declaration;
+  private final InstantSource clock;
+  private boolean hasRead;
+
+  public BackupLocation(Settings settings, InstantSource clock) {
+    this.settings = settings;
+    this.declared = settings.service().membership().restore();
+    this.backups = settings.service().backups();
+    this.declaration = new Declaration(declared, backups);
+    this.clock = clock;
+  }
+
+  /// The file with the private keys; empty for none. It may be kept elsewhere until a restore needs
+  /// it.
+  public String identity() {
+    return Files.exists(Path.of(declared.identity())) ? declared.identity() : "";
+  }
+
+  boolean isKeyElsewhere() {
+    return backups.encryption().encrypts() && identity().isEmpty();
+  }
+
+  boolean isDeclared() {
+    return declared.isDeclared();
+  }
+
+  /// A sentence to append to a failure, if the file of [#identity] is missing.
+  public String missingKey() {
+    return identity().equals(declared.identity())
+        ? ""
+        : ". If the backups are encrypted: the key " + declared.identity() + " does not exist";
+  }
+
+  /// See [Machine#readBackups].
+  public Backups read() {
+    return backups.location() == null ? Backups.NONE : read(false).backups;
+  }
+
+  /// @param isRunning whether a running member checks what it would find without its data
+  Reading read(boolean isRunning) {
+    int divisor = hasRead || isRunning ? 1 : FIRST_TIMEOUT_DIVISOR;
+    hasRead = true;
+    Encryption keys = Encryption.NONE;
+    String badKey = missingKey();
+    try {
+      keys = identity().isEmpty() ? keys : Encryption.withIdentities(List.of(Path.of(identity())));
+    } catch (IOException | IllegalArgumentException unusable) {
+      badKey = ". The key %s cannot be used: %s".formatted(identity(), IoFailure.text(unusable));
+    }
+    List<MemberRecord> records = List.of();
+    try (var destination =
+        Objects.requireNonNull(backups.location()).open(keys, backups.atStore(), divisor)) {
+      records = MemberRecords.list(destination).newest();
+      return choose(destination, Timelines.list(destination, isRunning), records, keys, badKey);
+    } catch (IOException | IllegalArgumentException unreadable) {
+      var found =
+          new Backups(
+              Backups.Status.UNREADABLE,
+              backups.absoluteLocation(),
+              backups.folder() == null,
+              IoFailure.text(unreadable),
+              List.of(),
+              0,
+              records,
+              Set.of(),
+              false);
+      return new Reading(found, new Declaration.Unused(), unreadable);
+    }
+  }
+
+  private Reading choose(
+      Destination destination,
+      Timelines timelines,
+      List<MemberRecord> records,
+      Encryption keys,
+      String badKey)
+      throws IOException {
+    Path scratch =
+        Files.isDirectory(settings.dataDir())
+            ? settings.dataDir()
+            : BackupFile.temporaryDirectory();
+    List<Timelines.Entry> all = timelines.entries();
+    Declaration.Use use = declaration.use(destination, all, keys, scratch);
+    long newest = 0;
+    Exception failure = null;
+    try {
+      if (!all.isEmpty()) {
+        var point = timelines.newest(Declaration.notedClusters(destination), scratch);
+        timelines.requireReadable(point);
+        requireKnown(use);
+        newest = point.timeline();
+      }
+    } catch (IOException | HistoryException failed) {
+      failure = failed;
+    }
+    var found =
+        new Backups(
+            Backups.Status.READ,
+            backups.absoluteLocation(),
+            backups.folder() == null,
+            failure == null ? "" : failure.getMessage() + badKey,
+            all.stream().map(BackupLocation::end).toList(),
+            newest,
+            records,
+            lastWriters(all, newest),
+            !(use instanceof Declaration.Unused));
+    return new Reading(found, use, failure);
+  }
+
+  private void requireKnown(Declaration.Use use) throws IOException {
+    if (use instanceof Declaration.Unknown(String cause)) {
+      throw new IOException(
+          ("the backups in %s may descend from --initial-snapshot, and be newer (%s). For their"
+                  + " newest state, remove that flag (Helm: startFromSnapshot). To begin with the"
+                  + " snapshot, and lose their writes, give the current time as"
+                  + " --initial-snapshot-declared-at (Helm: recovery.declaredAt)")
+              .formatted(backups.location(), cause));
+    }
+  }
+
+  private static DataState end(Timelines.Entry timeline) {
+    Candidate files = timeline.candidate();
+    return new DataState(
+        files.clusterId(),
+        files.timeline(),
+        timeline.lineage().bornMillis() > 0 ? timeline.lineage().timeline() : 0,
+        timeline.term(),
+        timeline.index(),
+        Math.max(0, files.revision()),
+        files.from().toEpochMilli(),
+        files.to().toEpochMilli());
+  }
+
+  /// The members of a timeline at its end.
+  private static Set<String> lastWriters(List<Timelines.Entry> all, long timeline) {
+    var names = new TreeSet<String>();
+    for (Candidate each : all.stream().map(Timelines.Entry::candidate).toList()) {
+      if (each.timeline() == timeline) {
+        var members = new TreeMap<>(each.members());
+        members.values().removeIf(written -> written.isBefore(each.to().minus(RECENT)));
+        names.addAll(members.keySet());
+      }
+    }
+    return names;
+  }
+
+  /// See [Machine#reserve].
+  public void reserve(Machine.NewCluster cluster, Set<String> addresses, boolean isDeclared)
+      throws IOException {
+    if (backups.location() == null) {
+      return;
+    }
+    try (var destination = backups.open()) {
+      var records = MemberRecords.list(destination);
+      Set<Long> tokens = records.tokensOf(cluster.clusterId());
+      tokens.add(MemberRecord.hash(settings.initialCluster().token()));
+      records.write(cluster.clusterId(), tokens, addresses, cluster.revision(), clock.millis());
+    }
+    if (isDeclared) {
+      noteDeclaration(cluster.clusterId());
+    }
+  }
+
+  /// Notes that a cluster descends from the declared state.
+  void noteDeclaration(long clusterId) throws IOException {
+    try (var destination = backups.open()) {
+      declaration.note(destination, clusterId);
+    }
+  }
+}

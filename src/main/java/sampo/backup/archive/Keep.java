@@ -1,0 +1,26 @@
+package sampo.backup.archive;
+
+import java.time.Duration;
+
+/// The rules of [Retention]. A backup stays if any of them keeps it.
+///
+/// @param newest the number of the newest backups (`--backup-keep`)
+/// @param period how far back every time stays restorable; zero for no such rule
+///   (`--backup-retention`)
+/// @param daily the number of days whose last backup stays (`--backup-keep-daily`)
+/// @param weekly the same for weeks (`--backup-keep-weekly`)
+public record Keep(int newest, Duration period, int daily, int weekly) {
+
+  /// Leaves retention to the bucket (`--backup-delete=false`).
+  public static final Keep ALL = newest(Integer.MAX_VALUE);
+
+  /// Whether the member deletes any file.
+  public boolean deletes() {
+    return !equals(ALL);
+  }
+
+  /// Keeps a number of backups, and no others.
+  public static Keep newest(int count) {
+    return new Keep(count, Duration.ZERO, 0, 0);
+  }
+}

@@ -1,0 +1,272 @@
+package sampo.datadir;
+
+import actors.peers.RemovedFromCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.config.InvalidSettings;
+import sampo.config.Settings;
+import sampo.raft.Membership;
+import sampo.storage.BackendException;
+import sampo.storage.IoFailure;
+import sampo.util.time.Time;
+
+/// The folder `member` of a data folder, which only its own member may use, and only as a whole.
+///
+/// A member with the log of another one could vote twice in a term; one with another store would
+/// serve other data than its peers.
+///
+/// 1. [#claim] locks the directory ([DirectoryLock]) and finds out whose it is ([DirectoryOwner]).
+///    Nothing is opened before. If another member has sent its store, that one replaces the store
+///    here. Damaged parts are replaced too, if the other members have the data ([DirectoryRepair]).
+/// 2. [#settings] also names the ids of the member, and the snapshot that the cluster began with.
+///    [#requireOwn] compares them with the flags ([OwnerCheck]).
+/// 3. [#confirm] gives all parts a new number, once they have been opened and read.
+public final class DataDirectory implements AutoCloseable {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
+  static final String LOST = "see docs/operations.md, \"When a member has lost its data\"";
+
+  private final Path folder;
+  private final Settings settings;
+  private final DirectoryLock lock;
+  private final ReceivedStore received;
+  private final DirectoryOwner owner;
+  private final CurrentMembers members;
+  private DirectoryManifest manifest;
+
+  private DataDirectory(Path folder, DirectoryOwner owner, DirectoryLock lock, Time time) {
+    this.folder = folder;
+    this.owner = owner;
+    this.settings = owner.settings();
+    this.members = new CurrentMembers(folder, owner);
+    this.lock = lock;
+    this.received = new ReceivedStore(folder, time);
+    this.manifest = owner.manifest().of(settings);
+  }
+
+  /// The folder of all data of a member.
+  public static Path of(Path dataDir) {
+    return dataDir.resolve("member");
+  }
+
+  public static Path journal(Path member) {
+    return member.resolve("journal");
+  }
+
+  public static Path journalIndex(Path member) {
+    return member.resolve("journal-index");
+  }
+
+  public static Path store(Path member) {
+    return member.resolve("store");
+  }
+
+  public static Path storeIndex(Path member) {
+    return member.resolve("store-index");
+  }
+
+  /// Locks the folder of a member, and creates it if it does not exist.
+  ///
+  /// @param settings have the ids for a directory without data, see `sampo.startup`
+  /// @throws InvalidSettings if it belongs to another member, is not whole or cannot be used; the
+  ///   message says why and what to do
+  public static DataDirectory claim(Settings settings, Time time) {
+    Path folder = of(settings.dataDir());
+    DirectoryLock lock = null;
+    try {
+      prepare(folder, settings);
+      lock = DirectoryLock.acquire(folder, "another member");
+      requireNoSecondCluster(folder);
+      var claimed = new DataDirectory(folder, DirectoryOwner.find(folder, settings), lock, time);
+      claimed.received.putInPlace();
+      claimed.manifest = claimed.repair().run();
+      if (!claimed.owner.manifest().hasRun() || !settings.security().peers().isForAllUrls()) {
+        StoredSecrets.begin(folder);
+      }
+      PrivateFiles.restrictAll(folder);
+      claimed.manifest.write(folder);
+      return claimed;
+    } catch (IOException e) {
+      close(lock);
+      throw new InvalidSettings(IoFailure.explain(folder, e));
+    } catch (RuntimeException refused) {
+      close(lock);
+      throw refused;
+    }
+  }
+
+  /// Converts or creates the directory. One that is rejected stays as it was.
+  private static void prepare(Path folder, Settings settings) throws IOException {
+    new EtcdDirectory(folder).takeOver(settings);
+    RestoredDirectory.requireFinished(folder);
+    if (Files.isDirectory(folder) && !Files.exists(folder.resolve(DirectoryManifest.FILE))) {
+      DirectoryManifest.requireUnused(folder);
+    }
+    PrivateFiles.createFolder(folder);
+  }
+
+  /// Compares the flags with the folder.
+  ///
+  /// @param membership the members that the store names; null if it names none
+  /// @param name the name that this member has published; null if it has published none
+  /// @throws InvalidSettings if the folder belongs to another member, or this one was removed
+  public void requireOwn(Settings given, @Nullable Membership membership, @Nullable String name) {
+    if (membership != null && name != null && !membership.contains(settings.memberId())) {
+      noteRemoval();
+      throw new InvalidSettings(folder + ": " + RemovedFromCluster.explain(settings.memberId()));
+    }
+    var check = new OwnerCheck(folder, settings, manifest, owner.restored());
+    var stored = owner.stored();
+    if (stored != null) {
+      check.require(given, stored.members(), given.name().equals(name) ? name : stored.name());
+    } else {
+      check.require(given, membership, name);
+    }
+  }
+
+  // -- the life of a claimed folder
+
+  /// The settings of the member, with the snapshot that its cluster began with.
+  public Settings settings() {
+    return settings;
+  }
+
+  /// The members that the next startup will find here.
+  public CurrentMembers members() {
+    return members;
+  }
+
+  /// Whether a journal of this member was ever replaced by an empty one.
+  public boolean hasLostJournal() {
+    return manifest.hasLostJournal();
+  }
+
+  /// The place for a store that another member sends.
+  public ReceivedStore received() {
+    return received;
+  }
+
+  /// Lets the store that another member has sent replace the one that was in use, at the next
+  /// start. To be called after both were closed.
+  ///
+  /// @param applied the index of the last entry that the store in use has applied
+  public void acceptReceived(long applied) {
+    try {
+      received.accept(applied, manifest.store());
+    } catch (IOException e) {
+      LOGGER.warn("the received store cannot be used: {}", IoFailure.explain(folder, e));
+    }
+  }
+
+  private DirectoryRepair repair() {
+    // The data of a member that gives the others up are the only ones.
+    boolean givesOthersUp = settings.service().membership().forceNewCluster();
+    return new DirectoryRepair(folder, members.hasOtherVoter() && !givesOthersUp, manifest);
+  }
+
+  /// Tells an operator why the store has failed and what to do.
+  public String explain(BackendException failure) {
+    String what = String.valueOf(failure.getMessage());
+    boolean needsOperator = failure.trouble() == IoFailure.DAMAGED && !repairsStore();
+    return needsOperator ? what + ". " + repair().advice() : what;
+  }
+
+  /// Whether the next start replaces the store if it is damaged.
+  public boolean repairsStore() {
+    return repair().repairsStore();
+  }
+
+  /// Notes damage of the journal, which was found after [#claim].
+  ///
+  /// @return whether the next start replaces the journal
+  public boolean noteDamagedJournal(String damage) {
+    if (!repair().repairsJournal()) {
+      return false;
+    }
+    try {
+      new StampedDirectory(journal(folder)).noteDamage(damage);
+      return true;
+    } catch (IOException e) {
+      LOGGER.warn("the damage of the journal could not be noted: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  /// Notes that the log and the store of this folder have been read, and are used from now on.
+  ///
+  /// @throws InvalidSettings if the folder cannot be written
+  public void confirm() {
+    var random = new SecureRandom();
+    try {
+      long log = number(random);
+      long store = number(random);
+      new StampedDirectory(journal(folder)).stamp(log, manifest.log());
+      new StampedDirectory(journalIndex(folder)).stamp(log, manifest.log());
+      new StampedDirectory(store(folder)).stamp(store, manifest.store());
+      new StampedDirectory(storeIndex(folder)).stamp(store, manifest.store());
+      var confirmed = manifest.with(log, store);
+      confirmed.write(folder);
+      manifest = confirmed;
+      members.open(store);
+    } catch (IOException e) {
+      throw new InvalidSettings(IoFailure.explain(folder, e));
+    }
+  }
+
+  /// A random number that is not 0, which stands for none.
+  static long number(SecureRandom random) {
+    return random.nextLong() | 1;
+  }
+
+  /// Notes that this member was removed from its cluster, so that no start uses the data again.
+  public void noteRemoval() {
+    try {
+      manifest = manifest.ofRemoved();
+      manifest.write(folder);
+    } catch (IOException e) {
+      LOGGER.warn("the removal could not be noted: {}", IoFailure.explain(folder, e));
+    }
+  }
+
+  /// Notes that these data are of a second cluster beside that of the peers. A restart would
+  /// otherwise serve them until it hears a peer again.
+  public void noteSecondCluster(String reason) {
+    try {
+      CheckedText.replace(secondCluster(folder), reason + "\n");
+    } catch (IOException e) {
+      LOGGER.warn("the second cluster could not be noted: {}", IoFailure.explain(folder, e));
+    }
+  }
+
+  private static void requireNoSecondCluster(Path folder) throws IOException {
+    String reason = CheckedText.read(secondCluster(folder));
+    if (reason != null) {
+      throw new InvalidSettings(
+          "%s. To serve these data instead, stop the other members and delete %s"
+              .formatted(reason.strip(), secondCluster(folder)));
+    }
+  }
+
+  private static Path secondCluster(Path folder) {
+    return folder.resolve("second-cluster");
+  }
+
+  /// Releases the folder, after all files in it have been closed.
+  @Override
+  public void close() {
+    members.close();
+    close(lock);
+  }
+
+  private static void close(@Nullable DirectoryLock lock) {
+    if (lock != null) {
+      lock.close();
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package sampo.datadir;
+
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.config.ApplicationConf;
+import sampo.config.InvalidSettings;
+import sampo.datadir.StampedDirectory.State;
+import sampo.storage.Directories;
+
+/// Compares the parts of a data folder with its manifest at a start, before any of them is opened.
+/// Parts that are damaged or missing are replaced if the other members have their data. Otherwise
+/// the member does not start.
+///
+/// - A damaged **journal** has the votes and the log of the member. It is kept as
+///   `journal.damaged`, because it may have the only copy of an acknowledged write. The member
+///   begins a new one, and takes part in elections again as `actors.Bootstrapping` says.
+/// - A damaged **store** is kept as `store.damaged`. It is made again from the log, or taken from
+///   another member.
+/// - The indexes only save time, and are deleted.
+///
+/// A journal or a store of another member, or an older copy of this one's, is never replaced:
+/// somebody has put it there by mistake, and has the right one.
+final class DirectoryRepair {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
+  private static final String FOREIGN =
+      "is not the last one of this member: it is another member's, or a copy";
+
+  private static final String UNKNOWN =
+      "is damaged: its file stamp, which says whose it is, is not what was written";
+
+  private static final String NO_ROOT = "is damaged: its file CURRENT is missing";
+  private static final String MISSING = "is missing";
+
+  private final Path folder;
+  private final boolean hasPeers;
+  private final DirectoryManifest manifest;
+
+  /// @param hasPeers whether the cluster has other voters now, from which the data can come back
+  DirectoryRepair(Path folder, boolean hasPeers, DirectoryManifest manifest) {
+    this.folder = folder;
+    this.hasPeers = hasPeers;
+    this.manifest = manifest;
+  }
+
+  /// Checks all parts.
+  ///
+  /// @return the manifest of the folder as it is now
+  /// @throws InvalidSettings if a part cannot be used and is not replaced; the message says what to
+  ///   do
+  DirectoryManifest run() throws IOException {
+    var journal = new StampedDirectory(DataDirectory.journal(folder));
+    var store = new StampedDirectory(DataDirectory.store(folder));
+    String journalFault = fault(journal, manifest.log());
+    if (journalFault != null && (journalFault.equals(FOREIGN) || !repairsJournal())) {
+      throw new InvalidSettings(
+          "the journal %s %s. It has the votes and the log of this member: bring the last one back;"
+                  .formatted(journal.folder(), journalFault)
+              + " if it is lost, "
+              + DataDirectory.LOST);
+    }
+    String storeFault = fault(store, store.isNew() ? 0 : manifest.store());
+    if (storeFault != null && !mayReplaceStore(storeFault)) {
+      throw new InvalidSettings(
+          "the store %s %s. %s".formatted(store.folder(), storeFault, advice()));
+    }
+    if (storeFault != null) {
+      replaceStore(store, storeFault);
+    }
+    var checked = journalFault == null ? manifest : replaceJournal(journal, journalFault);
+    dropForeign(new StampedDirectory(DataDirectory.journalIndex(folder)), checked.log());
+    dropForeign(new StampedDirectory(DataDirectory.storeIndex(folder)), checked.store());
+    return checked;
+  }
+
+  /// The fault of a part; null if it can be used.
+  ///
+  /// @param number the number of the part in the manifest; 0 if the part has none yet
+  static @Nullable String fault(StampedDirectory part, long number) throws IOException {
+    return switch (part.state(number)) {
+      case OWN -> number != 0 && part.hasLostItsRoot() ? NO_ROOT : part.damageFound();
+      case FOREIGN -> FOREIGN;
+      case UNKNOWN -> UNKNOWN;
+      case MISSING -> number == 0 ? null : MISSING;
+    };
+  }
+
+  private static Config file() {
+    return ApplicationConf.load();
+  }
+
+  /// Whether a damaged journal is replaced without an operator.
+  boolean repairsJournal() {
+    return hasPeers && file().getBoolean("sampo.raft.rejoin-after-loss");
+  }
+
+  /// Whether a damaged store is replaced without an operator. Without other members the log may not
+  /// contain everything.
+  boolean repairsStore() {
+    return hasPeers && file().getBoolean("sampo.store.self-repair");
+  }
+
+  /// An operator moves a store away to get a new one, so a missing one needs no permission.
+  private boolean mayReplaceStore(String fault) {
+    return switch (fault) {
+      case FOREIGN -> false;
+      case MISSING -> true;
+      default -> repairsStore();
+    };
+  }
+
+  private DirectoryManifest replaceJournal(StampedDirectory journal, String fault)
+      throws IOException {
+    LOGGER.warn(
+        "the journal {} {}. This member begins a new one, and votes again once it has all entries"
+            + " of the others",
+        journal.folder(),
+        fault);
+    setAside(journal, DataDirectory.journalIndex(folder));
+    return manifest.withoutJournal();
+  }
+
+  private void replaceStore(StampedDirectory store, String fault) throws IOException {
+    LOGGER.warn(
+        "the store {} {}. It is made again from the log, or taken from another member",
+        store.folder(),
+        fault);
+    setAside(store, DataDirectory.storeIndex(folder));
+    store.createAnew();
+  }
+
+  private void setAside(StampedDirectory part, Path index) throws IOException {
+    Path aside = folder.resolve(part.folder().getFileName() + ".damaged");
+    if (part.setAside(aside)) {
+      LOGGER.warn("the old files are kept as {}", aside);
+    }
+    new StampedDirectory(index).delete();
+    Directories.sync(folder);
+  }
+
+  /// Deletes a part that only saves time if it is not this folder's.
+  private static void dropForeign(StampedDirectory part, long expected) throws IOException {
+    State state = part.state(expected);
+    if (state == State.FOREIGN || state == State.UNKNOWN) {
+      LOGGER.warn(
+          "{} belongs to other data or is damaged, and is deleted; this start takes longer",
+          part.folder());
+      part.delete();
+    }
+  }
+
+  /// Tells an operator how to get a sound store. The old one may be the only copy of the data.
+  String advice() {
+    return "Move %s and %s to another place and keep them, never the journal: the next start makes"
+            .formatted(DataDirectory.store(folder), DataDirectory.storeIndex(folder))
+        + " the store again from the log, or takes it from another member. If the log was compacted"
+        + " and there is no other member, restore a backup into another --data-dir";
+  }
+}

@@ -1,0 +1,168 @@
+package sampo.datadir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import sampo.config.ApplicationConf;
+import sampo.config.Identity;
+import sampo.config.InvalidSettings;
+import sampo.startup.Disk;
+import sampo.state.mvcc.RestoredRows;
+import sampo.state.mvcc.RevisionBump;
+import sampo.storage.BackendException;
+import sampo.storage.Directories;
+
+/// The directory `member` before its member starts, for the steps that recover a cluster. None of
+/// them deletes data.
+public final class IdleDirectory {
+
+  private static final String NOTE = "continue-from";
+  private static final String FORCING = "forcing";
+  private static final String STAGED = "member.staged";
+
+  private final Path dataDir;
+  private final Path member;
+
+  public IdleDirectory(Path dataDir) {
+    this.dataDir = dataDir;
+    this.member = DataDirectory.of(dataDir);
+  }
+
+  /// Whether a member has run here, or a restore has. Files that are not understood count as data:
+  /// [DataDirectory#claim] converts or explains them.
+  public boolean hasData() throws IOException {
+    if (new EtcdDirectory(member).hasData()) {
+      return true;
+    }
+    var manifest = manifest();
+    if (manifest != null) {
+      return (manifest.log() | manifest.store() | manifest.origin()) != 0 || manifest.isRemoved();
+    }
+    return entries().stream().anyMatch(entry -> !DirectoryManifest.holdsNoData(entry))
+        || !CheckedText.isUnwritten(member.resolve(DirectoryManifest.FILE));
+  }
+
+  /// The directory as evidence for the startup.
+  public Disk read() throws IOException {
+    if (!hasData()) {
+      return Disk.Vacant.EMPTY;
+    }
+    var manifest = manifest();
+    if (manifest != null && manifest.isRemoved()) {
+      return Disk.Vacant.REMOVED;
+    }
+    String note = Objects.requireNonNullElse(CheckedText.read(member.resolve(NOTE)), "").strip();
+    // The note of 0.4.0 has no revision.
+    return note.matches(FORCING + "( \\d{1,18})?")
+        ? new Disk.Continuing(Long.parseLong("0" + note.substring(FORCING.length()).strip()))
+        : new Disk.Used(clusterId(), note);
+  }
+
+  /// Whether the directory is that of a member with these ids.
+  public boolean belongsTo(Identity identity) throws IOException {
+    var manifest = manifest();
+    return manifest != null
+        && manifest.cluster() == identity.clusterId()
+        && manifest.member() == identity.member().value();
+  }
+
+  /// The revision of the store that a restore has written.
+  public long restoredRevision() {
+    try (var store = new StoreFiles(DataDirectory.store(member)).open(ApplicationConf.load())) {
+      return new RestoredRows(store).storeRevision();
+    }
+  }
+
+  /// Applies a [RevisionBump] to the store.
+  public void bumpRevision(long firstRevision) throws IOException {
+    try (var _ = DirectoryLock.acquire(member, "another member");
+        var store = new StoreFiles(DataDirectory.store(member)).open(ApplicationConf.load())) {
+      RevisionBump.apply(store, firstRevision);
+    } catch (BackendException failed) {
+      throw new InvalidSettings(String.valueOf(failed.getMessage()));
+    }
+  }
+
+  /// The cluster whose member has its data here; 0 for none.
+  public long clusterId() throws IOException {
+    var manifest = manifest();
+    return manifest == null || manifest.isRemoved() ? 0 : manifest.cluster();
+  }
+
+  private @Nullable DirectoryManifest manifest() throws IOException {
+    try {
+      return DirectoryManifest.read(member);
+    } catch (CheckedText.Damaged | DirectoryManifest.OtherLayout notUnderstood) {
+      return null;
+    }
+  }
+
+  private List<Path> entries() throws IOException {
+    if (!Files.isDirectory(member)) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(member)) {
+      return entries.toList();
+    }
+  }
+
+  /// Renames the directory to `member.before-SUFFIX`, or to that with a number.
+  ///
+  /// @return its new path
+  public Path moveAside(String suffix) throws IOException {
+    Path aside = dataDir.resolve("member.before-" + suffix);
+    for (int number = 2; Files.exists(aside); number++) {
+      aside = dataDir.resolve("member.before-%s-%d".formatted(suffix, number));
+    }
+    try (var _ = DirectoryLock.acquire(member, "another member")) {
+      Files.move(member, aside, StandardCopyOption.ATOMIC_MOVE);
+    }
+    Directories.sync(dataDir);
+    return aside;
+  }
+
+  /// Deletes what an earlier restore has left in its data directory.
+  ///
+  /// @return the data directory for a restore that counts only after [#acceptStaged]
+  public Path clearStaged() throws IOException {
+    Path staged = dataDir.resolve(STAGED);
+    if (Files.exists(staged)) {
+      new StampedDirectory(staged).delete();
+    }
+    return staged;
+  }
+
+  /// Puts the restored data in place. The directory must have no data ([#hasData]).
+  public void acceptStaged() throws IOException {
+    if (entries().stream().allMatch(DirectoryManifest::holdsNoData)) {
+      new StampedDirectory(member).delete();
+    } else {
+      var _ = moveAside("restore");
+    }
+    Files.move(DataDirectory.of(dataDir.resolve(STAGED)), member, StandardCopyOption.ATOMIC_MOVE);
+    Directories.sync(dataDir);
+    var _ = clearStaged();
+  }
+
+  /// Notes durably that the cluster has had a leader with this value of `--continue-from`.
+  public void noteVoid(String value) throws IOException {
+    CheckedText.replace(member.resolve(NOTE), value + "\n");
+  }
+
+  /// Makes the directory [Disk.Continuing], durably.
+  public void noteContinuing(long firstRevision) throws IOException {
+    CheckedText.replace(member.resolve(NOTE), FORCING + " " + firstRevision + "\n");
+  }
+
+  /// Deletes either note, durably.
+  public void clearNote() throws IOException {
+    if (Files.deleteIfExists(member.resolve(NOTE))) {
+      Directories.sync(member);
+    }
+  }
+}

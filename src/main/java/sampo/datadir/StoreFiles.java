@@ -1,0 +1,133 @@
+package sampo.datadir;
+
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.storage.Backend;
+import sampo.storage.BackendException;
+import sampo.storage.IoFailure;
+import sampo.storage.JavaLevelDb;
+import sampo.storage.NativeLevelDb;
+import sampo.storage.NativeLibrary;
+
+/// The files of a member's store.
+///
+/// When damage is found, a file in their folder says so. The member then does not start with them
+/// again, although most of the rows may still be readable.
+public final class StoreFiles {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
+  /// The folder of LevelDB's native library, beside the store.
+  private static final String NATIVE = "native";
+
+  /// How long a measured size is reused, at least and for each 2 GB, which are a thousand files.
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long BYTES_PER_INTERVAL = 2L << 30;
+
+  private final Path directory;
+  private final CompletableFuture<BackendException> failure = new CompletableFuture<>();
+  private volatile Consumer<Boolean> stalls = _ -> {};
+  private volatile @Nullable Backend opened;
+
+  /// Negative before the first measurement.
+  private long size = -1;
+
+  private long sizedAt;
+
+  public StoreFiles(Path directory) {
+    this.directory = directory;
+  }
+
+  /// Whether LevelDB's native library is to be used, and can be.
+  ///
+  /// @param file the configuration of the whole application
+  public boolean isNative(Config file) {
+    return file.getBoolean("sampo.store.native")
+        && NativeLibrary.load(directory.resolveSibling(NATIVE));
+  }
+
+  /// Opens the store, and creates it if there is none.
+  ///
+  /// @param file the configuration of the whole application
+  /// @throws BackendException if the files cannot be used
+  public Backend open(Config file) {
+    int tables = file.getInt("sampo.store.open-tables");
+    Backend backend =
+        isNative(file)
+            ? NativeLevelDb.open(directory, tables)
+            : JavaLevelDb.open(directory, tables);
+    backend.onFailure(this::note);
+    backend.onStall(file.getDuration("sampo.journal.stall-after"), lasts -> stalls.accept(lasts));
+    opened = backend;
+    return backend;
+  }
+
+  /// The last result of [#open].
+  public Backend backend() {
+    return Objects.requireNonNull(opened, "the store is not open");
+  }
+
+  /// Sets the receiver of the stalls of the open store, see [Backend#onStall].
+  public void onStall(Consumer<Boolean> listener) {
+    stalls = listener;
+  }
+
+  /// Notes the first failure. If the files are damaged, they are not used again.
+  public void note(BackendException found) {
+    if (failure.complete(found) && found.trouble() == IoFailure.DAMAGED) {
+      try {
+        new StampedDirectory(directory).noteDamage(String.valueOf(found.getMessage()));
+      } catch (IOException e) {
+        LOGGER.warn("the damage of {} could not be noted: {}", directory, e.getMessage());
+      }
+    }
+  }
+
+  /// Completes with the first failure of an open store, after which it must not be used any more.
+  public CompletableFuture<BackendException> failure() {
+    return failure;
+  }
+
+  /// The size of all files in bytes, at most one second old for each 2 GB.
+  ///
+  /// @param now the member's monotonic clock, in nanoseconds
+  public synchronized long size(long now) {
+    if (size < 0 || now - sizedAt >= FRESH_NANOS * Math.max(1, size / BYTES_PER_INTERVAL)) {
+      size = measure();
+      sizedAt = now;
+    }
+    return size;
+  }
+
+  private long measure() {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.mapToLong(StoreFiles::sizeOf).sum();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// The size of a file; 0 if LevelDB has deleted it meanwhile.
+  private static long sizeOf(Path file) {
+    try {
+      return Files.size(file);
+    } catch (NoSuchFileException gone) {
+      return 0;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

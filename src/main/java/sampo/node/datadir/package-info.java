@@ -1,7 +1,0 @@
-/// The data directory of a member: who owns it ([DataDirectory], [DirectoryOwner]), its repair at
-/// startup ([DirectoryRepair]), and the directories that a restore, etcd or a store transfer has
-/// written.
-@NullMarked
-package sampo.node.datadir;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,404 @@
+package sampo.startup;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import sampo.api.ask.AskProtocol.NotStarted.Intent;
+import sampo.backup.archive.Owner;
+import sampo.config.Identity;
+import sampo.config.InitialCluster;
+import sampo.config.RestoreSettings;
+import sampo.config.Survivor;
+
+/// Decides who brings back a cluster of which no member runs, and from which state.
+///
+/// 1. Every known member must have responded, and have read its backup location.
+/// 2. The newest state among all data directories and locations is chosen, or the one that an
+///    operator has declared. If that would lose a newer one, all wait.
+/// 3. The member that has the state begins a cluster alone, above all revisions that any member
+///    knows of. The others join it, so all begin with the same data.
+final class RecoveryRules {
+
+  /// More revisions than a cluster can have used since its last trace. As `--bump-revision`.
+  private static final long BUMP = 1_000_000_000;
+
+  /// A state, and the member that has it.
+  record Holding(StartupReport holder, DataState state) {}
+
+  private static final Comparator<StartupReport> PREFERRED =
+      Comparator.comparing((StartupReport each) -> each.powers().isFirst())
+          .thenComparing(StartupReport::address, Comparator.reverseOrder());
+
+  private final Evidence evidence;
+  private final StartupFlags flags;
+  private final List<StartupReport> reports;
+
+  private RecoveryRules(Evidence evidence) {
+    this.evidence = evidence;
+    this.flags = evidence.flags();
+    this.reports = evidence.reports();
+  }
+
+  /// Whether the flags of any member ask for a recovery, so that none may bootstrap on its own.
+  static boolean isWanted(Evidence evidence) {
+    return evidence.reports().stream()
+        .anyMatch(
+            each ->
+                each.givesWay() != null
+                    || (each.powers().restores()
+                        && (each.powers().bootstraps()
+                            || each.backups().mayExist()
+                            || !each.powers().declaration().isEmpty())));
+  }
+
+  static Decision decide(Evidence evidence) {
+    var rules = new RecoveryRules(evidence);
+    var survivors = new HashSet<Survivor>();
+    Stream.concat(
+            Stream.of(evidence.standing(false)),
+            evidence.peers(Standing.Waiting.class).values().stream())
+        .filter(each -> each.intent() == Intent.GIVES_WAY)
+        .forEach(each -> survivors.add(new Survivor(each.survivor(), each.clusterId())));
+    Decision decision = survivors.isEmpty() ? rules.restore() : rules.continueFrom(survivors);
+    return decision instanceof Decision.Exclusive ? rules.rival().orElse(decision) : decision;
+  }
+
+  private List<String> those(Predicate<StartupReport> wanted) {
+    return reports.stream().filter(wanted).map(StartupReport::address).toList();
+  }
+
+  private boolean isThis(StartupReport report) {
+    return report.address().equals(flags.address());
+  }
+
+  /// Two processes that ask each other cannot both claim, and then see no claim of the other.
+  private Optional<Decision> rival() {
+    var claiming = those(StartupReport::claims);
+    if (!claiming.isEmpty()) {
+      return Optional.of(Advice.others(claiming));
+    }
+    var unaware = those(each -> !isThis(each) && !each.asked().contains(flags.address()));
+    return unaware.isEmpty() ? Optional.empty() : Optional.of(Advice.unaware(unaware));
+  }
+
+  /// An unread location may have the newest state, or name more members.
+  private Optional<Decision> unreadLocation() {
+    var unread =
+        reports.stream()
+            .filter(
+                each ->
+                    each.backups().status() != Backups.Status.READ
+                        && !isReadElsewhere(each.backups()));
+    return unread
+        .max(Comparator.comparing(this::isThis))
+        .map(
+            each ->
+                each.backups().status() == Backups.Status.UNREAD
+                    ? Advice.others(List.of(each.address()))
+                    : Advice.unreadable(each, flags));
+  }
+
+  private boolean isReadElsewhere(Backups backups) {
+    return backups.isBucket()
+        && reports.stream()
+            .map(StartupReport::backups)
+            .anyMatch(
+                each ->
+                    each.status() == Backups.Status.READ
+                        && each.location().equals(backups.location()));
+  }
+
+  private long firstRevision() {
+    return BUMP
+        + reports.stream()
+            .mapToLong(
+                each ->
+                    Math.max(
+                        each.backups().highestRevision(flags),
+                        each.data().map(DataState::revision).orElse(0L)))
+            .reduce(0, Math::max);
+  }
+
+  private Decision doneBy(StartupReport member, Decision decision) {
+    return isThis(member) ? decision : Advice.recoveredBy(member, evidence.disk());
+  }
+
+  private Decision.Restore restoreOf(DataState state, String otherwise) {
+    return new Decision.Restore(
+        evidence.backups().location(),
+        "",
+        Long.toHexString(state.timeline()),
+        firstRevision(),
+        false,
+        otherwise);
+  }
+
+  /// The order of committed states. Among equal ones, a member that can act comes first.
+  private static Comparator<Holding> newest(Predicate<StartupReport> canAct) {
+    return Comparator.comparingLong((Holding each) -> each.state.revision())
+        .thenComparingLong(each -> each.state.index())
+        .thenComparing(each -> canAct.test(each.holder))
+        .thenComparing(each -> each.holder.backups().problem().isEmpty())
+        .thenComparing(Holding::holder, PREFERRED);
+  }
+
+  // -- --continue-from
+
+  private Decision continueFrom(Set<Survivor> survivors) {
+    String name = survivors.iterator().next().name();
+    var named = directories(true).filter(each -> each.holder.name().equals(name)).findFirst();
+    if (survivors.size() > 1 || named.isEmpty()) {
+      // A process that asks nobody does not respond either.
+      return evidence.toAsk().isEmpty()
+          ? Advice.survivorUnknown(flags, name)
+          : Advice.noSurvivor(survivors, directories(true).toList());
+    }
+    Survivor order = Objects.requireNonNull(named.get().holder.givesWay()).survivor();
+    if (!evidence.silent().isEmpty() && !(order.ignoresSilent() && evidence.isSilenceLong())) {
+      return Advice.mayBeQuorum(evidence, order);
+    }
+    if (order.acceptsLoss()) {
+      return doneBy(named.get().holder, new Decision.Continue(firstRevision()));
+    }
+    return unreadLocation().orElseGet(() -> continueFromNewest(named.get(), order));
+  }
+
+  private Stream<Holding> directories(boolean isComplete) {
+    return reports.stream()
+        .filter(each -> each.givesWay() != null && each.givesWay().isComplete() == isComplete)
+        .flatMap(each -> each.data().map(state -> new Holding(each, state)).stream());
+  }
+
+  /// The named member says which history goes on. The most up-to-date log of it has all entries
+  /// that were committed in any of the others (paper §5.4.1).
+  private Holding newestLog(Holding named) {
+    return directories(true)
+        .filter(each -> each.state.sharesHistory(named.state))
+        .max(
+            Comparator.comparingLong((Holding each) -> each.state.term())
+                .thenComparingLong(each -> each.state.index())
+                .thenComparing(named::equals)
+                .thenComparing(Holding::holder, PREFERRED))
+        .orElseThrow();
+  }
+
+  private Decision continueFromNewest(Holding named, Survivor order) {
+    Holding log = newestLog(named);
+    Predicate<Holding> isAhead =
+        each -> each.state.sharesHistory(named.state) && each.state.isAheadOf(log.state);
+    List<Holding> archived =
+        reports.stream()
+            .flatMap(
+                each -> each.backups().timelines().stream().map(state -> new Holding(each, state)))
+            .toList();
+    Optional<Holding> archive =
+        archived.stream().filter(isAhead).max(newest(each -> each.powers().helps()));
+    DataState chosen = archive.orElse(log).state;
+    Optional<Holding> lost =
+        Stream.concat(
+                directories(false)
+                    .filter(isAhead)
+                    .filter(each -> archive.isEmpty() || each.state.index() > chosen.index()),
+                archived.stream()
+                    .filter(
+                        each ->
+                            each.state.clusterId() != chosen.clusterId()
+                                && each.state.conflictsWith(chosen)))
+            .findFirst()
+            .or(
+                () ->
+                    archive.filter(each -> !each.holder.powers().helps() || mayBeFork(each, log)));
+    if (lost.isPresent()) {
+      return Advice.wouldLose(lost.get(), named.state, order);
+    }
+    return archive.isPresent()
+        ? doneBy(
+            archive.get().holder, restoreOf(chosen, Advice.acceptLoss(chosen, named.state, order)))
+        : doneBy(log.holder, new Decision.Continue(firstRevision()));
+  }
+
+  /// Whether backups that are ahead of a log may lack some of its writes, because older copies of
+  /// disks have gone on at some time, or because the log fits two restores of one file.
+  private boolean mayBeFork(Holding archive, Holding log) {
+    DataState end = archive.state;
+    return (end.term() != 0 && end.term() < log.state.term())
+        || end.revision() < log.state.revision()
+        || reports.stream()
+            .flatMap(each -> each.backups().timelines().stream())
+            .anyMatch(other -> other.sharesHistory(log.state) && !other.sharesHistory(end))
+        || reports.stream()
+            .map(each -> each.backups().timelines())
+            .anyMatch(all -> all.stream().filter(end::sharesHistory).count() > 1);
+  }
+
+  // -- --auto-restore and --initial-snapshot
+
+  /// A declaration stays in the settings after its restore, and would bring old data back at the
+  /// next loss. So it counts once.
+  private boolean declares(StartupReport member) {
+    String declaration = member.powers().declaration();
+    return !declaration.isEmpty()
+        && reports.stream()
+            .noneMatch(
+                each ->
+                    each.backups().isDeclarationUsed()
+                        && each.powers().declaration().equals(declaration));
+  }
+
+  private Decision restore() {
+    var declaring = reports.stream().filter(this::declares).toList();
+    boolean isDeclaredHere = declaring.stream().anyMatch(this::isThis);
+    // By a timeline, the operator says that the members which only the backups name are gone.
+    boolean areGone =
+        isDeclaredHere && !flags.restore().timeline().isEmpty() && evidence.isSilenceLong();
+    var silent =
+        evidence.silent().stream().filter(each -> !areGone || evidence.isNamed(each)).toList();
+    if (!silent.isEmpty()) {
+      return Advice.silent(evidence, silent);
+    }
+    return unreadLocation()
+        .or(() -> olderRelease(isDeclaredHere))
+        .orElseGet(
+            () -> {
+              if (declaring.isEmpty()) {
+                return restoreNewest();
+              }
+              if (declaring.stream().map(each -> each.powers().declaration()).distinct().count()
+                  > 1) {
+                return Advice.declarationsDiffer(those(this::declares));
+              }
+              return isDeclaredHere
+                  ? restoreDeclared(declaring)
+                  : Advice.others(those(this::declares));
+            });
+  }
+
+  /// A process of 0.4.0 says only whether it restores, or has backups.
+  private Optional<Decision> olderRelease(boolean isDeclaredHere) {
+    var older = evidence.peers(Standing.Waiting.class);
+    older
+        .values()
+        .removeIf(
+            each ->
+                each.report() != null
+                    || switch (each.intent()) {
+                      case JOINS -> true;
+                      case BOOTSTRAPS -> flags.isFirst();
+                      case JOINS_WITH_BACKUPS -> isDeclaredHere || evidence.backups().mayExist();
+                      case RESTORES, GIVES_WAY -> false;
+                    });
+    return older.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Advice.olderRelease(List.copyOf(older.keySet())));
+  }
+
+  private static List<Holding> ends(List<StartupReport> members, long timeline) {
+    return members.stream()
+        .flatMap(
+            each -> each.backups().endOf(timeline).map(state -> new Holding(each, state)).stream())
+        .toList();
+  }
+
+  private Decision restoreDeclared(List<StartupReport> declaring) {
+    RestoreSettings declared = flags.restore();
+    boolean isFile = !declared.snapshot().isEmpty();
+    long timeline =
+        declared.timeline().isEmpty() ? 0 : Long.parseUnsignedLong(declared.timeline(), 16);
+    var best =
+        ends(declared.to().isEmpty() ? reports : declaring, timeline).stream()
+            .filter(_ -> !isFile)
+            .max(newest(declaring::contains));
+    if (best.isPresent() && !declaring.contains(best.get().holder)) {
+      return Advice.newerElsewhere(best.get());
+    }
+    var strangers = evidence.strangers();
+    boolean areGone =
+        (isFile || timeline != 0)
+            && evidence.isSilenceLong()
+            && strangers.stream()
+                .allMatch(each -> evidence.responses().get(each) instanceof Standing.Silent);
+    if (!strangers.isEmpty() && !areGone) {
+      return Advice.otherInstallation(evidence.backups(), strangers);
+    }
+    return doneBy(
+        best.map(Holding::holder).orElseGet(() -> Collections.max(declaring, PREFERRED)),
+        new Decision.Restore(
+            isFile ? declared.snapshot() : evidence.backups().location(),
+            declared.to(),
+            declared.timeline(),
+            firstRevision(),
+            true,
+            ""));
+  }
+
+  private Decision restoreNewest() {
+    List<Holding> ends = ends(reports, 0);
+    if (ends.isEmpty()) {
+      return bootstrapAlone();
+    }
+    Holding best = Collections.max(ends, newest(each -> each.powers().restores()));
+    Backups backups = best.holder.backups();
+    if (!best.holder.powers().restores() || (isThis(best.holder) && !evidence.restoresNewest())) {
+      return Advice.newerElsewhere(best);
+    }
+    if (!backups.problem().isEmpty()) {
+      return Advice.ambiguous(best.holder, backups.problem());
+    }
+    var conflict = ends.stream().filter(each -> each.state.conflictsWith(best.state)).findFirst();
+    if (conflict.isPresent()) {
+      return Advice.conflict(best, conflict.get());
+    }
+    Set<String> strangers = isThis(best.holder) ? unaskedWriters(best.state) : Set.of();
+    return strangers.isEmpty()
+        ? doneBy(best.holder, restoreOf(best.state, ""))
+        : Advice.otherInstallation(backups, strangers);
+  }
+
+  /// The members that have written a state, unless they are those of this installation.
+  private Set<String> unaskedWriters(DataState state) {
+    var records =
+        evidence.backups().records().stream()
+            .filter(each -> each.clusterId() == state.clusterId())
+            .toList();
+    if (!records.isEmpty()) {
+      return records.stream().anyMatch(each -> each.belongsTo(flags))
+          ? Set.of()
+          : records.getFirst().addresses();
+    }
+    var writers = new TreeSet<>(evidence.backups().lastWriters());
+    Stream.of(
+            flags.cluster().members().keySet().stream(),
+            reports.stream().map(StartupReport::name),
+            evidence.replicas().stream().map(pod -> pod.split("\\.", 2)[0]))
+        .flatMap(names -> names)
+        .forEach(name -> writers.remove(new Owner(name, 0).member()));
+    return writers;
+  }
+
+  private Decision bootstrapAlone() {
+    var first =
+        reports.stream()
+            .filter(each -> each.powers().bootstraps() && each.powers().restores())
+            .max(PREFERRED);
+    var alone =
+        new InitialCluster(
+            Map.of(flags.name(), flags.cluster().urls(flags.name())), flags.cluster().token());
+    var identity =
+        new Identity(
+            alone.clusterId(),
+            alone.memberId(flags.name()),
+            alone.membership(),
+            Identity.Basis.CONFIRMED);
+    return first
+        .map(member -> doneBy(member, new Decision.BootstrapAlone(identity)))
+        .orElseGet(() -> Advice.noCluster(evidence));
+  }
+}

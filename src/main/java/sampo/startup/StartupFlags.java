@@ -1,0 +1,60 @@
+package sampo.startup;
+
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import sampo.config.InitialCluster;
+import sampo.config.RestoreSettings;
+import sampo.config.Settings;
+import sampo.config.Settings.ClusterState;
+import sampo.config.Survivor;
+
+/// The operator's settings that concern a startup.
+///
+/// @param cluster the `--initial-` flags; they include this member
+/// @param survivor null without `--continue-from`
+/// @param canRestore false inside an application, where no backup is restored
+public record StartupFlags(
+    String name,
+    ClusterState state,
+    InitialCluster cluster,
+    RestoreSettings restore,
+    @Nullable Survivor survivor,
+    boolean canRestore) {
+
+  /// The flags of `sampo server`.
+  public static StartupFlags of(Settings settings) {
+    var membership = settings.service().membership();
+    return new StartupFlags(
+        settings.name(),
+        settings.initialClusterState(),
+        settings.initialCluster(),
+        membership.restore(),
+        membership.survivor(),
+        true);
+  }
+
+  /// These flags for a process that recovers no cluster.
+  public StartupFlags withoutRecovery() {
+    return new StartupFlags(
+        name, state, cluster, new RestoreSettings(false, "", "", "", ""), null, false);
+  }
+
+  /// The [HttpUrl#address] of this member.
+  public String address() {
+    return cluster.urls(name).getFirst().address();
+  }
+
+  /// The addresses of `--initial-cluster`, with that of this member.
+  Set<String> addresses() {
+    var all = new TreeSet<String>();
+    cluster.members().values().forEach(urls -> all.add(urls.getFirst().address()));
+    return all;
+  }
+
+  /// Whether this member acts if several have the same state.
+  boolean isFirst() {
+    return state == ClusterState.AUTO && name.equals(Collections.min(cluster.members().keySet()));
+  }
+}

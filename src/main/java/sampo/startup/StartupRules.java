@@ -1,0 +1,248 @@
+package sampo.startup;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import sampo.config.Identity;
+import sampo.config.Identity.Basis;
+import sampo.config.Settings.ClusterState;
+import sampo.config.Survivor;
+import sampo.etcd.etcdserverpb.Member;
+import sampo.raft.MemberId;
+import sampo.startup.Standing.Serving;
+
+/// Decides how a member starts. The first rule that applies counts:
+///
+/// 1. A member with data resumes, unless `--continue-from` names its cluster.
+/// 2. With the state `new`, a member bootstraps without asking, as in etcd, unless its backup
+///    location or a peer shows that the cluster has existed.
+/// 3. If a known member has a leader, this one joins its cluster.
+/// 4. If one runs without a leader, this one waits. Members without data would otherwise learn the
+///    ids from each other, and elect a leader without data.
+/// 5. If one is silent, this one waits: the silent one may have the data.
+/// 6. Otherwise no member runs. The cluster is recovered ([RecoveryRules]), or bootstrapped.
+public final class StartupRules {
+
+  private final Evidence evidence;
+  private final StartupFlags flags;
+
+  private StartupRules(Evidence evidence) {
+    this.evidence = evidence;
+    this.flags = evidence.flags();
+  }
+
+  public static Decision decide(Evidence evidence) {
+    return new StartupRules(evidence).byDisk();
+  }
+
+  private Decision byDisk() {
+    var restore = flags.restore();
+    if (restore.isOn()
+        && !restore.automatic()
+        && flags.state() != ClusterState.JOINING
+        && (flags.state() != ClusterState.AUTO || flags.cluster().members().size() > 1)
+        && !(evidence.disk() instanceof Disk.Used)) {
+      return Advice.snapshotNeedsOneMember();
+    }
+    return switch (evidence.disk()) {
+      case Disk.Continuing(long firstRevision) -> new Decision.Continue(firstRevision);
+      case Disk.Used used -> isGivenUp(used) ? Decision.Read.DISK : new Decision.Resume();
+      // Opening the directory of a removed member fails, with the advice.
+      case Disk.Vacant.REMOVED -> flags.state().joinsByItself() ? byPeers() : new Decision.Resume();
+      case Disk.Vacant.EMPTY -> byState();
+      case Disk.Vacant.REJECTED -> flags.state() == ClusterState.NEW ? afterRejection() : byPeers();
+      case Disk.Inspected _ -> byPeers();
+    };
+  }
+
+  private boolean isGivenUp(Disk.Used used) {
+    Survivor survivor = flags.survivor();
+    return survivor != null
+        && survivor.clusterId() == used.clusterId()
+        && !used.voided().equals(survivor.toString());
+  }
+
+  private Decision byState() {
+    return switch (flags.state()) {
+      case TRANSIENT -> bootstrap(Basis.ASSUMED);
+      case NEW -> {
+        if (evidence.backups().status() == Backups.Status.UNREAD) {
+          yield Decision.Read.BACKUPS;
+        }
+        yield evidence.ownRecord().isPresent() ? byPeers() : bootstrap(Basis.ASSUMED);
+      }
+      case EXISTING, AUTO, JOINING -> byPeers();
+    };
+  }
+
+  private Decision bootstrap(Basis basis) {
+    var cluster = flags.cluster();
+    return new Decision.Bootstrap(
+        new Identity(cluster.clusterId(), cluster.memberId(flags.name()), null, basis));
+  }
+
+  /// The peer may belong to the cluster of these flags, which has another id since a recovery. Or
+  /// it has wrong settings, and must not keep the others from their bootstrap.
+  private Decision afterRejection() {
+    if (hasUnasked()) {
+      return new Decision.Ask();
+    }
+    var holders = serving(each -> !each.isBlank() && (hasToken(each) || sharesMember(each)));
+    if (holders.isEmpty()) {
+      return evidence.silent().isEmpty() || evidence.isSilenceLong()
+          ? bootstrap(Basis.CONFIRMED)
+          : Advice.others(evidence.silent());
+    }
+    return holders.values().stream().anyMatch(each -> hasToken(each) && listsThis(each))
+        ? byPeers()
+        : Advice.notNew(holders, flags);
+  }
+
+  /// The ids of a cluster and of its initial members are hashes of the token.
+  private boolean hasToken(Serving peer) {
+    return peer.clusterId() == flags.cluster().clusterId()
+        || flags.cluster().namesById().keySet().stream().anyMatch(peer.membership()::contains);
+  }
+
+  private boolean sharesMember(Serving peer) {
+    return flags.cluster().members().entrySet().stream()
+        .anyMatch(
+            flagged ->
+                peer.memberAt(flagged.getValue().getFirst().address())
+                    .filter(each -> each.getName().equals(flagged.getKey()))
+                    .isPresent());
+  }
+
+  private boolean listsThis(Serving peer) {
+    return peer.memberAt(flags.address()).isPresent();
+  }
+
+  private boolean hasUnasked() {
+    return !evidence.responses().keySet().containsAll(evidence.toAsk());
+  }
+
+  private Map<String, Serving> serving(Predicate<Serving> wanted) {
+    var serving = evidence.peers(Serving.class);
+    serving.values().removeIf(wanted.negate());
+    return serving;
+  }
+
+  private Decision byPeers() {
+    var led = serving(Serving::hasLeader);
+    if (!led.isEmpty()) {
+      return joinLed(led);
+    }
+    if (hasUnasked()) {
+      return new Decision.Ask();
+    }
+    if (evidence.backups().status() == Backups.Status.UNREAD) {
+      return Decision.Read.BACKUPS;
+    }
+    Survivor named = flags.survivor();
+    if (evidence.disk() instanceof Disk.Inspected data
+        && !data.isComplete()
+        && named != null
+        && named.name().equals(flags.name())) {
+      return Advice.survivorHasNoData(named);
+    }
+    var running = serving(_ -> true);
+    if (!running.isEmpty()) {
+      return withoutLeader(running);
+    }
+    return RecoveryRules.isWanted(evidence) ? RecoveryRules.decide(evidence) : bootstrapIfAgreed();
+  }
+
+  private Decision joinLed(Map<String, Serving> led) {
+    Survivor named = flags.survivor();
+    if (evidence.disk() instanceof Disk.Inspected(var state, _, _) && named != null) {
+      if (led.values().stream().anyMatch(each -> each.clusterId() == named.clusterId())) {
+        return new Decision.Resume();
+      }
+      // A cluster that has recovered has higher revisions than all that it replaces.
+      if (state != null
+          && led.values().stream()
+              .noneMatch(each -> each.isOlderRelease() || each.revision() >= state.revision())) {
+        return Advice.olderCluster(led, state);
+      }
+    }
+    var listing = serving(each -> each.hasLeader() && listsThis(each));
+    var candidates = listing.isEmpty() ? led : listing;
+    if (candidates.values().stream().map(Serving::clusterId).distinct().count() > 1) {
+      return Advice.severalClusters(candidates);
+    }
+    if (!listing.isEmpty()) {
+      return join(listing.values());
+    }
+    var wait = Advice.notAdded(evidence);
+    return flags.state().joinsByItself()
+        ? new Decision.RequestJoin(led.keySet().iterator().next(), wait)
+        : wait;
+  }
+
+  /// A member that has published its name has had data, so its earlier votes must not count.
+  private Decision join(Collection<Serving> listing) {
+    Serving peer =
+        Collections.max(
+            listing,
+            Comparator.comparing(
+                (Serving each) ->
+                    each.list().getHeader().getMemberId()
+                        == each.list().getHeader().getLeaderId()));
+    Member self = peer.memberAt(flags.address()).orElseThrow();
+    return new Decision.Join(
+        new Identity(
+            peer.clusterId(),
+            new MemberId(self.getID()),
+            peer.membership(),
+            self.getName().isEmpty() ? Basis.CONFIRMED : Basis.REJOINS));
+  }
+
+  private Decision withoutLeader(Map<String, Serving> running) {
+    if (!RecoveryRules.isWanted(evidence)) {
+      // The oldest releases never name their leader.
+      var older = serving(each -> each.isOlderRelease() && !each.isBlank() && listsThis(each));
+      if (!older.isEmpty()) {
+        return join(older.values());
+      }
+      if (running.values().stream().allMatch(each -> each.isBootstrapping() && listsThis(each))) {
+        return evidence.silent().isEmpty()
+            ? join(running.values())
+            : Advice.silent(evidence, evidence.silent());
+      }
+      if (flags.state().joinsByItself()
+          && running.values().stream().allMatch(Serving::isOlderRelease)) {
+        return new Decision.RequestJoin(
+            running.keySet().iterator().next(), Advice.notAdded(evidence));
+      }
+    }
+    return Advice.noLeader(evidence, running);
+  }
+
+  private Decision bootstrapIfAgreed() {
+    if (evidence.toAsk().isEmpty() && !evidence.powers().bootstraps()) {
+      return Advice.nobodyToAsk(evidence);
+    }
+    if (!evidence.silent().isEmpty()) {
+      return Advice.silent(evidence, evidence.silent());
+    }
+    if (!evidence.powers().bootstraps()) {
+      return Advice.noCluster(evidence);
+    }
+    var others = evidence.peers(Standing.Waiting.class);
+    others
+        .values()
+        .removeIf(
+            each ->
+                switch (each.intent()) {
+                  case JOINS -> true;
+                  case BOOTSTRAPS -> each.clusterId() == flags.cluster().clusterId();
+                  case JOINS_WITH_BACKUPS, RESTORES, GIVES_WAY -> false;
+                });
+    return others.isEmpty()
+        ? bootstrap(Basis.CONFIRMED)
+        : Advice.otherInitialCluster(List.copyOf(others.keySet()));
+  }
+}

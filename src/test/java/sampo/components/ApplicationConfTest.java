@@ -1,0 +1,97 @@
+package sampo.components;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import sampo.config.ApplicationConf;
+
+/// A member inside an application that runs Pekko itself.
+final class ApplicationConfTest {
+
+  private static final String APPLICATION =
+      """
+      pekko {
+        actor.provider = cluster
+        extensions = ["shop.Extension"]
+        cluster.seed-nodes = ["pekko://shop@10.0.0.1:25520"]
+      }
+      sampo.limits.connection-threads = 3
+      """;
+
+  @TempDir Path resources;
+
+  private final ClassLoader before = Thread.currentThread().getContextClassLoader();
+
+  /// On the class path of an application, its own files come before those of its libraries.
+  @BeforeEach
+  void configure() throws IOException {
+    Files.writeString(resources.resolve("application.conf"), APPLICATION);
+    var own = new URLClassLoader(new URL[] {resources.toUri().toURL()}, null);
+    Thread.currentThread()
+        .setContextClassLoader(
+            new ClassLoader(before) {
+              @Override
+              public Enumeration<URL> getResources(String name) throws IOException {
+                var all = Collections.list(own.findResources(name));
+                all.addAll(Collections.list(super.getResources(name)));
+                return Collections.enumeration(all);
+              }
+            });
+  }
+
+  @AfterEach
+  void restore() {
+    Thread.currentThread().setContextClassLoader(before);
+  }
+
+  /// Users copy the file, or parts of it, into their application.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void theFileOfAReleaseNamesTodaysClasses(int release) throws Exception {
+    var copy = Path.of("src/test/resources/released/%d/application.conf".formatted(release));
+    Files.writeString(resources.resolve("application.conf"), Files.readString(copy));
+    var names =
+        Pattern.compile("\"((?:actors|sampo)[a-z.]*\\.[A-Z][\\w$]*)\"")
+            .matcher(ApplicationConf.load().root().render(ConfigRenderOptions.concise()))
+            .results()
+            .map(found -> found.group(1))
+            .distinct()
+            .toList();
+    assertThat(names).hasSizeGreaterThan(10);
+    for (String name : names) {
+      Class.forName(name, false, before);
+    }
+  }
+
+  @Test
+  void theApplicationConfiguresTheMemberButNotItsPekko() {
+    var member = ApplicationConf.load();
+    assertThat(member.getInt("sampo.limits.connection-threads")).isEqualTo(3);
+    assertThat(member.getStringList("pekko.extensions")).isEmpty();
+    assertThat(member.getStringList("pekko.cluster.seed-nodes")).isEmpty();
+    assertThat(member.getBoolean("pekko.remote.artery.untrusted-mode")).isTrue();
+  }
+
+  @Test
+  void theSettingsOfAMemberDoNotReachThePekkoOfTheApplication() {
+    var application = ConfigFactory.load();
+    assertThat(application.getBoolean("pekko.remote.artery.untrusted-mode")).isFalse();
+    assertThat(application.getString("pekko.remote.artery.advanced.use-dispatcher"))
+        .doesNotContain("sampo");
+  }
+}
