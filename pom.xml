@@ -85,21 +85,21 @@
     <!-- with 1.86.0, connections are still open a second after their last call in a graceful shutdown (GracefulShutdownTest) -->
     <grpc.version>1.85.1</grpc.version>
     <!-- the newest patch release of the line that grpc-netty brings -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>4.33.6</protobuf.version>
     <gson.version>2.15.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jctools.version>4.0.7</jctools.version>
     <caffeine.version>3.3.1</caffeine.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <aws.version>2.59.7</aws.version>
     <jagged.version>1.0.0</jagged.version>
-    <jose.version>10.10</jose.version>
+    <jose.version>10.11.1</jose.version>
     <!-- the libraries of the web page; PageFiles names their files -->
     <!-- preact 10.26.5 to 10.28.1 have CVE-2026-22028, and no later one is a WebJar -->
     <preact.version>10.26.4</preact.version>
@@ -109,16 +109,16 @@
     <guava.version>33.8.0-jre</guava.version>
     <jspecify.version>1.0.1</jspecify.version>
 
-    <junit.version>5.13.4</junit.version>
-    <junit.platform.version>1.13.4</junit.platform.version>
+    <junit.version>5.14.5</junit.version>
+    <junit.platform.version>1.14.5</junit.platform.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <jqwik.version>1.9.3</jqwik.version>
     <archunit.version>1.5.1</archunit.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <selenium.version>4.35.0</selenium.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <selenium.version>4.53.0</selenium.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
 
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.12.10</nullaway.version>
