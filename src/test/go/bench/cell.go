@@ -128,13 +128,6 @@ func isWorse(ours, theirs []float64, tolerance float64) bool {
 	return mean(ours)-mean(theirs) > max(tolerance, slices.Max(ours)-slices.Min(ours), slices.Max(theirs)-slices.Min(theirs))
 }
 
-func mean(figures []float64) (sum float64) {
-	for _, each := range figures {
-		sum += each
-	}
-	return sum / float64(len(figures))
-}
-
 // worseFigures describes the figures in which the runs of a cell are worse than those with another store.
 func worseFigures(ours, theirs []cell) (found []string) {
 	if len(ours) == 0 || len(theirs) == 0 {

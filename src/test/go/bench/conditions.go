@@ -40,8 +40,6 @@ func atRateFor(duration time.Duration, perSecond int, each request) latencies {
 	return atRate(ctx, perSecond, each)
 }
 
-func median(millis []float64) float64 { return slices.Sorted(slices.Values(millis))[len(millis)/2] }
-
 // remarks returns the end of a cell: what has gone wrong since a term.
 func (r *siteRun) remarks(failed int, term uint64) (text string) {
 	if failed > 0 {

@@ -148,15 +148,6 @@ func rowOfReadings(load string, members int, all []reading) []string {
 		strings.Join(mapped(all, func(r reading) string { return thousands(r.failed) }), " : ")}
 }
 
-func pairOf(figures []float64) string { return strings.Join(mapped(figures, rounded), " : ") }
-
-func ratioOf(figures []float64) string {
-	if len(figures) < 2 {
-		return "-"
-	}
-	return fmt.Sprintf("%.2f", figures[0]/figures[1])
-}
-
 func sayThreads(p *controlPlane, before threadTimes, requests float64) {
 	nanos := readThreadTimes(p.cluster).since(before)
 	var costs []string

@@ -140,8 +140,11 @@ func (m *member) delaySyncs(delay time.Duration) func() {
 	}
 }
 
-func (m *member) isReady(ctx context.Context) bool {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, m.endpoint+"/readyz", nil)
+func (m *member) isReady(ctx context.Context) bool { return m.passes(ctx, "/readyz") }
+
+// passes reports whether a probe of the member succeeds, on a new connection.
+func (m *member) passes(ctx context.Context, probe string) bool {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, m.endpoint+probe, nil)
 	check(err)
 	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
 	if err != nil {

@@ -1,8 +1,8 @@
-// Command bench compares Sampo with etcd on large stores, beside heavy clients and on bad networks, and with another
-// commit of its own. ops/bench builds and runs it.
+// Command bench has all benchmarks: it compares Sampo with etcd, with another commit of its own, and with fixed limits.
+// ops/bench builds and runs it, and modes.go lists the benchmarks.
 //
-// It is written in Go so that the load comes from etcd's own client, and so that no JIT compiler of a load generator
-// competes with the members for the CPUs.
+// It is written in Go so that a load can come from etcd's own client, which has no JIT compiler that competes with the
+// members for the CPUs.
 package main
 
 import (
@@ -77,40 +77,17 @@ func check(err error) {
 	}
 }
 
-// printTable prints a Markdown table.
-func printTable(header []string, rows [][]string) {
-	fmt.Println()
-	for _, row := range slices.Concat([][]string{header, slices.Repeat([]string{"---"}, len(header))}, rows) {
-		fmt.Println("| " + strings.Join(row, " | ") + " |")
-	}
-}
-
-// thousands formats a whole number with commas.
-func thousands(number float64) string {
-	text := fmt.Sprintf("%.0f", number)
-	for at := len(text) - 3; at > 0; at -= 3 {
-		text = text[:at] + "," + text[at:]
-	}
-	return text
-}
-
-// rounded formats a figure with a decimal if it is small.
-func rounded(number float64) string {
-	if number < 9.95 {
-		return fmt.Sprintf("%.1f", number)
-	}
-	return thousands(number)
-}
-
 // Linux sends the members their signal when the thread that started them ends, so main keeps its thread.
 func init() { runtime.LockOSThread() }
 
+// main runs "launch" for ops/bench. The other commands are processes that this program starts.
 func main() {
-	commands := map[string]func([]string){"large": large, "neighbours": neighbours, "sites": sites, "against": against,
-		"impaired": impaired, "age": age, "full": full, "kubernetes": everydayLoad, "counts": counts,
-		"trial": trialProcess, "heavy": heavyProcess}
+	commands := map[string]func([]string){"launch": launch, "trial": trialProcess, "heavy": heavyProcess}
+	for _, m := range modes {
+		commands[m.name] = m.run
+	}
 	if len(os.Args) < 2 || commands[os.Args[1]] == nil {
-		fail("usage: ops/bench --large|--neighbours|--sites|--impaired|--age|--full|--kubernetes|--counts|--against COMMIT [--help]")
+		fail("ops/bench runs this program: see ops/bench --help")
 	}
 	commands[os.Args[1]](os.Args[2:])
 }

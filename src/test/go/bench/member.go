@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"net"
 	"os"
 	"os/exec"
@@ -29,6 +30,7 @@ type member struct {
 	peerURL       string
 	listenPeerURL string   // if it differs from peerURL
 	wrapper       []string // a command that executes the program
+	command       []string // the words between the program and its flags
 	flags         []string
 	tls           *tls.Config // of a client; nil without TLS
 	process       *os.Process
@@ -46,17 +48,17 @@ func newMember(s system, directory, name, peerScheme string, quota int64) *membe
 	return m
 }
 
-// The ports are below the range from which Linux takes the ports of clients.
+// Unless the user chooses others, the ports are below the range from which Linux takes the ports of clients.
 var lastPort = 6000
 
 func freeAddress() string {
-	for lastPort++; lastPort < 7000; lastPort++ {
+	for lastPort++; lastPort < 1<<16; lastPort++ {
 		if listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", lastPort)); err == nil {
 			check(listener.Close())
 			return listener.Addr().String()
 		}
 	}
-	fail("no port between 6000 and 7000 is free")
+	fail("no port is free")
 	return ""
 }
 
@@ -73,8 +75,8 @@ func (m *member) start(state string, cluster ...*member) {
 	log, err := os.OpenFile(m.dataDir+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	check(err)
 	defer log.Close()
-	words := slices.Concat(m.wrapper, []string{m.system.program, "--name=" + m.name, "--data-dir=" + m.dataDir,
-		"--listen-client-urls=" + m.endpoint, "--advertise-client-urls=" + m.endpoint,
+	words := slices.Concat(m.wrapper, []string{m.system.program}, m.command, []string{"--name=" + m.name,
+		"--data-dir=" + m.dataDir, "--listen-client-urls=" + m.endpoint, "--advertise-client-urls=" + m.endpoint,
 		"--listen-peer-urls=" + cmp.Or(m.listenPeerURL, m.peerURL), "--initial-advertise-peer-urls=" + m.peerURL,
 		"--initial-cluster-state=" + state, "--initial-cluster=" + initialCluster(cluster...)}, m.flags)
 	command := exec.Command(words[0], words[1:]...)
@@ -106,6 +108,17 @@ func (m *member) kill() {
 	if m.process != nil {
 		_ = m.process.Kill()
 		<-m.exited
+	}
+}
+
+// stop lets the member hand over its leadership and end, and kills it if that takes too long.
+func (m *member) stop() {
+	_ = m.process.Signal(syscall.SIGTERM)
+	select {
+	case <-m.exited:
+	case <-time.After(15 * time.Second):
+		say("%s did not stop within 15 s: killed", m.name)
+		m.kill()
 	}
 }
 
@@ -165,6 +178,11 @@ func (m *member) proc(file string) string { return fmt.Sprintf("/proc/%d/%s", m.
 
 // memoryMB is the resident memory without file pages, which Linux can reclaim.
 func (m *member) memoryMB() float64 { return procField(m.proc("status"), "RssAnon:") / 1000 }
+
+// residentMiB sums fields of the process's status, such as "RssAnon:", in whole MiB.
+func (m *member) residentMiB(fields ...string) float64 {
+	return math.Floor(sumOf(mapped(fields, func(field string) float64 { return procField(m.proc("status"), field) })) / 1024)
+}
 
 func (m *member) writtenMB() float64 { return procField(m.proc("io"), "write_bytes:") / 1e6 }
 

@@ -99,9 +99,8 @@ func warm(cluster []*member, follower bool, duration time.Duration) {
 	})
 }
 
-// choose returns the member of both clients, and a follower besides it.
-func choose(cluster []*member, follower bool) (at, other *member) {
-	leader := -1
+// leaderOf waits for a leader, and returns its index.
+func leaderOf(cluster []*member) (leader int) {
 	check(cluster[0].await(time.Minute, func(context.Context) bool {
 		leader = slices.IndexFunc(cluster, func(m *member) bool {
 			status := m.status()
@@ -109,6 +108,12 @@ func choose(cluster []*member, follower bool) (at, other *member) {
 		})
 		return leader >= 0
 	}))
+	return leader
+}
+
+// choose returns the member of both clients, and a follower besides it.
+func choose(cluster []*member, follower bool) (at, other *member) {
+	leader := leaderOf(cluster)
 	if follower {
 		return cluster[(leader+1)%3], cluster[(leader+2)%3]
 	}

@@ -1,0 +1,145 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+const usageText = `Compares Sampo with etcd under the same loads, in turn, and prints Markdown tables.
+
+  ops/bench [--quick] [--rounds N] [--seconds S] [--warm MINUTES] [--keys N] [--only TEXT]
+  ops/bench --kubernetes [--help]   the everyday load of Kubernetes; needs kube-apiserver or micromamba
+  ops/bench --counts [--help]       what one lone request costs, in counts; two of them need iproute2 and perf
+  ops/bench --large [--help]        stores of 2 GB and 6 GB, or of any size
+  ops/bench --neighbours [--help]   a modest client beside heavy ones
+  ops/bench --sites [--help]        slow and failing networks, and small containers; needs iproute2
+  ops/bench --impaired [--help]     client libraries under faults of members and networks; needs iproute2 and strace
+  ops/bench --full [--help]         controllers of Kubernetes that fill the quota
+  ops/bench --against COMMIT [--help]   the CPU time of small requests beside that of an earlier Sampo
+  ops/bench --age [--help]          whether anything grows in a long life of a cluster; needs root
+  ops/bench --soak|--install|--deletion|--start|--members|--insight [SIZE|--help]   Sampo alone, with limits
+
+  --rounds N       how often each load runs on each system; the table has medians (default 3)
+  --seconds S      about how long a load runs (default 4)
+  --warm MINUTES   of load between the first minute and the rounds (default 10)
+  --keys N         the size of the store in the last table (default 1000000)
+  --only TEXT      run only the loads whose names contain TEXT, and fill N keys only if TEXT is "keys"
+  --quick          --rounds 1 --seconds 2 --warm 0 --keys 100000, for testing this program
+
+docs/internals/benchmarks.md has the methods.
+` + variablesText
+
+const variablesText = `
+SAMPO_BENCH_DATA   directory for the data (default data/bench)
+SAMPO_JAVA_OPTS    more options for the members
+`
+
+// A mode is one benchmark. Its name is a flag of ops/bench, and the command of the process that measures.
+type mode struct {
+	name string
+	run  func(arguments []string)
+	// prepare builds what else the benchmark needs, prints its heading, and returns the arguments of run.
+	prepare func(w *workspace, arguments []string) []string
+}
+
+// help prints the usage. It builds nothing.
+func (m mode) help() {
+	if text, found := map[string]string{"loads": usageText, "limits": limitsText}[m.name]; found {
+		fmt.Print(text)
+	} else {
+		m.run([]string{"--help"})
+	}
+}
+
+const (
+	pairs        = " Pairs are Sampo : etcd."
+	pairsWithCPU = " Pairs are Sampo : etcd; CPU time in seconds is in parentheses."
+)
+
+var (
+	loadsMode  = mode{"loads", compareLoads, prepareLoads}
+	limitsMode = mode{"limits", measureLimits, prepareLimits}
+	modes      = []mode{loadsMode, limitsMode,
+		{"large", large, besideEtcd(pairsWithCPU)},
+		{"neighbours", neighbours, besideEtcd(pairsWithCPU)},
+		{"sites", sites, besideEtcd("")},
+		{"counts", counts, besideEtcd(pairs)},
+		{"full", full, withAPIServer("")},
+		{"kubernetes", everydayLoad, withAPIServer(pairs)},
+		{"impaired", impaired, prepareImpaired},
+		{"against", against, prepareAgainst},
+		{"age", age, prepareAge},
+	}
+)
+
+// chooseMode returns the mode that the first such flag names, and its arguments. Flags of the default mode before it
+// have no effect.
+func chooseMode(arguments []string) (mode, []string) {
+	for i, argument := range arguments {
+		name, isFlag := strings.CutPrefix(argument, "--")
+		if _, err := parseLoads(arguments[:i]); !isFlag || err != nil {
+			continue
+		}
+		if _, found := limitedBenchmarks[name]; found {
+			return limitsMode, arguments[i:]
+		}
+		if at := slices.IndexFunc(modes, func(m mode) bool { return m.name == name }); at >= 0 {
+			return modes[at], arguments[i+1:]
+		}
+	}
+	return loadsMode, arguments
+}
+
+func besideEtcd(remark string) func(*workspace, []string) []string {
+	return func(w *workspace, arguments []string) []string {
+		w.buildSampo()
+		w.buildEtcd()
+		w.printHeading(", " + w.etcdVersion() + "." + remark)
+		return append([]string{"--sampo=" + w.file("ops/bin/etcd"), "--etcd=" + w.Etcd, "--data=" + w.Data}, arguments...)
+	}
+}
+
+func withAPIServer(remark string) func(*workspace, []string) []string {
+	return func(w *workspace, arguments []string) []string {
+		arguments = besideEtcd(remark)(w, arguments)
+		return append(w.installClients("SAMPO_CLIENTS="+apiServer), arguments...)
+	}
+}
+
+func prepareImpaired(w *workspace, arguments []string) []string {
+	arguments = besideEtcd("")(w, arguments)
+	return slices.Concat(w.installClients(), []string{"--results=" + w.file("target/impaired")}, arguments)
+}
+
+func prepareAge(w *workspace, arguments []string) []string {
+	w.buildSampo()
+	w.printHeading(".")
+	return append([]string{"--root=" + w.Root, "--jdk=" + w.JDK, "--data=" + w.Data}, arguments...)
+}
+
+// prepareAgainst lets the other commit build itself, with its own scripts and JVM options, and keeps it for the next run.
+func prepareAgainst(w *workspace, arguments []string) []string {
+	name := slices.Concat(arguments, []string{""})[0]
+	found, err := exec.Command("git", "-C", w.Root, "rev-parse", "--quiet", "--verify", "--short=8", "--end-of-options",
+		name+"^{commit}").Output()
+	if err != nil {
+		fail("--against needs a commit of this repository, such as a release in CHANGELOG.md, not %q", name)
+	}
+	w.buildSampo()
+	commit := strings.TrimSpace(string(found))
+	other := w.file("target/against/" + commit)
+	w.script(`[[ -d $2 ]] || { mkdir -p "$2.new"; git -C "$root" archive "$1" | tar -x -C "$2.new"; mv "$2.new" "$2"; }`,
+		commit, other)
+	program := filepath.Join(other, "ops/bin/etcd")
+	if _, err := os.Stat(program); err != nil {
+		fail("commit %s has no ops/bin/etcd", commit)
+	}
+	say("preparing commit %s", commit)
+	printed(filepath.Join(other, "ops/sampo"), "server", "--help")
+	w.printHeading(". Pairs are this build : " + commit + ".")
+	return append([]string{"--sampo=" + w.file("ops/bin/etcd"), "--other=" + program, "--data=" + w.Data}, arguments[1:]...)
+}
