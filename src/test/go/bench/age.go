@@ -66,20 +66,25 @@ func age(arguments []string) {
 		history = append(history, l.examine(number, number == 1 || number == *ages))
 		say("  at this speed, the other ages take %.0f minutes", time.Since(begun).Minutes()*float64(*ages-number))
 	}
-	first, last := history[0], history[*ages-1]
+	l.report(history, *limit, *explain)
+	l.end(func() {})
+}
+
+// report prints the tables of a life, and fails if a figure has grown by more than the limit in percent.
+func (l *life) report(history []*examination, limit float64, explain bool) {
+	first, last := history[0], history[len(history)-1]
 	l.printEvents()
 	printTrend(history)
 	l.measureRestarts(first, last)
-	rows, grown := compareAges(first, last, *limit)
-	printTable([]string{"process", "figure", "age 1", fmt.Sprint("age ", *ages), "change"}, rows)
-	if len(grown) > 0 || *explain {
-		printTable([]string{"process", "of", "item", "age 1", fmt.Sprint("age ", *ages)}, largestGrowth(first, last))
+	rows, grown := compareAges(first, last, limit)
+	printTable([]string{"process", "figure", "age 1", fmt.Sprint("age ", len(history)), "change"}, rows)
+	if len(grown) > 0 || explain {
+		printTable([]string{"process", "of", "item", "age 1", fmt.Sprint("age ", len(history))}, largestGrowth(first, last))
 	}
 	if len(grown) > 0 {
-		l.must("the verdict", fmt.Errorf("these grew by more than %g %%: %v", *limit, grown))
+		l.must("the verdict", fmt.Errorf("these grew by more than %g %%: %v", limit, grown))
 	}
-	fmt.Printf("\nNothing grew by more than %g %%.\n", *limit)
-	l.end(func() {})
+	fmt.Printf("\nNothing grew by more than %g %%.\n", limit)
 }
 
 func (l *life) atEnd(cleanup func()) {

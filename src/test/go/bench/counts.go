@@ -76,16 +76,7 @@ func countLoneRequests(s system, directory string, requests int) (rows [][]strin
 	defer killAll(cluster)
 	leader, follower := choose(cluster, false)
 	clients := []*clientv3.Client{leader.connect(), follower.connect()}
-	var sends []func()
-	for _, operation := range []clientv3.Op{clientv3.OpPut(podKey(0), string(megabyte[:1000])), clientv3.OpGet(podKey(0))} {
-		for _, client := range clients {
-			sends = append(sends, func() {
-				ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-				defer cancel()
-				checked(client.Do(ctx, operation))
-			})
-		}
-	}
+	sends := loneSends(clients)
 	for range requests {
 		for _, send := range sends {
 			send()
@@ -111,6 +102,20 @@ func countLoneRequests(s system, directory string, requests int) (rows [][]strin
 		check(client.Close())
 	}
 	return rows
+}
+
+// loneSends returns a function for each of loneRequests, from the clients of the leader and of a follower.
+func loneSends(clients []*clientv3.Client) (sends []func()) {
+	for _, operation := range []clientv3.Op{clientv3.OpPut(podKey(0), string(megabyte[:1000])), clientv3.OpGet(podKey(0))} {
+		for _, client := range clients {
+			sends = append(sends, func() {
+				ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+				defer cancel()
+				checked(client.Do(ctx, operation))
+			})
+		}
+	}
+	return sends
 }
 
 // countSeries returns the growth of each counter; -1 for one that this machine lacks.

@@ -213,6 +213,12 @@ func (t *trial) measure(fault impairment) row {
 	stop()
 	load.Wait()
 	t.eachApplication((*application).inspect)
+	t.countSamples(&found, late)
+	return found
+}
+
+// countSamples adds the cells of all applications to a row, and the medians of their puts.
+func (t *trial) countSamples(found *row, late window) {
 	var timed []sample
 	for _, a := range t.applications {
 		a.cell.count(a.samples, found.Began, late)
@@ -223,5 +229,4 @@ func (t *trial) measure(fault impairment) row {
 	}
 	found.PutBefore = medianPut(timed, window{to: found.Began})
 	found.PutLate = medianPut(timed, window{late.to.Add(-reactionTime), late.to})
-	return found
 }
