@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -82,6 +83,9 @@ final class FastStart {
 
   /// @param args the jar, which is changed in place
   public static void main(String[] args) throws IOException {
+    // The file system adds a time in UTC to each entry, which it derives from the local one. The
+    // jar must not depend on the time zone of the build.
+    TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
     Path jar = Path.of(args[0]);
     try (URLClassLoader program = new URLClassLoader(new URL[] {jar.toUri().toURL()});
         FileSystem files = FileSystems.newFileSystem(jar);

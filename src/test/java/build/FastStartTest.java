@@ -91,10 +91,32 @@ final class FastStartTest {
   void changedClassesDoTheSame() throws Exception {
     Path jar = folder.resolve("program.jar");
     writeJar(jar);
+    assertThat(change(jar, "UTC")).contains("5 methods and switches");
+    try (var program =
+        new URLClassLoader(new URL[] {jar.toUri().toURL()}, ClassLoader.getPlatformClassLoader())) {
+      var changed = program.loadClass(Behavior.class.getName()).getDeclaredConstructor();
+      changed.setAccessible(true);
+      assertThat(((Supplier<?>) changed.newInstance()).get()).isEqualTo(new Behavior().get());
+    }
+  }
+
+  @Test
+  void equalJarsStayEqualAtAnotherTimeAndInAnotherTimeZone() throws Exception {
+    Path jar = folder.resolve("program.jar");
+    writeJar(jar);
+    Path copy = Files.copy(jar, folder.resolve("copy.jar"));
+    change(jar, "UTC");
+    change(copy, "Asia/Tokyo");
+    assertThat(Files.mismatch(jar, copy)).as("the first byte that differs").isEqualTo(-1);
+  }
+
+  /// Runs the program, and returns its output.
+  private String change(Path jar, String timeZone) throws Exception {
     Path log = folder.resolve("log");
     int exit =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Duser.timezone=" + timeZone,
                 "-cp",
                 Path.of(
                         ClassReader.class
@@ -110,13 +132,7 @@ final class FastStartTest {
             .start()
             .waitFor();
     assertThat(exit).as(Files.readString(log)).isZero();
-    assertThat(log).content().contains("5 methods and switches");
-    try (var program =
-        new URLClassLoader(new URL[] {jar.toUri().toURL()}, ClassLoader.getPlatformClassLoader())) {
-      var changed = program.loadClass(Behavior.class.getName()).getDeclaredConstructor();
-      changed.setAccessible(true);
-      assertThat(((Supplier<?>) changed.newInstance()).get()).isEqualTo(new Behavior().get());
-    }
+    return Files.readString(log);
   }
 
   /// Packs the classes of this test, and the files that each program has.
