@@ -11,14 +11,15 @@
 /// - `process.UpgradeTest` replaces the members of each release under load
 /// - `ops/build/PublicClasses.java` compares the public classes
 ///
-/// To add a release, here number 5:
+/// To add a release, here number 5, do this right after `ops/release`
+/// (`docs/internals/releasing.md`), while the program is still that of its tag:
 ///
 /// 1. Add its new commands to the end of the list in [Outputs] or to [KeptHistory], and its new
 ///    stored formats to [KeepRelease] and [ReleasedDataTest].
-/// 2. At the commit of the release, let [KeepRelease] write its files with the commands below. It
-///    needs `age`. Only `routes.txt` is made by hand: a copy of the last one, with the new routes.
-/// 3. Add the number to `ApplicationConfTest`, the commit to `process.fixture.ReleasedJar` and
-///    `Program`, and a row to `docs/reference/compatibility.md`.
+/// 2. Let [KeepRelease] write its files with the commands below. It needs `age`. Only `routes.txt`
+///    is made by hand: a copy of the last one, with the new routes.
+/// 3. Add the number to `ApplicationConfTest`, the commit of the tag to
+///    `process.fixture.ReleasedJar` and `Program`, and a row to `docs/reference/compatibility.md`.
 /// 4. Make it the last release of `process.UpgradeTest`. The previous one gets the tag `long`.
 /// 5. Name it in [ReleasedTestsTest] and [MixedClientsTest], and empty `released-tests.patch`.
 ///
