@@ -19,9 +19,10 @@ import org.junit.jupiter.api.Test;
 import process.fixture.Processes;
 import process.fixture.Program;
 
-/// Shell scripts pass ShellCheck, JavaScript passes ESLint and `tsc --checkJs`, and Python passes
-/// Ruff and mypy, except for the older files in `ops/dev/lint/exempt.txt`. Each tool also gets a
-/// file with a planted fault, so that a tool that checks nothing fails the test.
+/// Shell scripts pass ShellCheck, JavaScript passes ESLint and `tsc --checkJs`, Python passes Ruff
+/// and mypy, and workflows pass actionlint, except for the older files in
+/// `ops/dev/lint/exempt.txt`. Each tool also gets a file with a planted fault, so that a tool that
+/// checks nothing fails the test.
 @Tag("process")
 @Tag("lint")
 final class LintTest {
@@ -29,7 +30,7 @@ final class LintTest {
   private static final Path SETTINGS = Path.of("ops/dev/lint");
   private static final Path CLIENTS = Path.of("src/test/clients");
   private static final Path TOOLS = Path.of("target/lint");
-  private static final List<String> ROOTS = List.of(".ci", "ops", "samples", "src");
+  private static final List<String> ROOTS = List.of(".ci", ".github", "ops", "samples", "src");
   private static final Pattern SHELL = Pattern.compile("#!.*\\b(ba|da)?sh\\b");
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -52,6 +53,21 @@ final class LintTest {
         .singleElement()
         .asString()
         .contains(planted.toString(), "SC2086");
+  }
+
+  @Test
+  void workflowsPassActionlint() throws IOException {
+    assumeTrue(Program.onPath("actionlint"), "actionlint is not on the PATH: use ops/test");
+    var workflows =
+        checkedFiles().stream().filter(file -> file.startsWith(".github/workflows")).toList();
+    assertThat(workflows).isNotEmpty();
+    var planted =
+        plant("planted.yml", "on: push\njobs:\n  a:\n    steps:\n      - run: ops/test\n");
+    var files = Stream.concat(Stream.of(planted), workflows.stream()).toList();
+    assertThat(run(files, "actionlint", "-oneline", "-no-color").lines())
+        .singleElement()
+        .asString()
+        .contains("planted.yml", "\"runs-on\" section is missing");
   }
 
   @Test

@@ -1,0 +1,36 @@
+# The second tier of tests, which takes too long for every change.
+name: nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  all:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # tests build the commits of releases
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: src/test/go/go.mod
+          cache: false # root has a cache of its own
+      # Only root gets the programs that tests use installed. A test without its program is skipped.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ops/test --all
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-logs
+          path: target/test-logs
+          retention-days: 14
