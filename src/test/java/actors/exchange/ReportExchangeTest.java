@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import sampo.raft.MemberId;
 
@@ -33,10 +34,25 @@ final class ReportExchangeTest {
               ONE,
               TWO::equals,
               (to, message) -> sent.add(message),
-              name -> name.equals("load") ? JSON : ByteString.EMPTY,
+              ReportExchangeTest::report,
               reads::add,
               ids::incrementAndGet),
           own::add);
+
+  private static ByteString report(String name) {
+    return switch (name) {
+      case "load" -> JSON;
+      case "large" -> ByteString.copyFrom(new byte[(1 << 20) + 1]);
+      default -> throw new IllegalStateException("a report that fails");
+    };
+  }
+
+  private void createReports() {
+    while (!reads.isEmpty()) {
+      reads.remove().run();
+      exchange.receive(own.remove());
+    }
+  }
 
   @Test
   void theAnswerOfTheAskedMemberCompletesAQuestion() {
@@ -61,6 +77,28 @@ final class ReportExchangeTest {
         .containsExactly(new ReportAnswer(ONE, 1, JSON), new ReportAnswer(ONE, 2, JSON));
     exchange.receive(new ReportQuestion(TWO, 3, "load"));
     assertThat(reads).hasSize(1);
+  }
+
+  @Test
+  void oneReportRespondsToTheFirstSixteenQuestions() {
+    LongStream.range(0, 20).forEach(id -> exchange.receive(new ReportQuestion(TWO, id, "load")));
+    createReports();
+    assertThat(sent)
+        .isEqualTo(LongStream.range(0, 16).mapToObj(id -> new ReportAnswer(ONE, id, JSON)).toList());
+  }
+
+  @Test
+  void reportsWithOtherNamesDoNotWaitAndAreEmptyIfTheyFailOrAreTooLarge() {
+    exchange.receive(new ReportQuestion(TWO, 1, "failing"));
+    exchange.receive(new ReportQuestion(TWO, 2, "large"));
+    exchange.receive(new ReportQuestion(TWO, 3, "load"));
+    assertThat(reads).hasSize(3);
+    createReports();
+    assertThat(sent)
+        .containsExactly(
+            new ReportAnswer(ONE, 1, ByteString.EMPTY),
+            new ReportAnswer(ONE, 2, ByteString.EMPTY),
+            new ReportAnswer(ONE, 3, JSON));
   }
 
   @Test

@@ -3,6 +3,7 @@ package sampo.client.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +69,56 @@ final class ClientLoginTest {
     ask(AskProtocol.Kind.PUT, OLD);
     ask(AskProtocol.Kind.PUT, OLD);
     assertThat(tokens).containsExactly("null", "token1", "token1", "token2", "token2");
+  }
+
+  private CompletionStage<AskProtocol.Answer> put(CompletionStage<AskProtocol.Answer> response) {
+    return login.ask(AskProtocol.Kind.PUT, token -> asked(token, OLD), who -> response);
+  }
+
+  @Test
+  void concurrentRequestsShareOneLoginAndItsRejection() {
+    var slowLogin = new CompletableFuture<AskProtocol.Answer>();
+    var first = put(slowLogin);
+    var second = put(new CompletableFuture<>());
+    var rejection = new AskProtocol.Refused(EtcdError.AUTH_FAILED);
+    slowLogin.complete(rejection);
+    assertThat(first).isCompletedWithValue(rejection);
+    assertThat(second).isCompletedWithValue(rejection);
+    assertThat(ask(AskProtocol.Kind.PUT, OLD)).isEqualTo(DONE);
+  }
+
+  @Test
+  void aLateRejectionOfAReplacedTokenNeedsNoLogin() {
+    var late = new CompletableFuture<AskProtocol.Answer>();
+    var answer =
+        login.ask(
+            AskProtocol.Kind.PUT,
+            token -> token == null ? late : asked(token, OLD),
+            who -> authenticated());
+    ask(AskProtocol.Kind.PUT, OLD);
+    late.complete(OLD);
+    assertThat(answer).isCompletedWithValue(DONE);
+    assertThat(given).isEqualTo(1);
+  }
+
+  @Test
+  void aRequestWhoseLoginGetsNoResponseWasNotSent() {
+    assertThat(put(CompletableFuture.failedStage(new IllegalStateException())))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(MemberConnection.NotSent.class);
+  }
+
+  @Test
+  void theTokenIsDroppedWhenAuthenticationIsDisabled() {
+    ask(AskProtocol.Kind.PUT, OLD);
+    var disabled = new AskProtocol.Refused(EtcdError.AUTH_NOT_ENABLED);
+    var answer =
+        login.ask(
+            AskProtocol.Kind.PUT,
+            token -> CompletableFuture.completedStage(token == null ? DONE : OLD),
+            who -> CompletableFuture.completedStage(disabled));
+    assertThat(answer).isCompletedWithValue(DONE);
   }
 
   @Test
