@@ -3,14 +3,16 @@ package sampo.tools.client;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
@@ -24,11 +26,16 @@ import sampo.net.RetryPolicy;
 /// The responses of a watch over a series of streams, without a missing or repeated event, even if
 /// a stream fails between two fragments of a revision.
 ///
-/// [#run] follows the watch through the members of a [Connection]. A caller that chooses the
-/// members itself uses [#resumeOn] and [#poll]. One thread reads; others may ask for the progress.
+/// When a stream ends, the feed continues on the next one of its [Failover]. [#run] follows the
+/// watch through the members of a [Connection]. A caller that reads step by step uses [#start],
+/// then [#advanceTo] and [#poll]. One thread reads; others may ask for the progress.
 public final class WatchFeed implements AutoCloseable {
   private static final Duration BACKOFF = Duration.ofMillis(200);
   private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+
+  /// Stands for a change of the stream, which like a confirmation delivers nothing.
+  private static final WatchResponse RESUMED = WatchResponse.newBuilder().setCreated(true).build();
 
   private static final WatchRequest PROGRESS =
       WatchRequest.newBuilder()
@@ -41,6 +48,16 @@ public final class WatchFeed implements AutoCloseable {
     boolean receive(WatchResponse response) throws InterruptedException;
   }
 
+  /// Chooses the member of each stream, and the backoff before it. Its exceptions reach the reader.
+  public interface Failover {
+    ClientCall<WatchRequest, WatchResponse> nextStream();
+
+    /// Notes why the last stream has ended, and throws if no other one may follow.
+    ///
+    /// @param revision all events up to it have been delivered
+    void onEnd(Status cause, long revision);
+  }
+
   /// An item of a stream: a response, or at last the status with which it closes.
   private sealed interface Item {
     record Response(WatchResponse response) implements Item {}
@@ -50,6 +67,8 @@ public final class WatchFeed implements AutoCloseable {
 
   private final WatchCreateRequest wanted;
   private final CountDownLatch started = new CountDownLatch(1);
+  private @Nullable Failover failover;
+  private int maxBuffered;
 
   /// The current stream; written only by the reader, and with the lock.
   private @Nullable ClientCall<WatchRequest, WatchResponse> stream;
@@ -75,41 +94,59 @@ public final class WatchFeed implements AutoCloseable {
   /// @throws NoMemberResponds if no member can be reached at the beginning
   /// @throws StatusRuntimeException if a member rejects the watch
   public void run(Connection cluster, Receiver receiver) throws InterruptedException {
-    while (true) {
-      for (String endpoint : cluster.endpoints()) {
-        if (!cluster.isSilent(endpoint) && isDoneAt(cluster, endpoint, receiver)) {
-          return;
-        }
-      }
-      if (started.getCount() > 0) {
-        throw cluster.noMemberResponds();
-      }
-      Thread.sleep(BACKOFF);
-    }
-  }
-
-  /// Watches at one member. Returns false if its stream is lost.
-  private boolean isDoneAt(Connection cluster, String endpoint, Receiver receiver)
-      throws InterruptedException {
     try {
-      resumeOn(cluster.newStream(endpoint, WatchGrpc.getWatchMethod(), cluster.movable()), 1);
+      start(new InOrder(cluster), 1);
       while (true) {
-        var response = poll(FOREVER);
+        var response = receive(FOREVER);
         if (response != null
             && !isConfirmation(response)
             && (!receiver.receive(response) || response.getCanceled())) {
-          return true;
+          return;
         }
       }
-    } catch (StatusException closed) {
-      if (RetryPolicy.FAILOVER.isRetryable(closed.getStatus())) {
-        cluster.note(endpoint, closed);
-      } else if (!closed.getStatus().isOk()) {
-        throw closed.getStatus().asRuntimeException();
-      }
-      return false;
     } finally {
       close();
+    }
+  }
+
+  /// Tries the members in rounds. It gives up after the first round unless a member has responded.
+  private final class InOrder implements Failover {
+    private final Connection cluster;
+    private int member;
+
+    InOrder(Connection cluster) {
+      this.cluster = cluster;
+    }
+
+    @Override
+    public ClientCall<WatchRequest, WatchResponse> nextStream() {
+      while (true) {
+        for (; member < cluster.endpoints().size(); member++) {
+          String endpoint = cluster.endpoints().get(member);
+          if (!cluster.isSilent(endpoint)) {
+            return cluster.newStream(endpoint, WatchGrpc.getWatchMethod(), cluster.movable());
+          }
+        }
+        if (started.getCount() > 0) {
+          throw cluster.noMemberResponds();
+        }
+        member = 0;
+        try {
+          Thread.sleep(BACKOFF);
+        } catch (InterruptedException interrupted) {
+          Thread.currentThread().interrupt(); // ends the wait for the next response
+        }
+      }
+    }
+
+    @Override
+    public void onEnd(Status cause, long revision) {
+      if (RetryPolicy.FAILOVER.isRetryable(cause)) {
+        cluster.note(cluster.endpoints().get(member), cause.asException());
+      } else if (!cause.isOk()) {
+        throw cause.asRuntimeException();
+      }
+      member++;
     }
   }
 
@@ -117,11 +154,22 @@ public final class WatchFeed implements AutoCloseable {
     return response.getCreated() && !response.getCanceled();
   }
 
-  /// Leaves the current stream, and continues the watch on a new one.
+  /// Opens the first stream.
   ///
   /// @param maxBuffered the number of responses that may wait here; the member keeps the others
-  public void resumeOn(ClientCall<WatchRequest, WatchResponse> call, int maxBuffered) {
+  public void start(Failover failover, int maxBuffered) {
+    this.failover = failover;
+    this.maxBuffered = maxBuffered;
+    continueOn(failover.nextStream());
+  }
+
+  private void resume(Status cause) {
     close();
+    Objects.requireNonNull(failover).onEnd(cause, revision());
+    continueOn(failover.nextStream());
+  }
+
+  private void continueOn(ClientCall<WatchRequest, WatchResponse> call) {
     BlockingQueue<Item> arrived = new LinkedBlockingQueue<>();
     items = arrived;
     received = 0;
@@ -147,16 +195,66 @@ public final class WatchFeed implements AutoCloseable {
     }
   }
 
-  /// The next response, without the events that an earlier stream has delivered.
+  /// Delivers the events up to a revision that the cluster has reached, and possibly those of later
+  /// ones, but no part of a revision.
+  ///
+  /// @param timeout the time without progress after which the stream is left
+  public void advanceTo(long revision, Duration timeout, Consumer<Event> consumer) {
+    Duration stalled = Duration.ZERO;
+    while (revision() < revision || isInsideRevision()) {
+      long before = revision();
+      var response = poll(PROGRESS_INTERVAL, consumer);
+      if (response != null) {
+        stalled = revision() > before || response.getFragment() ? Duration.ZERO : stalled;
+        continue;
+      }
+      stalled = stalled.plus(PROGRESS_INTERVAL);
+      if (stalled.compareTo(timeout) < 0) {
+        askForProgress();
+      } else {
+        resume(Status.DEADLINE_EXCEEDED.withDescription("no changes after revision " + before));
+        // The first response of a long backlog may need more time.
+        timeout = timeout.multipliedBy(2);
+        stalled = Duration.ZERO;
+      }
+    }
+  }
+
+  /// Delivers the events of the next response. Unlike [#run], it trusts progress notifications, and
+  /// reports a cancellation to the [Failover]: as [EtcdError#COMPACTED], or else as `CANCELLED`.
   ///
   /// @return null if nothing has arrived in time
-  /// @throws StatusException if the stream has ended, also with `OK`
-  public @Nullable WatchResponse poll(Duration timeout)
-      throws InterruptedException, StatusException {
+  public @Nullable WatchResponse poll(Duration timeout, Consumer<Event> consumer) {
+    WatchResponse response;
+    try {
+      response = receive(timeout);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("interrupted");
+    }
+    if (response == null) {
+      return null;
+    }
+    if (response.getCanceled()) {
+      var status = response.getCompactRevision() > 0 ? Status.OUT_OF_RANGE : Status.CANCELLED;
+      resume(status.withDescription(cancelReason(response)));
+    } else if (isProgress(response)) {
+      skipTo(response.getHeader().getRevision());
+    }
+    response.getEventsList().forEach(consumer);
+    return response;
+  }
+
+  /// The next response, without the events that an earlier stream has delivered; null if nothing
+  /// has arrived in time.
+  @Nullable WatchResponse receive(Duration timeout) throws InterruptedException {
     return switch (items.poll(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
       case null -> null;
-      case Item.Closed(var status) -> throw status.asException();
       case Item.Response(var response) -> accept(response);
+      case Item.Closed(var status) -> {
+        resume(status);
+        yield RESUMED;
+      }
     };
   }
 
@@ -185,9 +283,9 @@ public final class WatchFeed implements AutoCloseable {
         : response.toBuilder().clearEvents().addAllEvents(fresh).build();
   }
 
-  /// Notes that no event up to a revision is missing. The feed does not conclude that from a
-  /// progress notification, because old releases of etcd send it too early.
-  public void skipTo(long revision) {
+  /// Notes that no event up to a revision is missing. [#run] does not conclude that from a progress
+  /// notification, because old releases of etcd send it too early.
+  private void skipTo(long revision) {
     if (revision >= next) {
       next = revision + 1;
       delivered = 0;
@@ -201,7 +299,7 @@ public final class WatchFeed implements AutoCloseable {
   }
 
   /// Whether some fragments of the revision after [#revision] have been delivered.
-  public boolean isInsideRevision() {
+  boolean isInsideRevision() {
     return delivered > 0;
   }
 
@@ -224,7 +322,7 @@ public final class WatchFeed implements AutoCloseable {
   }
 
   /// Whether a response only says that the watch has all events up to the revision of its header.
-  public static boolean isProgress(WatchResponse response) {
+  private static boolean isProgress(WatchResponse response) {
     return response.getEventsCount() == 0
         && !(response.getCreated() || response.getCanceled() || response.getFragment());
   }

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
+import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
 import sampo.etcd.etcdserverpb.LeaseGrpc;
@@ -22,9 +23,14 @@ import sampo.etcd.etcdserverpb.LeaseStatus;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.LeaseTimeToLiveResponse;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.etcd.etcdserverpb.WatchGrpc;
+import sampo.etcd.etcdserverpb.WatchRequest;
+import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.net.GrpcErrors;
 import sampo.net.RetryPolicy;
 import sampo.tools.client.Connection;
+import sampo.tools.client.WatchFeed;
 
 /// A client of the source or the target. A failed call is [retried][Retry] at the next member, so
 /// every request must be idempotent. All calls require a leader: a member that is cut off rejects
@@ -37,6 +43,9 @@ final class ClusterClient implements AutoCloseable {
 
   /// Long, because each attempt ends with the timeout of its request.
   private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);
+
+  /// The number of responses of a watch that are buffered here. The cluster keeps the others.
+  private static final int MAX_BUFFERED = 16;
 
   private final String name;
   private final Connection cluster;
@@ -77,17 +86,60 @@ final class ClusterClient implements AutoCloseable {
   }
 
   /// Identifies the member in use. The number changes with every failover.
-  int member() {
+  private int member() {
     return failovers.get();
   }
 
   /// Fails over to the next member, unless this one was left already.
-  void leave(int member) {
+  private void leave(int member) {
     failovers.compareAndSet(member, member + 1);
   }
 
-  <Q, R> ClientCall<Q, R> newStream(int member, MethodDescriptor<Q, R> method) {
-    return cluster.newStream(endpoint(member), method, OPTIONS);
+  /// The changes of all keys after a revision. The feed throws [CopyFailed], with
+  /// [EtcdError#COMPACTED] if the next changes were compacted.
+  ///
+  /// @param withPrevious whether events have the previous key-value
+  WatchFeed changesAfter(long revision, boolean withPrevious) {
+    var feed =
+        new WatchFeed(
+            WatchCreateRequest.newBuilder()
+                .setKey(KeyRange.ZERO_BYTE)
+                .setRangeEnd(KeyRange.ZERO_BYTE)
+                .setStartRevision(revision + 1)
+                .setPrevKv(withPrevious)
+                .setFragment(true)
+                .build());
+    feed.start(new WatchFailover(), MAX_BUFFERED);
+    return feed;
+  }
+
+  /// Retries a watch like a call. The retries start anew after each complete revision.
+  private final class WatchFailover implements WatchFeed.Failover {
+    private int member;
+    private @Nullable Retry retry;
+    private long retriedAfter;
+
+    @Override
+    public ClientCall<WatchRequest, WatchResponse> nextStream() {
+      member = member();
+      return cluster.newStream(endpoint(member), WatchGrpc.getWatchMethod(), OPTIONS);
+    }
+
+    @Override
+    public void onEnd(Status cause, long revision) {
+      if (retry == null || revision > retriedAfter) {
+        retry = new Retry();
+        retriedAfter = revision;
+      }
+      if (!retry.backOff(cause)) {
+        throw failure(cause);
+      }
+      leave(member);
+      // This call finds a member that has a leader.
+      if (revision() == revision) {
+        retry = null;
+      }
+    }
   }
 
   private String endpoint(int member) {

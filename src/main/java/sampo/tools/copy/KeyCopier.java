@@ -10,6 +10,7 @@ import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.tools.client.WatchFeed;
 import sampo.tools.copy.TargetWriter.Change;
 
 /// Copies keys: by passes that compare all of them, and by applying the changes of the source.
@@ -29,7 +30,7 @@ final class KeyCopier implements AutoCloseable {
   private final Leases leases;
   private final PendingChanges pending = new PendingChanges();
   private CreationOrder order = new CreationOrder();
-  private @Nullable ChangeFeed feed;
+  private @Nullable WatchFeed feed;
   private @Nullable KeyComparison comparison;
   private long differences;
 
@@ -56,9 +57,9 @@ final class KeyCopier implements AutoCloseable {
     return comparison == null ? 0 : comparison.count();
   }
 
-  private ChangeFeed feed() {
+  private WatchFeed feed() {
     if (feed == null) {
-      feed = new ChangeFeed(source, source.revision(), false);
+      feed = source.changesAfter(source.revision(), false);
     }
     return feed;
   }
@@ -129,7 +130,7 @@ final class KeyCopier implements AutoCloseable {
   ///
   /// @return false if the source has compacted some, so that a new pass is needed
   boolean catchUp() {
-    return applying(() -> feed().advanceTo(source.revision(), this::apply));
+    return applying(() -> feed().advanceTo(source.revision(), source.timeout(), this::apply));
   }
 
   /// Applies the changes that arrive next, if any do in time.
@@ -138,9 +139,9 @@ final class KeyCopier implements AutoCloseable {
   boolean poll(Duration timeout) {
     return applying(
         () -> {
-          boolean hasMore = feed().poll(timeout, this::apply);
+          boolean hasMore = feed().poll(timeout, this::apply) != null;
           for (int i = 0; hasMore && i < TargetWriter.MAX_KEYS && !feed().isEmpty(); i++) {
-            hasMore = feed().poll(Duration.ZERO, this::apply);
+            hasMore = feed().poll(Duration.ZERO, this::apply) != null;
           }
         });
   }

@@ -1,6 +1,7 @@
 package sampo.tools.copy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.tools.client.WatchFeed;
 
 /// Explains every revision of the target: it is the import's, the expiry of a lease, or foreign.
 ///
@@ -32,7 +34,7 @@ final class TargetHistory implements AutoCloseable {
   private final List<ByteString> newForeignKeys = new ArrayList<>();
   private long markerRevision;
   private boolean hasLostKeys;
-  private @Nullable ChangeFeed feed;
+  private @Nullable WatchFeed feed;
 
   /// @param markerRevision the mod revision of the marker; 0 for none
   TargetHistory(ClusterClient target, ImportMarker marker, long markerRevision, boolean merges) {
@@ -92,11 +94,11 @@ final class TargetHistory implements AutoCloseable {
       return true;
     }
     if (feed == null) {
-      feed = new ChangeFeed(target, own.last(), true);
+      feed = target.changesAfter(own.last(), true);
     }
     try {
       var reading = new Reading();
-      feed.advanceTo(revision, reading::accept);
+      feed.advanceTo(revision, target.timeout(), reading::accept);
       reading.finishRevision();
     } catch (CopyFailed failed) {
       if (!failed.is(EtcdError.COMPACTED)) {
@@ -123,7 +125,7 @@ final class TargetHistory implements AutoCloseable {
       if (revision > current) {
         finishRevision();
         if (revision > current + 1) {
-          throw ChangeFeed.compacted(target);
+          throw compacted();
         }
         current = revision;
       }
@@ -162,7 +164,7 @@ final class TargetHistory implements AutoCloseable {
     /// An expiry has the same events as a revocation. Only the time tells them apart.
     private boolean isExpiry(Event deletion) {
       if (!deletion.hasPrevKv()) {
-        throw ChangeFeed.compacted(target);
+        throw compacted();
       }
       long id = deletion.getPrevKv().getLease();
       var lease = ledger.leases().get(id);
@@ -174,6 +176,10 @@ final class TargetHistory implements AutoCloseable {
       hasLostKeys |= isExpiry;
       return isExpiry;
     }
+  }
+
+  private CopyFailed compacted() {
+    return target.failure(Status.OUT_OF_RANGE.withDescription(EtcdError.COMPACTED.text()));
   }
 
   static CopyFailed anotherImport() {
@@ -206,9 +212,10 @@ final class TargetHistory implements AutoCloseable {
     long revision = target.revision();
     Map<ByteString, KeyValue> deleted = new HashMap<>();
     if (revision > since) {
-      try (var changes = new ChangeFeed(target, since, true)) {
+      try (var changes = target.changesAfter(since, true)) {
         changes.advanceTo(
             revision,
+            target.timeout(),
             event -> {
               if (event.getType() == Event.EventType.DELETE
                   && event.getPrevKv().getModRevision() > since

@@ -7,24 +7,29 @@ import com.google.protobuf.ByteString;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.net.GrpcErrors;
 
 /// A watch resumes where its last stream has failed.
 final class WatchFeedTest {
   private final WatchFeed feed = new WatchFeed(WatchCreateRequest.getDefaultInstance());
   private final List<Long> starts = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
+  private final List<Status> causes = new ArrayList<>();
 
   @Test
   void aWatchWithoutEventsResumesAfterTheRevisionOfItsCreation() {
@@ -46,6 +51,27 @@ final class WatchFeedTest {
     assertThat(events).containsExactly("a5", "b6", "c6", "d6", "e6", "f7", "g8");
   }
 
+  @Test
+  void advancingContinuesAfterAFailedAndAStalledStreamUntilTheProgressIsKnown() {
+    start(
+        new Script(List.of(at(4).setCreated(true), with("a5").setFragment(true)), true),
+        new Script(List.of(), false),
+        new Script(List.of(with("a5", "b5"), at(9)), false));
+    feed.advanceTo(9, Duration.ZERO, this::note);
+    assertThat(causes)
+        .extracting(Status::getCode)
+        .containsExactly(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
+    assertThat(starts).containsExactly(0L, 5L, 5L);
+    assertThat(events).containsExactly("a5", "b5");
+  }
+
+  @Test
+  void aCompactionEndsAWatchThatAdvances() {
+    start(new Script(List.of(at(9).setCanceled(true).setCompactRevision(7)), false));
+    assertThatThrownBy(() -> feed.advanceTo(9, Duration.ZERO, this::note))
+        .matches(failed -> GrpcErrors.is(EtcdError.COMPACTED, Status.fromThrowable(failed)));
+  }
+
   private static WatchResponse.Builder at(long revision) {
     return WatchResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(revision));
   }
@@ -63,27 +89,56 @@ final class WatchFeedTest {
 
   /// Reads a stream that has these responses, and then fails.
   private void stream(WatchResponse.Builder... responses) {
-    feed.resumeOn(new Script(List.of(responses)), responses.length);
+    start(new Script(List.of(responses), true));
     assertThatThrownBy(
             () -> {
-              for (WatchResponse next; (next = feed.poll(Duration.ZERO)) != null; ) {
-                next.getEventsList().forEach(it -> events.add(it.getKv().getKey().toStringUtf8()));
+              for (WatchResponse next; (next = feed.receive(Duration.ZERO)) != null; ) {
+                next.getEventsList().forEach(this::note);
               }
             })
-        .isInstanceOf(StatusException.class);
+        .isInstanceOf(StatusRuntimeException.class);
+  }
+
+  private void note(Event event) {
+    events.add(event.getKv().getKey().toStringUtf8());
+  }
+
+  /// Starts the feed on these streams. The end of the last one ends the watch.
+  private void start(Script... streams) {
+    Queue<Script> left = new ArrayDeque<>(List.of(streams));
+    feed.start(
+        new WatchFeed.Failover() {
+          @Override
+          public Script nextStream() {
+            return left.remove();
+          }
+
+          @Override
+          public void onEnd(Status cause, long revision) {
+            causes.add(cause);
+            if (left.isEmpty()) {
+              throw cause.asRuntimeException();
+            }
+          }
+        },
+        1);
   }
 
   private final class Script extends ClientCall<WatchRequest, WatchResponse> {
     private final List<WatchResponse.Builder> responses;
+    private final boolean fails;
 
-    Script(List<WatchResponse.Builder> responses) {
+    Script(List<WatchResponse.Builder> responses, boolean fails) {
       this.responses = responses;
+      this.fails = fails;
     }
 
     @Override
     public void start(Listener<WatchResponse> listener, Metadata headers) {
       responses.forEach(response -> listener.onMessage(response.build()));
-      listener.onClose(Status.UNAVAILABLE, new Metadata());
+      if (fails) {
+        listener.onClose(Status.UNAVAILABLE, new Metadata());
+      }
     }
 
     @Override

@@ -99,8 +99,8 @@ final class EtcdSourceTest extends ImportFixture {
                 && responses.incrementAndGet() == 3;
     List<Event> events = new ArrayList<>();
     try (var client = new ClusterClient("the source", atSource.to(source.endpoint));
-        var feed = new ChangeFeed(client, before, true)) {
-      feed.advanceTo(before + 1, events::add);
+        var feed = client.changesAfter(before, true)) {
+      feed.advanceTo(before + 1, client.timeout(), events::add);
     }
     assertThat(events)
         .extracting(event -> event.getKv().getKey().toStringUtf8())
