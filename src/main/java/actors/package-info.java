@@ -17,8 +17,8 @@
 ///   /cluster-joiner     ClusterJoiner
 /// /system
 ///   /lessor             Lessor
-///   /inspector          HashExchange
-///   /reports            ReportExchange
+///   /inspector          Exchange, with HashProtocol
+///   /reports            Exchange, with ReportProtocol
 ///   /snapshots          SnapshotTransfer
 ///   /join-requests      JoinRequests
 /// ```
@@ -34,8 +34,8 @@
 ///   actor, and completes the requests of clients.
 /// - [Lessor] owns the deadlines of leases while its member is the leader. It asks the leader's
 ///   lessor otherwise, and sends proposals to the Raft actor.
-/// - `HashExchange` compares the store with those of the other members.
-/// - `ReportExchange` shows the reports of the other members on the web page.
+/// - `Exchange` asks the other members for the hashes of their stores, and for the reports that the
+///   web page shows.
 /// - `SnapshotTransfer` sends the whole store to members whose log lacks deleted entries, and
 ///   receives it from them.
 /// - `Handshake` introduces the member to its peers. It fails if they refuse a new member.
@@ -43,7 +43,7 @@
 /// - `ClusterJoiner` joins the Pekko cluster.
 ///
 /// The Raft actor and its children stop together when one of them fails, and the member with them
-/// ([Guardian], [FailTogether]). [Lessor], `HashExchange` and `SnapshotTransfer` are restarted.
+/// ([Guardian], [FailTogether]). [Lessor], `Exchange` and `SnapshotTransfer` are restarted.
 ///
 /// # A write, from the request to the response
 ///

@@ -1,5 +1,5 @@
-/// Actors that query the other members outside of Raft: for the hashes of their stores
-/// ([HashExchange]), and for their reports ([ReportExchange]).
+/// The actor that queries the other members outside of Raft ([Exchange]): for the hashes of their
+/// stores ([HashProtocol]), and for their reports ([ReportProtocol]).
 @NullMarked
 package actors.exchange;
 

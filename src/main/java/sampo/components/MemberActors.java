@@ -6,8 +6,8 @@ import actors.Guardian;
 import actors.Lessor;
 import actors.Raft;
 import actors.RaftContext;
-import actors.exchange.HashExchange;
-import actors.exchange.ReportExchange;
+import actors.exchange.HashProtocol;
+import actors.exchange.ReportProtocol;
 import actors.peers.Handshake;
 import actors.peers.JoinRequests;
 import actors.snapshot.CommitLatency;
@@ -111,8 +111,8 @@ public record MemberActors(
             Guardian.RAFT_PATH, Raft.Rpc.class,
             Handshake.PATH, Handshake.Rpc.class,
             Lessor.PATH, Lessor.Rpc.class,
-            HashExchange.PATH, HashExchange.Rpc.class,
-            ReportExchange.PATH, ReportExchange.Rpc.class,
+            HashProtocol.PATH, HashProtocol.Rpc.class,
+            ReportProtocol.PATH, ReportProtocol.Rpc.class,
             SnapshotTransfer.PATH, SnapshotTransfer.Rpc.class),
         Map.of(
             AskProtocol.PATH,

@@ -1,7 +1,8 @@
 package sampo.health;
 
 import actors.Applier;
-import actors.exchange.HashExchange;
+import actors.exchange.Exchange;
+import actors.exchange.HashProtocol;
 import actors.peers.RemotePeers;
 import com.google.common.collect.Comparators;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import sampo.service.CorruptionWatch;
 import sampo.service.StartCheck;
 import sampo.state.apply.RefusedEntries;
 import sampo.state.integrity.StoreHashes;
+import sampo.state.integrity.StoreReport;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.BackendException;
@@ -54,13 +56,13 @@ public final class CorruptionChecks implements AutoCloseable {
   private final StoreHashes hashes;
   private final Worker hashing;
   private final Worker comparing;
-  private final ActorRef<HashExchange.Message> exchange;
+  private final ActorRef<Exchange.Message<StoreReport>> exchange;
 
   private CorruptionChecks(
       MemberComponents parts,
       StoreHashes hashes,
       Worker hashing,
-      ActorRef<HashExchange.Message> exchange) {
+      ActorRef<Exchange.Message<StoreReport>> exchange) {
     this.parts = parts;
     this.hashes = hashes;
     this.hashing = hashing;
@@ -74,16 +76,19 @@ public final class CorruptionChecks implements AutoCloseable {
     var hashes = hashes(parts.state().store(), throttle(parts));
     var hashing = Worker.start("store-hashes", parts.time());
     var context =
-        new HashExchange.Context(
+        new Exchange.Context<>(
             parts.settings().memberId(),
             member -> parts.peers().isPeer(member, parts.settings().memberId()),
-            RemotePeers.of(actors.system(), parts.peers(), HashExchange.PATH),
-            hashes,
-            (index, then) -> actors.applier().tell(new Applier.ReadAt(index, List.of(then::run))),
+            RemotePeers.of(actors.system(), parts.peers(), HashProtocol.PATH),
+            new HashProtocol(
+                hashes,
+                (index, then) ->
+                    actors.applier().tell(new Applier.ReadAt(index, List.of(then::run)))),
             hashing,
             parts.replies()::newPositiveId);
     var exchange =
-        HashExchange.start(actors.system(), limits.getDuration("retry-interval"), context);
+        Exchange.start(
+            actors.system(), HashProtocol.PATH, limits.getDuration("retry-interval"), context);
     return new CorruptionChecks(parts, hashes, hashing, exchange);
   }
 

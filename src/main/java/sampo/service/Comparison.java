@@ -1,6 +1,7 @@
 package sampo.service;
 
-import actors.exchange.HashExchange;
+import actors.exchange.Exchange;
+import actors.exchange.HashProtocol.HashQuestion;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,7 @@ public final class Comparison {
       MemberId self,
       Supplier<Set<MemberId>> others,
       StoreHashes hashes,
-      Consumer<? super HashExchange.Ask> exchange,
+      Consumer<? super Exchange.Ask<StoreReport>> exchange,
       Time time) {}
 
   private record Response(MemberId member, StoreReport report) {}
@@ -97,11 +99,11 @@ public final class Comparison {
       BlockingQueue<Optional<Response>> responses) {
     var answer = new CompletableFuture<StoreReport>();
     var _ = answer.thenAccept(report -> responses.add(Optional.of(new Response(other, report))));
-    context
-        .exchange()
-        .accept(
-            new HashExchange.Ask(
-                other, before.appliedIndex(), own.revision(), own.compactRevision(), answer));
+    LongFunction<Exchange.Question<StoreReport>> question =
+        id ->
+            new HashQuestion(
+                self(), id, before.appliedIndex(), own.revision(), own.compactRevision());
+    context.exchange().accept(new Exchange.Ask<>(other, question, answer));
     return answer;
   }
 

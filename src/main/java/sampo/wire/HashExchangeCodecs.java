@@ -3,9 +3,9 @@ package sampo.wire;
 import static sampo.wire.Encoding.readMemberId;
 import static sampo.wire.Encoding.writeMemberId;
 
-import actors.exchange.HashExchange.HashAnswer;
-import actors.exchange.HashExchange.HashQuestion;
-import actors.exchange.HashExchange.Rpc;
+import actors.exchange.HashProtocol.HashAnswer;
+import actors.exchange.HashProtocol.HashQuestion;
+import actors.exchange.HashProtocol.Rpc;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.state.integrity.StoreReport;
 import sampo.state.mvcc.KeyHash;
 
-/// The codecs of the messages of `actors.exchange.HashExchange`: sender, id, then the other fields.
+/// The codecs of the messages of `actors.exchange.HashProtocol`: sender, id, then the other fields.
 /// Compact revisions are zigzag varints, because -1 is common and would need ten bytes otherwise.
 final class HashExchangeCodecs {
 

@@ -2,12 +2,12 @@ package sampo.wire;
 
 import static sampo.wire.Encoding.readMemberId;
 
-import actors.exchange.ReportExchange.ReportAnswer;
-import actors.exchange.ReportExchange.ReportQuestion;
-import actors.exchange.ReportExchange.Rpc;
+import actors.exchange.ReportProtocol.ReportAnswer;
+import actors.exchange.ReportProtocol.ReportQuestion;
+import actors.exchange.ReportProtocol.Rpc;
 import java.util.List;
 
-/// The codecs of the messages of `actors.exchange.ReportExchange`: sender, id, then the name or the
+/// The codecs of the messages of `actors.exchange.ReportProtocol`: sender, id, then the name or the
 /// report.
 final class ReportCodecs {
 
@@ -18,7 +18,7 @@ final class ReportCodecs {
               ReportQuestion.class,
               ReportQuestion::from,
               ReportQuestion::askId,
-              (out, question) -> out.writeStringNoTag(question.name()),
+              (out, question) -> out.writeStringNoTag(question.subject()),
               in ->
                   new ReportQuestion(
                       readMemberId(in), in.readUInt64(), in.readStringRequireUtf8())),
@@ -27,7 +27,7 @@ final class ReportCodecs {
               ReportAnswer.class,
               ReportAnswer::from,
               ReportAnswer::askId,
-              (out, answer) -> out.writeBytesNoTag(answer.json()),
+              (out, answer) -> out.writeBytesNoTag(answer.report()),
               in -> new ReportAnswer(readMemberId(in), in.readUInt64(), in.readBytes())));
 
   private ReportCodecs() {}

@@ -2,8 +2,8 @@ package actors.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import actors.exchange.HashExchange.HashAnswer;
-import actors.exchange.HashExchange.HashQuestion;
+import actors.exchange.HashProtocol.HashAnswer;
+import actors.exchange.HashProtocol.HashQuestion;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,18 +22,18 @@ import sampo.state.mvcc.StoreLimits;
 import sampo.storage.BackendException;
 import sampo.storage.MemoryBackend;
 
-/// Runs a [HashExchange] message by message, without an actor system.
+/// Runs an [Exchange] of hashes message by message, without an actor system.
 final class HashExchangeTest {
 
   private static final MemberId SELF = new MemberId(1);
   private static final MemberId OTHER = new MemberId(2);
   private static final MemberId THIRD = new MemberId(3);
 
-  private record Sent(MemberId to, HashExchange.Rpc message) {}
+  private record Sent(MemberId to, Exchange.Rpc<StoreReport> message) {}
 
   private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults());
   private final List<Sent> sent = new ArrayList<>();
-  private final Queue<HashExchange.Message> mailbox = new ArrayDeque<>();
+  private final Queue<Exchange.Message<StoreReport>> mailbox = new ArrayDeque<>();
   private final Queue<Runnable> scans = new ArrayDeque<>();
   private final TreeMap<Long, Runnable> waitingForStore = new TreeMap<>();
   private boolean unreadable;
@@ -48,14 +48,13 @@ final class HashExchangeTest {
               throw new BackendException("a checksum does not fit");
             }
           });
-  private final HashExchange exchange =
-      new HashExchange(
-          new HashExchange.Context(
+  private final Exchange<StoreReport> exchange =
+      new Exchange<>(
+          new Exchange.Context<>(
               SELF,
               Set.of(OTHER, THIRD)::contains,
               (to, message) -> sent.add(new Sent(to, message)),
-              hashes,
-              waitingForStore::put,
+              new HashProtocol(hashes, waitingForStore::put),
               scans::add,
               () -> ++lastAskId),
           mailbox::add);
@@ -70,7 +69,7 @@ final class HashExchangeTest {
     waitingForStore.headMap(index, true).clear();
   }
 
-  private void tell(HashExchange.Message message) {
+  private void tell(Exchange.Message<StoreReport> message) {
     mailbox.add(message);
     settle();
   }
@@ -92,7 +91,7 @@ final class HashExchangeTest {
 
   private CompletableFuture<StoreReport> ask(MemberId member) {
     var answer = new CompletableFuture<StoreReport>();
-    tell(new HashExchange.Ask(member, 5, 4, -1, answer));
+    tell(new Exchange.Ask<>(member, id -> question(SELF, id, 5, 4), answer));
     return answer;
   }
 
@@ -208,11 +207,11 @@ final class HashExchangeTest {
     var second = ask(THIRD);
     tell(new HashAnswer(THIRD, 2, new StoreReport(5, 6, -1, null)));
     sent.clear();
-    tell(HashExchange.Timer.RETRY);
+    tell(new Exchange.Retry<>());
     assertThat(sent).containsExactly(new Sent(OTHER, new HashQuestion(SELF, 1, 5, 4, -1)));
     first.cancel(false);
     sent.clear();
-    tell(HashExchange.Timer.RETRY);
+    tell(new Exchange.Retry<>());
     assertThat(sent).isEmpty();
     assertThat(second).isDone();
   }

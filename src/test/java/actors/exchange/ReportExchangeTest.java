@@ -2,9 +2,9 @@ package actors.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import actors.exchange.ReportExchange.Ask;
-import actors.exchange.ReportExchange.ReportAnswer;
-import actors.exchange.ReportExchange.ReportQuestion;
+import actors.exchange.Exchange.Ask;
+import actors.exchange.ReportProtocol.ReportAnswer;
+import actors.exchange.ReportProtocol.ReportQuestion;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,17 +24,17 @@ final class ReportExchangeTest {
   private static final MemberId STRANGER = new MemberId(3);
   private static final ByteString JSON = ByteString.copyFromUtf8("{\"keys\":7}");
 
-  private final List<ReportExchange.Rpc> sent = new ArrayList<>();
+  private final List<Exchange.Rpc<ByteString>> sent = new ArrayList<>();
   private final Queue<Runnable> reads = new ArrayDeque<>();
-  private final Queue<ReportExchange.Message> own = new ArrayDeque<>();
+  private final Queue<Exchange.Message<ByteString>> own = new ArrayDeque<>();
   private final AtomicLong ids = new AtomicLong(10);
-  private final ReportExchange exchange =
-      new ReportExchange(
-          new ReportExchange.Context(
+  private final Exchange<ByteString> exchange =
+      new Exchange<>(
+          new Exchange.Context<>(
               ONE,
               TWO::equals,
               (to, message) -> sent.add(message),
-              ReportExchangeTest::report,
+              new ReportProtocol(ReportExchangeTest::report),
               reads::add,
               ids::incrementAndGet),
           own::add);
@@ -57,7 +57,7 @@ final class ReportExchangeTest {
   @Test
   void theAnswerOfTheAskedMemberCompletesAQuestion() {
     var answer = new CompletableFuture<ByteString>();
-    exchange.receive(new Ask(TWO, "load", answer));
+    exchange.receive(new Ask<>(TWO, id -> new ReportQuestion(ONE, id, "load"), answer));
     assertThat(sent).containsExactly(new ReportQuestion(ONE, 11, "load"));
     exchange.receive(new ReportAnswer(STRANGER, 11, ByteString.EMPTY));
     exchange.receive(new ReportAnswer(TWO, 12, ByteString.EMPTY));
@@ -84,7 +84,8 @@ final class ReportExchangeTest {
     LongStream.range(0, 20).forEach(id -> exchange.receive(new ReportQuestion(TWO, id, "load")));
     createReports();
     assertThat(sent)
-        .isEqualTo(LongStream.range(0, 16).mapToObj(id -> new ReportAnswer(ONE, id, JSON)).toList());
+        .isEqualTo(
+            LongStream.range(0, 16).mapToObj(id -> new ReportAnswer(ONE, id, JSON)).toList());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package sampo.service;
 
-import actors.exchange.HashExchange;
+import actors.exchange.Exchange;
+import actors.exchange.HashProtocol.HashQuestion;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import sampo.etcd.etcdserverpb.CompactionRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.raft.MemberId;
 import sampo.state.integrity.StoreHashes;
+import sampo.state.integrity.StoreReport;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.Damage;
 import sampo.state.mvcc.Store;
@@ -64,10 +66,11 @@ final class Trio {
       Damage.value(rows, key);
     }
 
-    private void answer(HashExchange.Ask ask) {
+    private void answer(Exchange.Ask<StoreReport> ask) {
+      var question = (HashQuestion) ask.question().apply(1);
       beforeAnswer.run();
-      if (!silent && store.appliedIndex() >= ask.appliedIndex()) {
-        ask.answer().complete(hashes.report(ask.revision(), ask.compactRevision()));
+      if (!silent && store.appliedIndex() >= question.appliedIndex()) {
+        ask.answer().complete(hashes.report(question.revision(), question.compactRevision()));
       }
     }
   }

@@ -2,7 +2,7 @@ package sampo.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import actors.exchange.HashExchange;
+import actors.exchange.HashProtocol;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -11,23 +11,23 @@ import sampo.raft.MemberId;
 import sampo.state.integrity.StoreReport;
 import sampo.state.mvcc.KeyHash;
 
-/// The encoding of the messages of [HashExchange].
+/// The encoding of the messages of [HashProtocol].
 final class HashExchangeCodecsTest {
 
   private static final MemberId FROM = new MemberId(0x8e9e05c52164694dL);
   private static final KeyHash HASH = new KeyHash(0xdeadbeef, -1, 300);
 
   /// One message of each type. The golden file has the bytes of these messages.
-  private static final Layouts<HashExchange.Rpc> LAYOUTS =
+  private static final Layouts<HashProtocol.Rpc> LAYOUTS =
       new Layouts<>(
           List.of(
-              new HashExchange.HashQuestion(FROM, 300, 1L << 33, 400, -1),
-              new HashExchange.HashAnswer(
+              new HashProtocol.HashQuestion(FROM, 300, 1L << 33, 400, -1),
+              new HashProtocol.HashAnswer(
                   FROM, 300, new StoreReport(5, 1_000_000_007, 1_000_000, 4, HASH))));
 
   @Test
   void everyMessageHasACodec() {
-    LAYOUTS.assertCompleteFor(HashExchange.Rpc.class, HashExchangeCodecs.ALL);
+    LAYOUTS.assertCompleteFor(HashProtocol.Rpc.class, HashExchangeCodecs.ALL);
   }
 
   @Test
@@ -39,7 +39,7 @@ final class HashExchangeCodecsTest {
   void readsAnAnswerWithoutAHash() throws IOException {
     var serializer = new RaftSerializer();
     var answer =
-        Layouts.sent(new HashExchange.HashAnswer(FROM, 1, new StoreReport(5, 7, -1, null)));
+        Layouts.sent(new HashProtocol.HashAnswer(FROM, 1, new StoreReport(5, 7, -1, null)));
     assertThat(serializer.fromBinary(serializer.toBinary(answer), "HA3")).isEqualTo(answer);
   }
 

@@ -1,7 +1,9 @@
 package sampo.node.observe;
 
 import actors.RaftStatus;
-import actors.exchange.ReportExchange;
+import actors.exchange.Exchange;
+import actors.exchange.ReportProtocol;
+import actors.exchange.ReportProtocol.ReportQuestion;
 import actors.peers.RemotePeers;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -45,19 +47,23 @@ public final class MemberReport implements AutoCloseable {
     reports.with("member", Reports.Readers.USERS, memberReport::json);
     var self = parts.settings().memberId();
     var exchange =
-        ReportExchange.start(
+        Exchange.start(
             actors.system(),
-            new ReportExchange.Context(
+            ReportProtocol.PATH,
+            null,
+            new Exchange.Context<>(
                 self,
                 member -> parts.peers().isPeer(member, self),
-                RemotePeers.of(actors.system(), parts.peers(), ReportExchange.PATH),
-                reports::json,
+                RemotePeers.of(actors.system(), parts.peers(), ReportProtocol.PATH),
+                new ReportProtocol(reports::json),
                 memberReport.reader,
                 parts.replies()::newPositiveId));
     reports.askOthers(
         (member, report) -> {
           var answer = new CompletableFuture<ByteString>();
-          exchange.tell(new ReportExchange.Ask(new MemberId(member), report, answer));
+          exchange.tell(
+              new Exchange.Ask<>(
+                  new MemberId(member), id -> new ReportQuestion(self, id, report), answer));
           return answer;
         });
     return memberReport;

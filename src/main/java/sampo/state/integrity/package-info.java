@@ -6,7 +6,7 @@
 /// - [sampo.state.integrity.StoreHashes] computes the hashes of a member's store.
 /// - [sampo.state.integrity.StoreReport] is what a member reports of its store.
 /// - [sampo.state.integrity.Agreement] finds contradictions between the reports.
-/// - `actors.exchange.HashExchange` is the actor that requests reports from the other members and
+/// - `actors.exchange.Exchange` is the actor that requests reports from the other members and
 ///   responds to their requests.
 /// - `sampo.service.Comparison` runs one comparison.
 /// - `sampo.service.CorruptionWatch` is the periodic comparison of the leader, which raises the
