@@ -6,6 +6,7 @@ import io.grpc.ClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ final class AuthenticatedCall<ReqT, RespT> extends ClientCall<ReqT, RespT> {
   @Override
   public void halfClose() {
     if (headers.containsKey(Login.TOKEN)) {
-      send(new Login.Credential(null));
+      send(Optional.empty());
     } else {
       logInAndSend();
     }
@@ -69,25 +70,25 @@ final class AuthenticatedCall<ReqT, RespT> extends ClientCall<ReqT, RespT> {
   private void logInAndSend() {
     var _ =
         login
-            .credential(channel, options.getDeadline())
+            .token(channel, options.getDeadline())
             .whenComplete(
-                (credential, failure) -> {
+                (token, failure) -> {
                   if (failure == null) {
-                    send(credential);
+                    send(token);
                   } else {
                     end(Status.fromThrowable(failure));
                   }
                 });
   }
 
-  private synchronized void send(Login.Credential credential) {
+  private synchronized void send(Optional<String> token) {
     var message = request;
     if (ended || message == null) {
       return;
     }
     var call = calls.get();
     sent = call;
-    call.start(new Responses(credential), credential.addedTo(headers));
+    call.start(new Responses(token), Login.with(token, headers));
     call.request(requestedMessages);
     call.sendMessage(message);
     call.halfClose();
@@ -128,18 +129,18 @@ final class AuthenticatedCall<ReqT, RespT> extends ClientCall<ReqT, RespT> {
   }
 
   private final class Responses extends SimpleForwardingClientCallListener<RespT> {
-    private final Login.Credential credential;
+    private final Optional<String> token;
 
-    Responses(Login.Credential credential) {
+    Responses(Optional<String> token) {
       super(listener);
-      this.credential = credential;
+      this.token = token;
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
       boolean isRejected = Login.isTokenRejected(status) && !headers.containsKey(Login.TOKEN);
       if (isRejected) {
-        login.invalidate(credential);
+        login.invalidate(token.orElse(null));
       }
       if (isRejected && !isRetry) {
         prepareRetry();

@@ -11,21 +11,21 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
-import io.grpc.StatusException;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future.State;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.AuthenticateResponse;
+import sampo.net.AuthToken;
 import sampo.net.GrpcErrors;
 import sampo.state.auth.StaleTokens;
 
@@ -48,7 +48,7 @@ public final class Login implements ClientInterceptor {
 
   private final String user;
   private final String password;
-  private @Nullable CompletableFuture<Credential> credential;
+  private final AuthToken token = new AuthToken();
 
   /// Whether the token was given, so that there is no password to get another one with.
   private boolean isFixed;
@@ -87,8 +87,7 @@ public final class Login implements ClientInterceptor {
         endpoint,
         _ -> {
           var own = new Login(user, password, staleTimeout);
-          jwt.ifPresent(
-              token -> own.credential = CompletableFuture.completedFuture(new Credential(token)));
+          jwt.ifPresent(_ -> own.token.set(jwt));
           return own;
         });
   }
@@ -98,11 +97,8 @@ public final class Login implements ClientInterceptor {
   }
 
   /// The token in use; empty if there is none.
-  private synchronized String current() {
-    var current = credential;
-    return current != null && current.state() == State.SUCCESS
-        ? Objects.requireNonNullElse(current.resultNow().token(), "")
-        : "";
+  private String current() {
+    return token.valid().orElse("");
   }
 
   /// Whether the token in use is that of a member without a leader.
@@ -110,30 +106,27 @@ public final class Login implements ClientInterceptor {
     return StaleTokens.isStale(current());
   }
 
-  /// Makes [#token] authenticate again, if it has returned this token.
+  /// Makes [#token(Channel)] authenticate again, if it has returned this token.
   public void invalidate(@Nullable String rejected) {
-    invalidate(new Credential(rejected));
+    if (!isFixed) {
+      token.invalidate(Optional.ofNullable(rejected));
+    }
   }
 
   /// Sends all calls with a token that was issued elsewhere, such as a JWT.
   public static Login withToken(String token) {
     var login = new Login("", "");
-    login.credential = CompletableFuture.completedFuture(new Credential(token));
+    login.token.set(Optional.of(token));
     login.isFixed = true;
     return login;
   }
 
-  /// The credential of calls: a token, or none while authentication is disabled.
-  record Credential(@Nullable String token) {
-
-    Metadata addedTo(Metadata headers) {
-      var all = new Metadata();
-      all.merge(headers);
-      if (token != null) {
-        all.put(TOKEN, token);
-      }
-      return all;
-    }
+  /// A copy of the headers with the token, if there is one.
+  static Metadata with(Optional<String> token, Metadata headers) {
+    var all = new Metadata();
+    all.merge(headers);
+    token.ifPresent(text -> all.put(TOKEN, text));
+    return all;
   }
 
   @Override
@@ -153,10 +146,17 @@ public final class Login implements ClientInterceptor {
   /// @throws io.grpc.StatusRuntimeException if the login fails
   public @Nullable String token(Channel channel) {
     try {
-      return credential(channel, null).join().token();
+      return token(channel, null).join().orElse(null);
     } catch (CompletionException failed) {
       throw Status.fromThrowable(failed).asRuntimeException();
     }
+  }
+
+  /// As [#token(Channel)], without waiting.
+  ///
+  /// @param deadline the deadline of the call that needs it
+  CompletableFuture<Optional<String>> token(Channel channel, @Nullable Deadline deadline) {
+    return token.get(() -> logIn(channel, deadline));
   }
 
   /// Returns whether a call was rejected because its token is missing or invalid.
@@ -177,12 +177,12 @@ public final class Login implements ClientInterceptor {
     }
 
     @Override
-    protected void checkedStart(Listener<RespT> listener, Metadata headers) throws StatusException {
+    protected void checkedStart(Listener<RespT> listener, Metadata headers) {
       if (headers.containsKey(TOKEN)) {
         delegate().start(listener, headers);
         return;
       }
-      Credential used = await(credential(channel, null));
+      String used = token(channel);
       delegate()
           .start(
               new SimpleForwardingClientCallListener<>(listener) {
@@ -194,44 +194,12 @@ public final class Login implements ClientInterceptor {
                   super.onClose(status, trailers);
                 }
               },
-              used.addedTo(headers));
+              with(Optional.ofNullable(used), headers));
     }
   }
 
-  private static Credential await(CompletableFuture<Credential> login) throws StatusException {
-    try {
-      return login.join();
-    } catch (CompletionException failed) {
-      throw Status.fromThrowable(failed).asException();
-    }
-  }
-
-  /// Makes the next call authenticate again, unless there is a newer credential already.
-  synchronized void invalidate(Credential refused) {
-    var current = credential;
-    if (!isFixed
-        && current != null
-        && current.state() == State.SUCCESS
-        && current.resultNow().equals(refused)) {
-      credential = null;
-    }
-  }
-
-  /// Returns the credential, and authenticates if there is none.
-  ///
-  /// @param deadline the deadline of the call that needs it
-  synchronized CompletableFuture<Credential> credential(
-      Channel channel, @Nullable Deadline deadline) {
-    var current = credential;
-    if (current == null || current.isCompletedExceptionally()) {
-      current = logIn(channel, deadline);
-      credential = current;
-    }
-    return current;
-  }
-
-  private CompletableFuture<Credential> logIn(Channel channel, @Nullable Deadline deadline) {
-    var login = new CompletableFuture<Credential>();
+  private CompletableFuture<Optional<String>> logIn(Channel channel, @Nullable Deadline deadline) {
+    var login = new CompletableFuture<Optional<String>>();
     var stub = AuthGrpc.newStub(channel);
     var timeout = Objects.requireNonNullElse(staleTimeout, TIMEOUT);
     (deadline == null
@@ -246,13 +214,13 @@ public final class Login implements ClientInterceptor {
             new StreamObserver<>() {
               @Override
               public void onNext(AuthenticateResponse response) {
-                login.complete(new Credential(response.getToken()));
+                login.complete(Optional.of(response.getToken()));
               }
 
               @Override
               public void onError(Throwable failure) {
                 if (isAuthDisabled(failure)) {
-                  login.complete(new Credential(null));
+                  login.complete(Optional.empty());
                 } else {
                   login.completeExceptionally(failure);
                 }

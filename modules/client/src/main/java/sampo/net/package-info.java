@@ -1,5 +1,5 @@
-/// The code of all gRPC clients: the errors that they retry, and the resolution of host names. Part
-/// of `sampo-client`.
+/// The code of all gRPC clients: the errors that they retry, the auth token, and the resolution of
+/// host names. Part of `sampo-client`.
 @NullMarked
 package sampo.net;
 

@@ -1,13 +1,14 @@
 package sampo.client.transport;
 
+import java.util.concurrent.CompletionException;
+import sampo.net.AuthToken;
+import sampo.util.threads.Failures;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
@@ -30,10 +31,7 @@ public final class ClientLogin {
   private static final int ATTEMPTS = 10;
 
   private final @Nullable AuthenticateRequest user;
-  private final AtomicReference<Optional<String>> token = new AtomicReference<>(Optional.empty());
-  private final AtomicReference<@Nullable CompletableFuture<Optional<AskProtocol.Answer>>> asking =
-      new AtomicReference<>();
-
+  private final AuthToken token = new AuthToken();
   private final AtomicBoolean mayBeFromBeforeRestore = new AtomicBoolean();
 
   /// @param user the name and the password; null for a client without a user
@@ -56,8 +54,8 @@ public final class ClientLogin {
       AskProtocol.Kind kind,
       Function<@Nullable String, CompletionStage<AskProtocol.Answer>> ask,
       Function<ByteString, CompletionStage<AskProtocol.Answer>> authenticate) {
-    if (mayBeFromBeforeRestore.compareAndSet(true, false) && now().isPresent()) {
-      renew(now(), authenticate)
+    if (mayBeFromBeforeRestore.compareAndSet(true, false) && token.last().isPresent()) {
+      renew(token.last(), authenticate)
           .whenComplete(
               (refusal, failure) -> {
                 if (failure != null || refusal.isPresent()) {
@@ -73,7 +71,7 @@ public final class ClientLogin {
       Function<@Nullable String, CompletionStage<AskProtocol.Answer>> ask,
       Function<ByteString, CompletionStage<AskProtocol.Answer>> authenticate,
       int attempt) {
-    var used = now();
+    var used = token.last();
     return ask.apply(used.orElse(null))
         .thenCompose(
             answer ->
@@ -85,10 +83,6 @@ public final class ClientLogin {
                                     ? ask(kind, ask, authenticate, attempt + 1)
                                     : CompletableFuture.completedStage(refusal.get()))
                     : CompletableFuture.completedStage(answer));
-  }
-
-  private Optional<String> now() {
-    return Objects.requireNonNull(token.get());
   }
 
   /// Whether the request may succeed with a new token, or once more without one.
@@ -118,49 +112,46 @@ public final class ClientLogin {
     if (user == null) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    var mine = new CompletableFuture<Optional<AskProtocol.Answer>>();
-    var others = asking.compareAndExchange(null, mine);
-    if (others != null) {
-      return others;
-    }
-    if (!now().equals(used)) {
-      asking.set(null);
-      mine.complete(Optional.empty());
-      return mine;
-    }
-    authenticate
-        .apply(user.toByteString())
-        .whenComplete(
-            (answer, failure) -> {
-              var refusal = failure == null ? keep(answer) : Optional.<AskProtocol.Answer>empty();
-              asking.set(null);
+    var request = user.toByteString();
+    token.invalidate(used);
+    return token
+        .get(() -> authenticate.apply(request).thenApply(ClientLogin::tokenOf))
+        .handle(
+            (renewed, failure) -> {
               if (failure == null) {
-                mine.complete(refusal);
-              } else {
-                mine.completeExceptionally(new MemberConnection.NotSent(failure));
+                return Optional.empty();
               }
+              if (Failures.cause(failure) instanceof Rejected rejected) {
+                return Optional.of(rejected.answer);
+              }
+              throw new CompletionException(new MemberConnection.NotSent(failure));
             });
-    return mine;
   }
 
-  /// Stores the token of an answer.
-  ///
-  /// @return the answer if it is a refusal or a failure
-  private Optional<AskProtocol.Answer> keep(AskProtocol.Answer answer) {
+  /// A member has responded to a login without a token.
+  private static final class Rejected extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient AskProtocol.Answer answer;
+
+    Rejected(AskProtocol.Answer answer) {
+      this.answer = answer;
+    }
+  }
+
+  private static Optional<String> tokenOf(AskProtocol.Answer answer) {
     if (answer instanceof AskProtocol.Done done) {
       try {
-        token.set(Optional.of(AuthenticateResponse.parseFrom(done.response()).getToken()));
-        return Optional.empty();
+        return Optional.of(AuthenticateResponse.parseFrom(done.response()).getToken());
       } catch (InvalidProtocolBufferException malformed) {
-        return Optional.of(
+        throw new Rejected(
             new AskProtocol.Failed("sent a malformed token: " + malformed.getMessage()));
       }
     }
     if (answer instanceof AskProtocol.Refused refused
         && refused.error() == EtcdError.AUTH_NOT_ENABLED) {
-      token.set(Optional.empty());
       return Optional.empty();
     }
-    return Optional.of(answer);
+    throw new Rejected(answer);
   }
 }
