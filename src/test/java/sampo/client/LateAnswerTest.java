@@ -36,7 +36,7 @@ final class LateAnswerTest {
         new MemberConnection(
             new RemotingMember(system, TinyMember.addressOf(member.system)),
             TIMEOUT,
-            new ClientLogin(null),
+            new ClientLogin(null, new ManualTime()),
             new ManualTime());
     assertThat(connection.check().toCompletableFuture().join()).isTrue();
     return connection;

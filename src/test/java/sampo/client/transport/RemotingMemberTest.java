@@ -65,7 +65,7 @@ final class RemotingMemberTest {
         new MemberConnection(
             new RemotingMember(application, member.address()),
             Duration.ofSeconds(10),
-            new ClientLogin(null),
+            new ClientLogin(null, new ManualTime()),
             new ManualTime());
     Awaitility.await()
         .atMost(TIMEOUT.multipliedBy(2))

@@ -10,6 +10,7 @@ import sampo.client.transport.ClientLogin;
 import sampo.config.InvalidSettings;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.tls.ClientContext;
+import sampo.util.time.Time;
 
 /// The settings of [SampoClient], from `sampo.client` in `reference.conf`.
 ///
@@ -147,14 +148,15 @@ public record ClientSettings(
         Endpoints.of(client));
   }
 
-  ClientLogin login() {
+  ClientLogin login(Time time) {
     return new ClientLogin(
         user == null
             ? null
             : AuthenticateRequest.newBuilder()
                 .setName(user.name)
                 .setPassword(user.password)
-                .build());
+                .build(),
+        time);
   }
 
   /// The values of a copy of these settings, before some of them change.

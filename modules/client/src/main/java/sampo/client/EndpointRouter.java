@@ -31,8 +31,8 @@ final class EndpointRouter implements Route {
   /// @throws InvalidSettings if there are PEM files, and no endpoint has TLS
   EndpointRouter(ActorSystem<?> system, ClientSettings settings) {
     refuseUnusedFiles(settings.endpoints());
-    var login = settings.login();
     var threads = ClientThreads.of(system);
+    var login = settings.login(threads.time());
     for (var url : settings.endpoints().urls()) {
       var member = new GrpcMember(url, settings.endpoints()::files, threads, watches);
       member.atLostConnection(login::connectionLost);

@@ -105,7 +105,7 @@ final class MemberRouter implements Route {
     this.system = system;
     this.time = ClientThreads.of(system).time();
     this.settings = settings;
-    this.login = settings.login();
+    this.login = settings.login(time);
     this.contacts = settings.contactPoints().stream().map(ClientAddresses::ofContactPoint).toList();
     this.lastSearchNanos = new AtomicLong(time.nanoTime());
     contacts.forEach(this::connectionTo);

@@ -1,12 +1,11 @@
 package sampo.client.transport;
 
-import java.util.concurrent.CompletionException;
-import sampo.net.AuthToken;
-import sampo.util.threads.Failures;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -15,6 +14,9 @@ import sampo.api.ask.AskProtocol;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.AuthenticateResponse;
+import sampo.net.AuthToken;
+import sampo.util.threads.Failures;
+import sampo.util.time.Time;
 
 /// The auth token of a client. Thread-safe.
 ///
@@ -24,19 +26,33 @@ import sampo.etcd.etcdserverpb.AuthenticateResponse;
 /// After a restore, etcd does not reject a simple token from before: the request waits until the
 /// new log reaches the index in the token. So the first request after a lost connection also
 /// authenticates again. It does not wait for that, because after a failover the old token is valid
-/// and the logins of all clients may take long.
+/// and the logins of all clients may take long. If that login fails, the first request after a
+/// backoff retries it.
 public final class ClientLogin {
 
   /// Each change of users and roles makes the tokens before it invalid.
   private static final int ATTEMPTS = 10;
 
+  private static final long MIN_BACKOFF_NANOS = Duration.ofMillis(100).toNanos();
+
+  /// Short, because after a restore requests time out until the login is retried.
+  private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(2).toNanos();
+
   private final @Nullable AuthenticateRequest user;
+  private final Time time;
   private final AuthToken token = new AuthToken();
   private final AtomicBoolean mayBeFromBeforeRestore = new AtomicBoolean();
 
+  /// The backoff after the last login in the background, from its end; 0 if it has succeeded.
+  private volatile long backoffNanos;
+
+  private volatile long endNanos;
+
   /// @param user the name and the password; null for a client without a user
-  public ClientLogin(@Nullable AuthenticateRequest user) {
+  public ClientLogin(@Nullable AuthenticateRequest user, Time time) {
     this.user = user;
+    this.time = time;
+    this.endNanos = time.nanoTime();
   }
 
   /// Notes that a connection to an endpoint has ended.
@@ -54,16 +70,24 @@ public final class ClientLogin {
       AskProtocol.Kind kind,
       Function<@Nullable String, CompletionStage<AskProtocol.Answer>> ask,
       Function<ByteString, CompletionStage<AskProtocol.Answer>> authenticate) {
-    if (mayBeFromBeforeRestore.compareAndSet(true, false) && token.last().isPresent()) {
+    if (mayBeFromBeforeRestore.get()
+        && time.nanoTime() - endNanos >= backoffNanos
+        && mayBeFromBeforeRestore.compareAndSet(true, false)
+        && token.last().isPresent()) {
       renew(token.last(), authenticate)
           .whenComplete(
-              (refusal, failure) -> {
-                if (failure != null || refusal.isPresent()) {
-                  mayBeFromBeforeRestore.set(true);
-                }
-              });
+              (refusal, failure) -> endBackgroundLogin(failure != null || refusal.isPresent()));
     }
     return ask(kind, ask, authenticate, 1);
+  }
+
+  private synchronized void endBackgroundLogin(boolean hasFailed) {
+    long doubled = Math.min(Math.max(2 * backoffNanos, MIN_BACKOFF_NANOS), MAX_BACKOFF_NANOS);
+    endNanos = time.nanoTime();
+    backoffNanos = hasFailed ? doubled : 0;
+    if (hasFailed) {
+      mayBeFromBeforeRestore.set(true);
+    }
   }
 
   private CompletionStage<AskProtocol.Answer> ask(

@@ -14,6 +14,7 @@ import sampo.api.ask.AskProtocol;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.AuthenticateResponse;
+import sampo.fixture.ManualTime;
 
 /// The answers with which the versions of etcd demand another token.
 final class ClientLoginTest {
@@ -24,8 +25,10 @@ final class ClientLoginTest {
   private static final AskProtocol.Answer OLD =
       new AskProtocol.Refused(EtcdError.AUTH_OLD_REVISION);
 
+  private final ManualTime time = new ManualTime();
   private final ClientLogin login =
-      new ClientLogin(AuthenticateRequest.newBuilder().setName("ann").setPassword("pw").build());
+      new ClientLogin(
+          AuthenticateRequest.newBuilder().setName("ann").setPassword("pw").build(), time);
   private final List<String> tokens = new ArrayList<>();
   private int given;
 
@@ -66,6 +69,7 @@ final class ClientLoginTest {
     var answer = login.ask(AskProtocol.Kind.PUT, token -> asked(token, OLD), who -> slowLogin);
     assertThat(answer).isCompletedWithValue(DONE);
     slowLogin.complete(new AskProtocol.Refused(EtcdError.NO_LEADER));
+    time.advance(Duration.ofMillis(100));
     ask(AskProtocol.Kind.PUT, OLD);
     ask(AskProtocol.Kind.PUT, OLD);
     assertThat(tokens).containsExactly("null", "token1", "token1", "token2", "token2");
@@ -73,6 +77,43 @@ final class ClientLoginTest {
 
   private CompletionStage<AskProtocol.Answer> put(CompletionStage<AskProtocol.Answer> response) {
     return login.ask(AskProtocol.Kind.PUT, token -> asked(token, OLD), who -> response);
+  }
+
+  @Test
+  void aLoginInTheBackgroundIsRetriedWithABoundedBackoffUntilOneSucceeds() {
+    ask(AskProtocol.Kind.PUT, OLD);
+    assertThat(failedLoginsWithin(8000)).containsExactly(0, 100, 300, 700, 1500, 3100, 5100, 7100);
+    time.advance(Duration.ofSeconds(2));
+    ask(AskProtocol.Kind.PUT, OLD);
+    assertThat(failedLoginsWithin(400)).containsExactly(0, 100, 300);
+  }
+
+  /// Loses the connection, sends a request every 50 ms, and returns the times of the logins.
+  private List<Integer> failedLoginsWithin(int millis) {
+    var logins = new ArrayList<Integer>();
+    login.connectionLost();
+    for (int passed = 0; passed < millis; passed += 50) {
+      int now = passed;
+      var answer =
+          login.ask(
+              AskProtocol.Kind.PUT,
+              token -> asked(token, OLD),
+              who -> {
+                logins.add(now);
+                return CompletableFuture.failedStage(new IllegalStateException());
+              });
+      assertThat(answer).isCompletedWithValue(DONE);
+      time.advance(Duration.ofMillis(50));
+    }
+    return logins;
+  }
+
+  @Test
+  void aDemandedLoginDoesNotWaitForTheBackoff() {
+    ask(AskProtocol.Kind.PUT, OLD);
+    assertThat(failedLoginsWithin(50)).containsExactly(0);
+    given = 7;
+    assertThat(ask(AskProtocol.Kind.PUT, OLD)).isEqualTo(DONE);
   }
 
   @Test
@@ -139,7 +180,7 @@ final class ClientLoginTest {
   @Test
   void changesOfUsersInARowAreOvercome() {
     var refusals = new ArrayList<>(List.of(OLD, OLD, OLD));
-    for (var some : List.of(login, new ClientLogin(null))) {
+    for (var some : List.of(login, new ClientLogin(null, time))) {
       var left = new ArrayList<>(refusals);
       var answer =
           some.ask(
