@@ -11,7 +11,7 @@ enum Stage {
   CHECKS(Tier.GATE, "Error Prone, NullAway, the format, the rules for dependencies, and go vet"),
   UNITS(Tier.GATE, "units, models, architecture rules, and the released data and interfaces"),
   SIMULATOR(Tier.GATE, "100 seeds of the simulator, and a share of that for each other workload"),
-  LINT(Tier.GATE, "ShellCheck, ESLint, tsc, Ruff and mypy"),
+  LINT(Tier.GATE, "ShellCheck, ESLint, tsc, Ruff, mypy and actionlint"),
   SMOKE(Tier.GATE, "the shipped program, one cluster at a time"),
   NAMED(Tier.NONE, "the classes of -Dtest"),
   TOOLS(Tier.NONE, "builds the newest etcd and other programs with Go"),
