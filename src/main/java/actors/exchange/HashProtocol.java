@@ -16,7 +16,8 @@ public record HashProtocol(StoreHashes hashes, Progress progress)
   /// The path of the [Exchange] in the actor system of every member.
   public static final String PATH = "/system/inspector";
 
-  private static final Logger LOGGER = LoggerFactory.getLogger(HashProtocol.class);
+  /// It has its released name, which users have in their logging configurations.
+  private static final Logger LOGGER = LoggerFactory.getLogger("actors.exchange.HashExchange");
 
   /// The messages that other members may send to [#PATH].
   public sealed interface Rpc extends PeerMessage.Body {}

@@ -22,7 +22,8 @@ public record ReportProtocol(Function<String, ByteString> reports)
   /// A larger report would not fit into one message.
   private static final int MAX_BYTES = 1 << 20;
 
-  private static final Logger LOGGER = LoggerFactory.getLogger(ReportProtocol.class);
+  /// It has its released name, which users have in their logging configurations.
+  private static final Logger LOGGER = LoggerFactory.getLogger("actors.exchange.ReportExchange");
 
   /// The messages that other members may send to [#PATH].
   public sealed interface Rpc extends PeerMessage.Body {}
