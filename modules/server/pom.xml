@@ -16,8 +16,6 @@
 
   <properties>
     <surefire.failIfNoSpecifiedTests>true</surefire.failIfNoSpecifiedTests>
-    <!-- The parent cleans the directory of this module, and then generates sources into it. -->
-    <maven.clean.skip>true</maven.clean.skip>
     <!-- The classes of @Sampo that run in the JVM of an application's tests. -->
     <junit.classes>sampo/junit/Sampo*,sampo/junit/Shared*,sampo/junit/TestMember.*,sampo/junit/Child*,sampo/junit/Jdks.*,sampo/junit/package-info.*</junit.classes>
   </properties>
@@ -557,6 +555,15 @@
       </testResource>
     </testResources>
     <plugins>
+      <!-- The parent cleans the directory of this module, and then generates sources into it. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <configuration>
+          <skip>true</skip>
+        </configuration>
+      </plugin>
+
       <!-- LevelDB JNI for ARM64. One file of each jar is taken, and sampo.storage.NativeLibrary has its
            SHA-256. As dependencies, these jars would give applications all classes of LevelDB JNI twice. -->
       <plugin>
