@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /// 1. Check the [Preconditions].
 /// 2. Commit the version, and then the next snapshot version, on no branch.
 /// 3. Build the commit of the release in two new working trees.
-/// 4. Run the tests in the second one. They take hours, so they follow the builds.
+/// 4. Run the tests in the second one. They take longest, so they follow the builds.
 /// 5. Write the checksums.
 /// 6. Tag the release, and move the user's branch to the next snapshot version.
 ///
@@ -39,7 +39,7 @@ record Release(Checkout checkout, Version version, boolean skipsTests, Consumer<
       """
       Releases the current commit into target/release/VERSION. Uploads and pushes nothing.
 
-        ops/release VERSION                 such as 1.2.0; takes hours
+        ops/release VERSION                 such as 1.2.0; takes over an hour
         ops/release VERSION --skip-tests    without ops/test --release; the tag and a file say so
 
       It adds two commits to the branch: the release, with the tag vVERSION, and the next snapshot
