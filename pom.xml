@@ -190,7 +190,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm} -Djava.io.tmpdir=${project.build.directory}/${tempDir}</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm} "-Djava.io.tmpdir=${project.build.directory}/${tempDir}"</argLine>
             <trimStackTrace>true</trimStackTrace>
           </configuration>
         </plugin>

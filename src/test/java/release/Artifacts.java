@@ -50,9 +50,10 @@ record Artifacts(Version version, Consumer<String> progress) implements Release.
         "-Dmaven.install.skip",
         "-DaltDeploymentRepository=release::" + repository.toUri(),
         "deploy");
-    // A list of versions belongs to the repository that receives the files, and has the time.
+    // A list of versions belongs to the repository that receives the files, and has the time. The
+    // jar of the tests' fixtures is empty.
     for (Path file : filesBelow(repository)) {
-      if (file.getFileName().toString().startsWith("maven-metadata.xml")) {
+      if (file.getFileName().toString().matches("(maven-metadata\\.xml|.*-tests\\.jar).*")) {
         Files.delete(repository.resolve(file));
       }
     }

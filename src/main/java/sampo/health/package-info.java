@@ -1,11 +1,9 @@
 /// The checks of a running member, and what it does when one fails.
 ///
-/// | class | checks | then |
-/// |---|---|---|
-/// | [HealthChecks] | disk, quota, certificates, peers and more | findings for `doctor` and the page |
-/// | [ImpairmentChecks] | whether the member can serve | it withdraws, or hands its leadership over |
-/// | [CorruptionChecks] | the store, and its hash against those of the peers | an alarm, or a failure of the store |
-/// | [StoreFailures] | the failures of the store | the member stops, or repairs itself |
+/// - [HealthChecks] has the findings for `doctor` and the page.
+/// - [ImpairmentChecks] withdraws a member that cannot serve, or hands its leadership over.
+/// - [CorruptionChecks] scans the store, and compares its hash with those of the peers.
+/// - [StoreFailures] stops a member whose store has failed, or lets it repair that.
 @NullMarked
 package sampo.health;
 

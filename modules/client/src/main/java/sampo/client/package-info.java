@@ -1,4 +1,4 @@
-/// A client for Java applications. It talks to [sampo.api.pekko.AskServer] in each member, or to
+/// A client for Java applications. It talks to `sampo.api.pekko.AskServer` in each member, or to
 /// any etcd over gRPC.
 ///
 /// | type | what it does |

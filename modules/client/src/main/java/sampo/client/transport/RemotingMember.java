@@ -21,7 +21,7 @@ import sampo.remoting.Capability;
 /// A member of Sampo, over Pekko remoting.
 ///
 /// The client finds it by sending Pekko's `Identify` to the path of the member's
-/// [sampo.api.pekko.AskServer], which is the same after every restart. The answer contains a
+/// `sampo.api.pekko.AskServer`, which is the same after every restart. The answer contains a
 /// reference to the current incarnation of that actor. Requests go to this reference only.
 /// Otherwise remoting could keep a write while the member is down and deliver it after the restart,
 /// long after the client has reported an unknown outcome.
