@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.actor.SchedulerException;
 import org.apache.pekko.event.NoLogging;
@@ -45,6 +47,27 @@ final class ExactSchedulerTest {
 
   private String nextRun() throws InterruptedException {
     return String.valueOf(runs.poll(Member.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+  }
+
+  @Test
+  void anActorSystemRunsItsTimersOnTheSchedulerAndClosesIt() throws InterruptedException {
+    var settings = Map.of("pekko.scheduler.implementation", ExactScheduler.class.getName());
+    var system =
+        ActorSystem.create(
+            "test",
+            ConfigFactory.parseMap(settings).withFallback(ConfigFactory.defaultReference()));
+    try {
+      assertThat(system.scheduler()).isInstanceOf(ExactScheduler.class);
+      system.scheduler().scheduleOnce(SOON, () -> runs.add("soon"), system.dispatcher());
+      assertThat(nextRun()).isEqualTo("soon");
+    } finally {
+      system.terminate();
+    }
+    Awaitility.await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> system.scheduler().scheduleOnce(NEVER, () -> {}, executor))
+                    .isInstanceOf(IllegalStateException.class));
   }
 
   @Test

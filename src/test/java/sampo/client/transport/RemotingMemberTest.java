@@ -45,6 +45,9 @@ final class RemotingMemberTest {
 
       assertThat(ask.receiver()).isNull();
       assertThat(ask.replyTo().path().name()).contains("~60001ms~");
+      assertThat(OlderReleases.receiverNamed(ask.replyTo().path().name()))
+          .extracting(Receiver::timeout)
+          .isEqualTo(TIMEOUT.plusMillis(1));
     } finally {
       older.terminate();
     }
