@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class BlockChecksum {
 
   /// `uint32_t leveldb::crc32c::Extend(uint32_t crc, const char* data, size_t length)`.
-  private static final String EXTEND = "_ZN7leveldb6crc32c6ExtendEjPKcm";
+  static final String EXTEND = "_ZN7leveldb6crc32c6ExtendEjPKcm";
 
   /// The polynomial of CRC-32C, with the lowest bit first (RFC 3720, appendix B.4).
   private static final int POLYNOMIAL = 0x82F63B78;

@@ -25,10 +25,10 @@ final class PrefilledPages {
   static final int UNIT_BYTES = 64 << 10;
 
   /// The maximum by which LevelDB lengthens a file.
-  private static final long MAX_STEP_BYTES = 1 << 20;
+  static final long MAX_STEP_BYTES = 1 << 20;
 
   /// The length after the last step of a table of 2 MiB. Most of that step is cut off again.
-  private static final long FULL_TABLE_BYTES = 3008 << 10;
+  static final long FULL_TABLE_BYTES = 3008 << 10;
 
   private static final int SEEK_END = 2;
 

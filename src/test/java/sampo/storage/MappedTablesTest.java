@@ -4,24 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The number of tables that are mapped into memory is limited.
-///
-/// Only this class finds a native library that ignores the limit.
-@Tag("slow")
 final class MappedTablesTest {
 
-  private static final int ROWS = 220;
-  private static final int ROW_BYTES = 1 << 20;
+  private static final int ROWS = 128;
 
   @TempDir private Path directory;
 
@@ -30,7 +23,6 @@ final class MappedTablesTest {
   void noMoreTablesAreMappedThanAllowed() throws IOException {
     try (var backend = NativeLevelDb.open(directory)) {
       fill(backend);
-      backend.compact(new byte[0], new byte[] {-1});
       readAll(backend);
       assertThat(mapped()).isGreaterThan(DbOptions.MIN_OPEN_TABLES);
     }
@@ -47,13 +39,12 @@ final class MappedTablesTest {
         .hasMessageStartingWith("63 open tables are too few for LevelDB: at least 64");
   }
 
+  /// Writes a table for each row. LevelDB does not merge tables whose keys do not overlap.
   private static void fill(Backend backend) {
-    var random = new Random(1);
-    var value = new byte[ROW_BYTES];
     for (int i = 0; i < ROWS; i++) {
-      random.nextBytes(value);
-      byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(random.nextLong() >>> 1).array();
-      backend.write(sink -> sink.put(key, value), false);
+      byte[] key = {(byte) i};
+      backend.write(sink -> sink.put(key, key), false);
+      backend.compact(new byte[] {-2}, new byte[] {-1});
     }
   }
 
