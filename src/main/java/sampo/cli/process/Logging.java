@@ -35,6 +35,12 @@ public final class Logging {
   /// The number of lines that wait for an output which does not take them. Further ones are lost.
   private static final int MAX_WAITING = 10_000;
 
+  /// This logger would report every failed connection to a peer that is down.
+  static final String FAILED_CONNECTIONS = "org.apache.pekko.stream.Materializer";
+
+  /// Netty wants a hardware address only for the ids of channels, and does well without one.
+  static final String HARDWARE_ADDRESS = "io.netty.util.internal.MacAddressUtil";
+
   /// The format of a line if no flag sets it.
   private static final AtomicReference<LogSettings.Format> USUAL =
       new AtomicReference<>(LogSettings.Format.CONSOLE);
@@ -56,10 +62,8 @@ public final class Logging {
       logs.reset();
       replaceAppenders(logs, new LogSettings(null, null, List.of()));
       logs.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
-      // This logger would report every failed connection to a peer that is down.
-      logs.getLogger("org.apache.pekko.stream.Materializer").setLevel(Level.ERROR);
-      // Netty wants a hardware address only for the ids of channels, and does well without one.
-      logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
+      logs.getLogger(FAILED_CONNECTIONS).setLevel(Level.ERROR);
+      logs.getLogger(HARDWARE_ADDRESS).setLevel(Level.ERROR);
       var given = System.getProperty(LEVEL, System.getenv(LEVEL));
       for (String own : List.of("sampo", "actors")) {
         logs.getLogger(own).setLevel(Level.toLevel(given, Level.INFO));
