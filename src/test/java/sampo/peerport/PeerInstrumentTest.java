@@ -1,4 +1,4 @@
-package sampo.remoting.peerport;
+package sampo.peerport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -12,7 +12,7 @@ import org.apache.pekko.io.dns.DnsProtocol;
 import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import process.fixture.Member;
+import sampo.fixture.AwaitTimeout;
 
 /// Pekko passes the names that it resolves through [HostNameDns].
 final class HostNameDnsTest {
@@ -30,7 +30,7 @@ final class HostNameDnsTest {
   void aTranslatedNameIsResolvedAsTheHostThatItStandsFor() throws UnknownHostException {
     var question = DnsProtocol.resolve("127.0.0.5.underscores");
 
-    var response = Patterns.ask(Dns.get(system).manager(), question, Member.TIMEOUT);
+    var response = Patterns.ask(Dns.get(system).manager(), question, AwaitTimeout.TIMEOUT);
 
     assertThat(((DnsProtocol.Resolved) response.toCompletableFuture().join()).address())
         .isEqualTo(InetAddress.ofLiteral("127.0.0.5"));

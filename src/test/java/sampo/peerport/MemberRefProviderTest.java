@@ -1,9 +1,9 @@
-package sampo.remoting.peerport;
+package sampo.peerport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static sampo.remoting.peerport.PlainRemoting.refusals;
-import static sampo.remoting.peerport.PlainRemoting.resolve;
+import static sampo.peerport.PlainRemoting.refusals;
+import static sampo.peerport.PlainRemoting.resolve;
 
 import actors.PeerSystems;
 import java.util.HashMap;

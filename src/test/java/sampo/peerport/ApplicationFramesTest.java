@@ -1,10 +1,10 @@
-package sampo.remoting.peerport;
+package sampo.peerport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static sampo.remoting.peerport.PlainRemoting.refusals;
-import static sampo.remoting.peerport.PlainRemoting.resolve;
+import static sampo.peerport.PlainRemoting.refusals;
+import static sampo.peerport.PlainRemoting.resolve;
 
 import actors.peers.PeerAddresses;
 import com.google.protobuf.ByteString;

@@ -1,4 +1,4 @@
-package sampo.remoting.peerport;
+package sampo.peerport;
 
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
