@@ -46,7 +46,7 @@ final class ApplyMetricsTest {
 
   @Test
   void aSlowRequestIsLoggedWithoutItsContent() {
-    var logger = (Logger) LoggerFactory.getLogger(ApplyMetrics.class);
+    var logger = (Logger) LoggerFactory.getLogger("sampo.node.components.ApplyMetrics");
     var heard = new ListAppender<ILoggingEvent>();
     heard.start();
     logger.addAppender(heard);
