@@ -169,6 +169,10 @@ final class ImportRulesTest {
           "sampo.monitoring.insight.wire",
           "sampo.raft.proposal.wire");
 
+  /// The packages that start a member and look after it.
+  private static final String OF_MEMBERS =
+      "sampo.[node|health|autobackup|components|datadir|startup]..";
+
   /// Packages with public types that only some packages may import.
   private static final Map<String, List<String>> PRIVATE =
       Map.of(
@@ -176,6 +180,8 @@ final class ImportRulesTest {
           List.of("sampo.state.mvcc", "sampo.state.mvcc.read"),
           "sampo.client.transport",
           List.of("sampo.client"),
+          OF_MEMBERS,
+          List.of("sampo", "sampo.cli..", OF_MEMBERS),
           "sampo.service.request",
           List.of(
               "sampo.service..",

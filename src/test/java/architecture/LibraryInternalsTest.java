@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.commons.support.AnnotationSupport.findAnnotatedMethods;
 import static org.junit.platform.commons.support.AnnotationSupport.findRepeatableAnnotations;
 
+import build.Modules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
@@ -54,11 +55,11 @@ final class LibraryInternalsTest {
         .takeWhile(line -> line.startsWith("|"))
         .map(line -> line.split("\\|", -1))
         .forEach(cells -> ROWS.add(new Row(namesIn(cells[2]), namesIn(cells[4]))));
-    try (var modules = Files.list(Path.of("modules"))) {
-      for (Path module : Stream.concat(Stream.of(Path.of("")), modules).toList()) {
-        MAIN.addAll(sourcesBelow(module.resolve("src/main/java")));
-        TESTS.addAll(sourcesBelow(module.resolve("src/test/java")));
-      }
+    for (Path root : Modules.MAIN_SOURCES) {
+      MAIN.addAll(sourcesBelow(root));
+    }
+    for (Path root : Modules.TEST_SOURCES) {
+      TESTS.addAll(sourcesBelow(root));
     }
     TESTS.addAll(sourcesBelow(Path.of("src/test/go/clients")));
   }
@@ -151,9 +152,6 @@ final class LibraryInternalsTest {
   }
 
   private static List<Path> sourcesBelow(Path root) throws IOException {
-    if (!Files.isDirectory(root)) {
-      return List.of();
-    }
     try (var files = Files.walk(root)) {
       return files.filter(file -> file.toString().matches(".*\\.(java|go)")).toList();
     }

@@ -113,7 +113,7 @@ final class ClusterClient implements AutoCloseable {
     return feed;
   }
 
-  /// Retries a watch like a call. The retries start anew after each complete revision.
+  /// Retries a watch like a call. The retries start again after each complete revision.
   private final class WatchFailover implements WatchFeed.Failover {
     private int member;
     private @Nullable Retry retry;
