@@ -133,8 +133,8 @@ final class Bootstrapping extends ExtensibleBehavior<Message> {
   @Override
   public Behavior<Message> receive(TypedActorContext<Message> context, Message message) {
     return switch (message) {
-      case Raft.Claimed claimed ->
-          claimed.passes(raftContext.fence()) ? receive(context, claimed.rpc()) : this;
+      case Raft.Claimed(var rpc, var claim) ->
+          raftContext.fence().admits(rpc.from(), claim) ? receive(context, rpc) : this;
       case Raft.IsBootstrapped question -> answer(question);
       case Raft.IsBootstrappedReply reply -> onReply(context, reply);
       case Raft.Propose propose -> keep(propose);

@@ -21,7 +21,7 @@ import sampo.raft.proposal.RequestId;
 ///
 /// The leader is full while its uncommitted entries and the forwarded proposals that wait have
 /// [RaftSettings#maxUncommittedBytes] or more. It then holds its own proposals back and drops
-/// forwarded ones, whose members propose them again ([UnappliedProposals]).
+/// forwarded ones. These time out, unless a later term begins ([UnappliedProposals]).
 ///
 /// Forwarded proposals wait here while leadership is transferred, and are forgotten with the term:
 /// their member may propose them again as soon as it has applied an entry of a later term, so no

@@ -50,9 +50,12 @@ public final class Raft {
       return claim == null ? rpc : new Claimed(rpc, claim);
     }
 
-    boolean passes(HistoryFence fence) {
-      return fence.admits(rpc.from(), claim)
-          && (!(rpc instanceof FromLeader) || fence.mayFollow(claim));
+    /// A leader of an earlier term is not followed, and must get the response that deposes it.
+    ///
+    /// @param term that of the receiver
+    boolean passes(HistoryFence fence, long term) {
+      boolean wouldFollow = rpc instanceof FromLeader && rpc.term() >= term;
+      return fence.admits(rpc.from(), claim) && (!wouldFollow || fence.mayFollow(claim));
     }
   }
 

@@ -45,7 +45,7 @@ abstract sealed class Role extends ExtensibleBehavior<Message>
   @Override
   public final Behavior<Message> receive(TypedActorContext<Message> context, Message message) {
     if (message instanceof Raft.Claimed claimed) {
-      return claimed.passes(state.fence()) ? onAdmitted(context, claimed) : this;
+      return claimed.passes(state.fence(), state.term()) ? onAdmitted(context, claimed) : this;
     }
     state.participants().note(message);
     if (message instanceof Raft.IsBootstrapped question) {

@@ -164,4 +164,40 @@ final class HistoriesTest {
 
     assertThat(lost.roles.status().role()).isEqualTo(RoleName.BOOTSTRAPPING);
   }
+
+  /// Members 2 and 3 begin a history, without member 1.
+  private Node beginHistory() {
+    Stream.of(cluster.start(2, Disk.EMPTY), cluster.start(3, Disk.EMPTY))
+        .forEach(
+            node -> {
+              cluster.settle();
+              node.fire(Raft.BootstrapTimer.ANSWER_TIMEOUT);
+            });
+    return cluster.elect(3);
+  }
+
+  /// Member 1 hears the leader of a history, and then that of another one in the same term.
+  private Node hearTwoLeaders(Disk disk) {
+    cluster = new FencedCluster(new RaftContext.Bootstrap(true, true, false, false, _ -> false));
+    Node old = beginHistory();
+    cluster.disconnect(2);
+    cluster.start(1, disk);
+    old.fire(HEARTBEAT_TICK);
+    Node member = cluster.disconnect(1);
+    Node leader = beginHistory();
+    cluster.connect(member).fire(Raft.BootstrapTimer.ASK_TICK);
+    leader.fire(HEARTBEAT_TICK);
+    return member;
+  }
+
+  @Test
+  void aLeaderThatWasHeardDuringTheBootstrapExcludesNoOther() {
+    assertThat(hearTwoLeaders(Disk.EMPTY).roles.leader()).isEqualTo(TestMember.C);
+  }
+
+  @Test
+  void eachLeaderOfAnEarlierTermLearnsOfTheLaterOne() {
+    hearTwoLeaders(new Disk(new HardState(20, null), List.of(), 0, 0));
+    assertThat(cluster.node(3).roles.status().term()).isEqualTo(20);
+  }
 }
