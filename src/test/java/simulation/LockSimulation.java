@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import sampo.etcd.LockRecipe;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.service.request.MemberContext;
 
 /// A run with [LockClient]s, beside one client that writes other keys and compacts. After the
 /// faults have ended, each client must get the lock, and abandoned calls must leave no key.
@@ -92,6 +94,7 @@ final class LockSimulation extends Simulation {
           atAny(at -> at.kv().put(owner, at.caller()));
           return keys(queue) == 1;
         });
+    var processes = processes();
     for (var lease = 1; lease <= LOCK_CLIENTS; lease++) {
       new LockClient(cluster, this::atAny, name, lease, campaigns).callTwice();
     }
@@ -100,8 +103,13 @@ final class LockSimulation extends Simulation {
         "an abandoned call stays in the queue",
         () -> {
           cluster.members().forEach(SimulatedMember::timeOutProposals);
-          return keys(queue) == 1;
+          return keys(queue) == 1 || !processes.equals(processes());
         });
+  }
+
+  /// A member that restarts to install a snapshot leaves the keys of its calls to their leases.
+  private List<@Nullable MemberContext> processes() {
+    return cluster.members().stream().map(SimulatedMember::context).toList();
   }
 
   private long keys(RangeRequest range) {

@@ -81,10 +81,10 @@ final class SimulatedMember implements SimulatedActor.Pace {
 
   private boolean paused;
   private boolean lostDisk;
-  private long lostInTerm;
 
-  /// The last term that the member has published.
-  private long term;
+  /// The term in which the member has rejoined after the loss of its disk. A crash before that term
+  /// is durable makes it rejoin again, in a later one.
+  private long rejoinedInTerm;
 
   private boolean lacksStore;
   private long slowness = 1;
@@ -126,9 +126,9 @@ final class SimulatedMember implements SimulatedActor.Pace {
   }
 
   /// A member that has lost its disk has all entries again when its log on disk reaches into a term
-  /// that began after the loss. A loss skips many terms.
+  /// that began after it had rejoined.
   private boolean lacksEntries() {
-    lostDisk &= cluster.logs().lastOnDisk(id).term() < lostInTerm + 500;
+    lostDisk &= cluster.logs().lastOnDisk(id).term() <= rejoinedInTerm;
     return lostDisk;
   }
 
@@ -143,7 +143,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
     disk.clear();
     cluster.logs().lostJournal(id, openStore(new LeaseTable(LeaseListener.NONE)).appliedIndex());
     lostDisk = true;
-    lostInTerm = cluster.members().stream().mapToLong(member -> member.term).max().orElseThrow();
+    rejoinedInTerm = Long.MAX_VALUE;
   }
 
   private Store openStore(LeaseTable leases) {
@@ -619,8 +619,10 @@ final class SimulatedMember implements SimulatedActor.Pace {
     @Override
     public void status(RaftStatus now) {
       collect();
+      if (status.role() == RoleName.BOOTSTRAPPING && now.role() != RoleName.BOOTSTRAPPING) {
+        rejoinedInTerm = now.term();
+      }
       status = now;
-      term = now.term();
       if (lostDisk && !lacksEntries()) {
         cluster.tally().add("members back after the loss of their disk");
       }

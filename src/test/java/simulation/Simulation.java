@@ -1,12 +1,17 @@
 package simulation;
 
+import actors.RaftStatus;
 import checkers.Violation;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import sampo.service.request.RaftRequests;
 import sampo.tools.verify.Linearizability;
 import sampo.tools.verify.Verdict;
 
@@ -135,11 +140,12 @@ class Simulation implements Run {
   private void recover() {
     cluster.heal();
     awaitResponses(clients, "a client is not served");
+    failExpiredRequests();
     if (weather.faults().kinds().contains(Fault.DISK_STALL) && focus != Focus.MEMBERS) {
       stallTheLeadersDisk();
     }
     stopClients();
-    awaitLiveness("the members do not converge", cluster::hasConverged);
+    awaitConvergence();
     cluster.compareTables();
     var readers = new ArrayList<KeyClient>();
     for (var member : cluster.current()) {
@@ -152,6 +158,33 @@ class Simulation implements Run {
     awaitLiveness(
         "a last read is not answered",
         () -> readers.stream().allMatch(reader -> reader.responses() > 0));
+  }
+
+  /// The actors drop a read that has timed out, and a real member then fails it. Otherwise a lessor
+  /// would wait for its round for ever.
+  private void failExpiredRequests() {
+    cluster.members().stream()
+        .map(SimulatedMember::requests)
+        .filter(Objects::nonNull)
+        .forEach(RaftRequests::sweep);
+  }
+
+  /// Waits until all members have the same state. The time limit begins again while they work off
+  /// the entries that exist now, because some seeds write only one with each sync of a slow disk.
+  final void awaitConvergence() {
+    long end = statuses().mapToLong(RaftStatus::lastIndex).max().orElse(0);
+    LongSupplier progress =
+        () -> statuses().mapToLong(status -> Math.min(end, status.lastApplied())).sum();
+    for (long best = 0; !cluster.hasConverged(); best = progress.getAsLong()) {
+      long before = best;
+      awaitLiveness(
+          "the members do not converge",
+          () -> cluster.hasConverged() || progress.getAsLong() > before);
+    }
+  }
+
+  private Stream<RaftStatus> statuses() {
+    return cluster.current().stream().map(SimulatedMember::status).filter(Objects::nonNull);
   }
 
   /// Stalls the disk of the leader until another member leads, if all members can lead.

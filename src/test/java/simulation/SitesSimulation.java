@@ -53,7 +53,7 @@ final class SitesSimulation extends Simulation {
   @Override
   void stopClients() {
     super.stopClients();
-    awaitLiveness("the members do not converge", cluster::hasConverged);
+    awaitConvergence();
     var leader = Objects.requireNonNull(cluster.leader());
     long term = Objects.requireNonNull(leader.status()).term();
     List<SimulatedMember> connected = slowDown(leader);

@@ -168,7 +168,7 @@ final class SpaceSimulation extends Simulation {
     cluster.runFor(10 * election);
     writes = false;
     cluster.runFor(cluster.limits().requestTimeout().toNanos());
-    awaitLiveness("the members do not converge", cluster::hasConverged);
+    awaitConvergence();
     var cleanup =
         DeleteRangeRequest.newBuilder()
             .setKey(copyFromUtf8("/runaway/"))
@@ -186,7 +186,9 @@ final class SpaceSimulation extends Simulation {
           member + " accepts no write after the cleanup",
           () -> {
             var kv = guarded(member).kv;
-            if (inFlight.getOrDefault(kv, 0) == 0) {
+            // A write at each tick could keep the leader full whenever the alarm's end is
+            // forwarded.
+            if (inFlight.getOrDefault(kv, 0) == 0 && cluster.chance().clients().nextInt(4) == 0) {
               var _ = kv.deleteRange(cleanup);
               compactAsKubernetes(kv);
               write(kv, key, QUOTA / 100);
