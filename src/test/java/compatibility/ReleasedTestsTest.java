@@ -36,7 +36,7 @@ import process.fixture.ReleasedJar;
 /// 4. It runs the tests. All must pass.
 ///
 /// `-Dreleased.tests=REGEX` selects classes by a part of their names. After a failure, the
-/// directory below `target/process` has the sources and the output.
+/// directory that its message names has the sources and the output.
 @Tag("process")
 @Tag("long")
 final class ReleasedTestsTest {
@@ -58,18 +58,22 @@ final class ReleasedTestsTest {
   private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
   private static final Path AOT_CACHE = Path.of("target", "members.aot");
 
-  private final Path directory =
-      Path.of("target", "process", "ReleasedTests-" + System.nanoTime()).toAbsolutePath();
+  /// The released tests keep Unix sockets below it.
+  private final Path directory = Folders.createShort();
+
   private final Path sources = directory.resolve("src/test/java");
   private final Path compiled = directory.resolve("target/test-classes");
+
+  ReleasedTestsTest() throws IOException {}
 
   @Test
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void theTestsOfTheLastReleasePass() throws Exception {
     var commit = List.of("git", "cat-file", "-e", RELEASE.commit() + "^{commit}");
-    Assumptions.assumeTrue(
-        Processes.run(Map.of(), "", commit).exitCode() == 0,
-        "this clone has no commit " + RELEASE.commit());
+    if (Processes.run(Map.of(), "", commit).exitCode() != 0) {
+      Folders.delete(directory);
+      Assumptions.abort("this clone has no commit " + RELEASE.commit());
+    }
     extract();
     MovedImports.follow(sources);
     var files = sourceFiles();
@@ -95,7 +99,7 @@ final class ReleasedTestsTest {
   }
 
   private void extract() throws IOException {
-    Path archive = Files.createDirectories(directory).resolve("source.tar");
+    Path archive = directory.resolve("source.tar");
     succeed("git", "archive", "--output=" + archive, RELEASE.commit());
     succeed("cp", "-a", "ops", directory.toString());
     succeed("tar", "-xf", archive.toString(), "-C", directory.toString(), "--exclude=ops");

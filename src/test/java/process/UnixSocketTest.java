@@ -25,7 +25,7 @@ final class UnixSocketTest {
   private final Member member;
 
   UnixSocketTest() throws IOException {
-    folder = Folders.create("Unix-");
+    folder = Folders.createShort();
     socket = "unix://" + folder.resolve("s");
     member = member("m1");
   }

@@ -144,7 +144,7 @@ final class CausesTest {
           {tls}                | {ca} {stranger}             | client certificate  | --cert
           {tls}                | --cacert={dir}/none.pem     | does not exist      | none.pem
           127.0.0.1:1          | ''                          | no member answers   | running
-          unix://{dir}/none    | ''                          | no such socket      | running
+          unix:///no/socket    | ''                          | no such socket      | running
           """)
   void eachCommandNamesCauseAndRemedy(String endpoint, String flags, String cause, String remedy)
       throws Exception {

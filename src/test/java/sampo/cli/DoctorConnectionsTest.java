@@ -2,6 +2,7 @@ package sampo.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,9 +17,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import process.fixture.Folders;
 import process.fixture.Ports;
 import sampo.SampoNode;
 import sampo.cli.RunInJvm.Ran;
@@ -47,10 +48,11 @@ final class DoctorConnectionsTest {
   private static final TestCa CA = new TestCa("ca");
   private static final List<SampoNode> MEMBERS = new ArrayList<>();
 
-  @TempDir private static Path directory;
+  private static Path directory;
 
   @BeforeAll
-  static void start() throws InterruptedException {
+  static void start() throws IOException, InterruptedException {
+    directory = Folders.createShort();
     TestCa.write(directory.resolve("ca.pem"), CA.pem());
     CA.issue("root").write(directory, "root");
     start(
@@ -77,6 +79,7 @@ final class DoctorConnectionsTest {
   @AfterAll
   static void stop() {
     MEMBERS.reversed().forEach(SampoNode::close);
+    Folders.delete(directory);
   }
 
   private static String filled(String text) {
