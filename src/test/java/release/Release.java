@@ -39,7 +39,7 @@ record Release(Checkout checkout, Version version, boolean skipsTests, Consumer<
       """
       Releases the current commit into target/release/VERSION. Uploads and pushes nothing.
 
-        ops/release VERSION                 such as 1.2.0; takes over an hour
+        ops/release VERSION                 such as 1.2.0; takes over two hours
         ops/release VERSION --skip-tests    without ops/test --release; the tag and a file say so
 
       It adds two commits to the branch: the release, with the tag vVERSION, and the next snapshot
