@@ -85,7 +85,8 @@ func countLoneRequests(s system, directory string, requests int) (rows [][]strin
 	// Each series takes the same time, so the idle one has the periodic work of the others.
 	series := func(send func()) []float64 { return countSeries(cluster, requests, interval, send) }
 	series(sends[0]) // for the code that runs only now and then, and that of the metrics
-	idle := series(func() {})
+	// One rare task in a single idle series could outweigh all requests, so the median of three counts.
+	idle := [][]float64{series(func() {}), series(func() {}), series(func() {})}
 	for i, send := range sends {
 		say("%s: counting a %s", s.name, loneRequests[i])
 		var cells []string
@@ -93,7 +94,8 @@ func countLoneRequests(s system, directory string, requests int) (rows [][]strin
 			if count < 0 {
 				cells = append(cells, "not counted")
 			} else {
-				cells = append(cells, rounded(max(0, count-idle[column])/float64(requests)))
+				usual := median(mapped(idle, func(counts []float64) float64 { return counts[column] }))
+				cells = append(cells, rounded(max(0, count-usual)/float64(requests)))
 			}
 		}
 		rows = append(rows, cells)
