@@ -103,7 +103,11 @@ func (in installation) begin(apart bool) {
 		nice = []string{"nice", "-n", "19"}
 	}
 	in.cluster.start(m, "new", nice...)
-	check(m.await(time.Hour, func(context.Context) bool { return captured(transferBegins, in.log()) != "" }))
+	hasBegun := func() bool { return captured(transferBegins, in.log()) != "" }
+	check(m.await(time.Hour, func(ctx context.Context) bool { return hasBegun() || m.passes(ctx, "/health") }))
+	if !hasBegun() {
+		fail("the follower has caught up without a transfer, because %g GB fit into the leader's log: choose a larger size", in.size)
+	}
 }
 
 func (in installation) log() string {
