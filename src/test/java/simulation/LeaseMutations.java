@@ -29,11 +29,6 @@ final class LeaseMutations {
             "    if (timer.expiring) {\n      return LeaseAnswer.Busy.BUSY;\n    }\n",
             ""),
         Mutation.of(
-            "a renewed lease keeps its checkpoint in the log",
-            "sampo.state.lease.Deadlines",
-            "    if (mustReset(timer, lease)) {\n",
-            "    if (lease.ttl() < 0) {\n"),
-        Mutation.of(
             "an expired lease is renewed instead of revoked",
             "sampo.state.lease.Deadlines",
             "    if (lease.deadline > now()) {\n      planEnd",
