@@ -443,7 +443,9 @@ final class SimulatedMember implements SimulatedActor.Pace {
                   raft.deliver(new Raft.LogCompacted(base));
                 }
               });
-      status = recovering(id, membership.voters());
+      var all = membership.voters();
+      status =
+          new RaftStatus(id, RoleName.RECOVERING, 0, null, 0, 0, 0, 0, all, true, false, false);
       var limits = cluster.limits();
       replies =
           new PendingReplies(
@@ -673,9 +675,5 @@ final class SimulatedMember implements SimulatedActor.Pace {
     public void committed(long nanos) {
       cluster.applied(id, store);
     }
-  }
-
-  private static RaftStatus recovering(MemberId id, List<MemberId> voters) {
-    return new RaftStatus(id, RoleName.RECOVERING, 0, null, 0, 0, 0, 0, voters, true, false, false);
   }
 }
