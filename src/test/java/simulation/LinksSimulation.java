@@ -224,7 +224,7 @@ final class LinksSimulation implements Run {
       long served = responses.stream().filter(one -> one.state() == Future.State.SUCCESS).count();
       quorumServes = 2 * served > members.size();
       leadership.secondPassed(quorumServes);
-      members.forEach(SimulatedMember::timeOutProposals);
+      members.forEach(SimulatedMember::timeOutRequests);
     }
   }
 

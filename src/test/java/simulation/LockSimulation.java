@@ -102,7 +102,7 @@ final class LockSimulation extends Simulation {
     awaitLiveness(
         "an abandoned call stays in the queue",
         () -> {
-          cluster.members().forEach(SimulatedMember::timeOutProposals);
+          cluster.members().forEach(SimulatedMember::timeOutRequests);
           return keys(queue) == 1 || !processes.equals(processes());
         });
   }

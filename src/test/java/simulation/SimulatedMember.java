@@ -207,10 +207,11 @@ final class SimulatedMember implements SimulatedActor.Pace {
     return done;
   }
 
-  /// Fails the proposals that have waited for the request timeout.
-  void timeOutProposals() {
+  /// Fails the requests that have timed out, as a real member does all the time. The actors only
+  /// drop such a read, so a lessor would wait for its round for ever.
+  void timeOutRequests() {
     if (process != null) {
-      process.replies.sweep();
+      process.raftRequests.sweep();
     }
   }
 

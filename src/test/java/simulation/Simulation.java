@@ -11,7 +11,6 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import sampo.service.request.RaftRequests;
 import sampo.tools.verify.Linearizability;
 import sampo.tools.verify.Verdict;
 
@@ -140,7 +139,7 @@ class Simulation implements Run {
   private void recover() {
     cluster.heal();
     awaitResponses(clients, "a client is not served");
-    failExpiredRequests();
+    cluster.members().forEach(SimulatedMember::timeOutRequests);
     if (weather.faults().kinds().contains(Fault.DISK_STALL) && focus != Focus.MEMBERS) {
       stallTheLeadersDisk();
     }
@@ -160,23 +159,14 @@ class Simulation implements Run {
         () -> readers.stream().allMatch(reader -> reader.responses() > 0));
   }
 
-  /// The actors drop a read that has timed out, and a real member then fails it. Otherwise a lessor
-  /// would wait for its round for ever.
-  private void failExpiredRequests() {
-    cluster.members().stream()
-        .map(SimulatedMember::requests)
-        .filter(Objects::nonNull)
-        .forEach(RaftRequests::sweep);
-  }
-
   /// Waits until all members have the same state. The time limit begins again while they work off
   /// the entries that exist now, because some seeds write only one with each sync of a slow disk.
   final void awaitConvergence() {
     long end = statuses().mapToLong(RaftStatus::lastIndex).max().orElse(0);
     LongSupplier progress =
         () -> statuses().mapToLong(status -> Math.min(end, status.lastApplied())).sum();
-    for (long best = 0; !cluster.hasConverged(); best = progress.getAsLong()) {
-      long before = best;
+    while (!cluster.hasConverged()) {
+      long before = progress.getAsLong();
       awaitLiveness(
           "the members do not converge",
           () -> cluster.hasConverged() || progress.getAsLong() > before);
