@@ -12,7 +12,7 @@
 /// - `ops/build/PublicClasses.java` compares the public classes
 ///
 /// To add a release, here number 5, do this right after `ops/release`
-/// (`docs/internals/releasing.md`), while the program is still that of its tag:
+/// (`docs/internals/releasing.md`), while the program differs from its tag only by the version:
 ///
 /// 1. Add its new commands to the end of the list in [Outputs] or to [KeptHistory], and its new
 ///    stored formats to [KeepRelease] and [ReleasedDataTest].

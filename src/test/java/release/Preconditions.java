@@ -45,7 +45,7 @@ final class Preconditions {
     String changes = checkout.git("status", "--porcelain", "--untracked-files=normal");
     if (!changes.isEmpty()) {
       throw new Failure(
-          "commit or remove these changes, which no release would have:%n%s", changes);
+          "a release is built from the last commit: commit or remove these changes:%n%s", changes);
     }
     if (checkout.git("rev-parse", "--is-shallow-repository").equals("true")) {
       throw new Failure("the tests of upgrades need the whole history: git fetch --unshallow");

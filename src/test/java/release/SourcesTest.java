@@ -27,6 +27,11 @@ final class SourcesTest {
     assertThat(sources.version()).isEqualTo(version.toString());
     assertThat(sources.lastRelease()).contains(version);
     assertThat(copy.passesQuietly("git", "grep", "-F", snapshot, "--", ":!CHANGELOG.md")).isFalse();
+    assertThat(
+            copy.passesQuietly(
+                "git", "grep", "-E", "[0-9][-~]SNAPSHOT", "--", "*.md", ":!CHANGELOG.md"))
+        .as("a snapshot that the release has not replaced, such as one with Debian's tilde")
+        .isFalse();
     assertThat(copy.git("diff", "--name-only").lines())
         .contains("modules/server/pom.xml", "samples/ask/pom.xml", "ops/helm/sampo/Chart.yaml")
         .noneMatch(file -> file.endsWith(".java") || file.endsWith("go.mod"));

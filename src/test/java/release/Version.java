@@ -14,7 +14,8 @@ record Version(int major, int minor, int patch) implements Comparable<Version> {
   static Version parse(String text) {
     var numbers = FORM.matcher(text);
     if (!numbers.matches()) {
-      throw new Failure("\"%s\" is no version: give three numbers, such as 1.2.0", text);
+      throw new Failure(
+          "\"%s\" is no version: give three numbers and nothing else, such as 1.2.0", text);
     }
     return new Version(
         Integer.parseInt(numbers.group(1)),
