@@ -20,7 +20,7 @@
       <dependency>
         <groupId>sampo</groupId>
         <artifactId>sampo-bom</artifactId>
-        <version>0.5.0-SNAPSHOT</version>
+        <version>0.6.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
