@@ -34,9 +34,4 @@ public interface Checker {
 
   /// A member proposes changes of its own as the leader of a term.
   default void proposesAsLeader(MemberId member, long term, List<ByteString> proposals) {}
-
-  /// The exception for a violation of this property.
-  default Violation violation(String what) {
-    return new Violation(getClass().getSimpleName(), what);
-  }
 }

@@ -14,7 +14,8 @@ public final class CommittedOnQuorum implements Checker {
       var id = logs.entry(member, known + 1);
       var holders = logs.holders(id);
       if (!logs.membershipOf(member).members().hasQuorumIn(holders)) {
-        throw violation(member + " has committed " + id + ", which is on disk at " + holders);
+        throw Property.COMMITTED_ON_QUORUM.violation(
+            member + " has committed " + id + ", which is on disk at " + holders);
       }
     }
   }

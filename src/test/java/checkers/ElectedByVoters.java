@@ -28,7 +28,7 @@ public final class ElectedByVoters implements Checker {
     var membership = logs.membershipOf(member).members();
     var voters = votes.getOrDefault(new Ballot(member, term), Set.of());
     if (!membership.hasQuorumIn(voters)) {
-      throw violation(
+      throw Property.ELECTED_BY_VOTERS.violation(
           member + " leads term " + term + " with the votes of " + voters + " in " + membership);
     }
   }

@@ -17,7 +17,8 @@ public final class ElectionSafety implements Checker {
     }
     var other = leaders.putIfAbsent(term, member);
     if (other != null) {
-      throw violation(member + " leads term " + term + ", which " + other + " has led");
+      throw Property.ELECTION_SAFETY.violation(
+          member + " leads term " + term + ", which " + other + " has led");
     }
   }
 }

@@ -10,7 +10,7 @@ public final class LeaderAppendOnly implements Checker {
   @Override
   public void appends(MemberId member, List<Entry> entries, Logs logs) {
     if (logs.isLeader(member) && entries.getFirst().index() <= logs.lastIndex(member)) {
-      throw violation(
+      throw Property.LEADER_APPEND_ONLY.violation(
           "leader "
               + member
               + " replaces "

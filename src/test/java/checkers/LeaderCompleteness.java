@@ -22,7 +22,8 @@ public final class LeaderCompleteness implements Checker {
     }
     for (var entry : committed) {
       if (entry.term() < term && !logs.contains(member, entry.id())) {
-        throw violation("leader " + member + " of term " + term + " lacks committed " + entry.id());
+        throw Property.LEADER_COMPLETENESS.violation(
+            "leader " + member + " of term " + term + " lacks committed " + entry.id());
       }
     }
   }
@@ -34,7 +35,7 @@ public final class LeaderCompleteness implements Checker {
     }
     var last = logs.entry(member, commitIndex);
     if (commitIndex > 0 && !committed.get((int) commitIndex - 1).id().equals(last)) {
-      throw violation(
+      throw Property.LEADER_COMPLETENESS.violation(
           member + " has committed " + last + ", not " + committed.get((int) commitIndex - 1).id());
     }
   }

@@ -25,7 +25,8 @@ public final class LeadershipSettles implements Checker {
   @Override
   public void entered(MemberId member, RoleName role, long term, Logs logs) {
     if (role == RoleName.LEADER && !logs.isLeader(member) && ++leaders > MAX_LEADERS) {
-      throw violation(member + " is leader number " + leaders + " on the same network");
+      throw Property.LEADERSHIP_SETTLES.violation(
+          member + " is leader number " + leaders + " on the same network");
     }
   }
 
@@ -35,7 +36,8 @@ public final class LeadershipSettles implements Checker {
   public void secondPassed(boolean quorumServes) {
     unservedSeconds = quorumServes ? 0 : unservedSeconds + 1;
     if (unservedSeconds > MAX_UNSERVED_SECONDS) {
-      throw violation("no quorum has served for " + unservedSeconds + " s");
+      throw Property.LEADERSHIP_SETTLES.violation(
+          "no quorum has served for " + unservedSeconds + " s");
     }
   }
 }

@@ -39,8 +39,7 @@ public final class LeaseAnswersFitTheLog {
   }
 
   private Violation violation(long id, long sent, long received, String what) {
-    return new Violation(
-        "LeaseAnswersFitTheLog",
+    return Property.LEASE_ANSWERS_FIT_THE_LOG.violation(
         what
             + ": "
             + id

@@ -60,7 +60,7 @@ public final class LeaseNotEndedEarly {
     var promise = promises.get(lease);
     var end = leases.end(lease);
     if (promise != null && end != null && isEarly(end, promise)) {
-      throw new Violation("LeaseNotEndedEarly", lease + ": " + promise + ", but " + end);
+      throw Property.LEASE_NOT_ENDED_EARLY.violation(lease + ": " + promise + ", but " + end);
     }
   }
 

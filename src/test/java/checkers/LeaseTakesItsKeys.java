@@ -47,7 +47,8 @@ public final class LeaseTakesItsKeys implements Checker {
     leaseOf.forEach(
         (key, lease) -> {
           if (!leases.isAliveAt(lease, store.appliedIndex())) {
-            throw violation(key.toStringUtf8() + " outlives lease " + lease + " at " + now);
+            throw Property.LEASE_TAKES_ITS_KEYS.violation(
+                key.toStringUtf8() + " outlives lease " + lease + " at " + now);
           }
         });
   }
@@ -70,10 +71,11 @@ public final class LeaseTakesItsKeys implements Checker {
     }
     for (var lease : ended) {
       if (leaseOf.containsValue(lease)) {
-        throw violation("lease " + lease + " leaves keys behind at " + revisionEvents.revision());
+        throw Property.LEASE_TAKES_ITS_KEYS.violation(
+            "lease " + lease + " leaves keys behind at " + revisionEvents.revision());
       }
       if (leases.of(lease).stream().noneMatch(one -> hasEnded(one, index))) {
-        throw violation(
+        throw Property.LEASE_TAKES_ITS_KEYS.violation(
             "keys of existing lease " + lease + " are deleted at " + revisionEvents.revision());
       }
     }

@@ -24,7 +24,7 @@ public final class LogMatching implements Checker {
     for (var entry : entries) {
       var known = seen.putIfAbsent(entry.id(), new Seen(entry, previous));
       if (known != null && !known.equals(new Seen(entry, previous))) {
-        throw violation(
+        throw Property.LOG_MATCHING.violation(
             member
                 + " has another entry "
                 + entry.id()

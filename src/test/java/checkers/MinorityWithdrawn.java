@@ -24,7 +24,8 @@ public final class MinorityWithdrawn implements Checker {
     if (!quorumServes || 2 * withdrawn.size() < voters) {
       heldAt = nanos;
     } else if (nanos - heldAt > TIME_TO_NOTICE) {
-      throw violation(withdrawn + " are withdrawn although a quorum serves");
+      throw Property.MINORITY_WITHDRAWN.violation(
+          withdrawn + " are withdrawn although a quorum serves");
     }
   }
 }

@@ -35,10 +35,12 @@ public final class OneChangeAtATime implements Checker {
     var changed = new HashSet<>(before.members().voters());
     next.voters().stream().filter(voter -> !changed.remove(voter)).forEach(changed::add);
     if (changed.size() > 1) {
-      throw violation(leader + " changes " + changed + " at once with " + entry.id());
+      throw Property.ONE_CHANGE_AT_A_TIME.violation(
+          leader + " changes " + changed + " at once with " + entry.id());
     }
     if (before.index() > committed) {
-      throw violation(leader + " changes members with " + entry.id() + " before " + before.index());
+      throw Property.ONE_CHANGE_AT_A_TIME.violation(
+          leader + " changes members with " + entry.id() + " before " + before.index());
     }
   }
 }

@@ -16,7 +16,7 @@ public final class OneVote implements Checker {
   public void votes(MemberId member, long term, MemberId candidate) {
     var other = votes.putIfAbsent(new Ballot(member, term), candidate);
     if (other != null && !other.equals(candidate)) {
-      throw violation(
+      throw Property.ONE_VOTE.violation(
           member + " votes for " + candidate + " in term " + term + ", and has for " + other);
     }
   }

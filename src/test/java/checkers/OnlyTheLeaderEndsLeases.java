@@ -26,7 +26,7 @@ public final class OnlyTheLeaderEndsLeases implements Checker {
     for (var entry : entries) {
       if (isOfLeader(entry)
           && !terms.getOrDefault(asProposed(entry), Set.of()).contains(entry.term())) {
-        throw violation(
+        throw Property.ONLY_THE_LEADER_ENDS_LEASES.violation(
             entry.id()
                 + " was proposed in terms "
                 + terms.getOrDefault(asProposed(entry), Set.of()));

@@ -33,8 +33,7 @@ public final class SnapshotsKept {
       inUse.forEach(
           (peer, index) -> {
             if (compact.upTo() > index) {
-              throw new Violation(
-                  "Snapshots",
+              throw Property.SNAPSHOTS_KEPT.violation(
                   "%s compacts its log up to %d, but %s installs a snapshot up to %d"
                       .formatted(member, compact.upTo(), peer, index));
             }

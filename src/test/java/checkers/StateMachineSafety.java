@@ -25,13 +25,14 @@ public final class StateMachineSafety implements Checker {
     for (var entry : entries) {
       long expected = lastApplied.getOrDefault(member, 0L) + 1;
       if (entry.index() != expected) {
-        throw violation(member + " applies " + entry.id() + " where " + expected + " is due");
+        throw Property.STATE_MACHINE_SAFETY.violation(
+            member + " applies " + entry.id() + " where " + expected + " is due");
       }
       lastApplied.put(member, entry.index());
       if (entry.index() == applied.size() + 1) {
         applied.add(entry);
       } else if (!applied.get((int) entry.index() - 1).equals(entry)) {
-        throw violation(
+        throw Property.STATE_MACHINE_SAFETY.violation(
             member
                 + " applies "
                 + entry.id()

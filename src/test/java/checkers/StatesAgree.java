@@ -23,8 +23,8 @@ public final class StatesAgree {
   public void applied(MemberId member, long index, State state) {
     var other = states.putIfAbsent(index, state);
     if (other != null && !other.equals(state)) {
-      throw new Violation(
-          "StatesAgree", member + " has " + state + " at " + index + ", others " + other);
+      throw Property.STATES_AGREE.violation(
+          member + " has " + state + " at " + index + ", others " + other);
     }
   }
 
@@ -40,8 +40,8 @@ public final class StatesAgree {
     KeyHash left = hash.get();
     KeyHash other = compactions.putIfAbsent(left.compactRevision(), left);
     if (other != null && !other.equals(left)) {
-      throw new Violation(
-          "StatesAgree", member + " has " + left + " after a compaction, others " + other);
+      throw Property.STATES_AGREE.violation(
+          member + " has " + left + " after a compaction, others " + other);
     }
   }
 }

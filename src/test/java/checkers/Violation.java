@@ -1,19 +1,32 @@
 package checkers;
 
-/// A property of the cluster does not hold.
+import java.util.stream.Stream;
+
+/// A [Property] of the cluster does not hold.
 public final class Violation extends AssertionError {
   private static final long serialVersionUID = 1L;
 
-  private final String checker;
+  private final Property property;
 
-  /// @param checker the name of the property
-  /// @param what the event that violates the property
-  public Violation(String checker, String what) {
-    super(checker + ": " + what);
-    this.checker = checker;
+  Violation(Property property, String what) {
+    super(property + ": " + what);
+    this.property = property;
   }
 
-  public String checker() {
-    return checker;
+  /// The violation that has ended a run, also if it is the cause of an exception. Each other
+  /// exception violates [Property#NO_EXCEPTION].
+  public static Violation of(Throwable thrown) {
+    var root = thrown;
+    while (!(root instanceof Violation) && root.getCause() != null) {
+      root = root.getCause();
+    }
+    return root instanceof Violation violation
+        ? violation
+        : Property.NO_EXCEPTION.violation(
+            thrown + " at " + Stream.of(root.getStackTrace()).limit(5).toList());
+  }
+
+  public Property property() {
+    return property;
   }
 }

@@ -61,6 +61,6 @@ public final class WatchGuarantees implements Checker {
   }
 
   private void fail(Violation violation) {
-    throw violation(violation.toString());
+    throw Property.WATCH_GUARANTEES.violation(violation.toString());
   }
 }

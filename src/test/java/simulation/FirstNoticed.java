@@ -1,7 +1,6 @@
 package simulation;
 
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /// Runs seeds until a check fails. It is called from another class loader: therefore it is public,
 /// and its parameters and result are of types that both class loaders share.
@@ -14,19 +13,19 @@ public final class FirstNoticed {
   /// @param focus the name of a [Focus]
   /// @param climate the name of a [Climate]
   /// @param from the first seed
-  /// @param count the largest number of seeds
-  /// @return the seed, with the check and the first line of the violation; null if no check failed
-  public static Map.@Nullable Entry<Long, String> among(
-      String focus, String climate, long from, long count) {
+  /// @param to the last seed
+  /// @return the seed, the name of the violated [checkers.Property], and the first line of the
+  ///   violation; empty if no check failed
+  public static List<Object> among(String focus, String climate, long from, long to) {
     var behaviors = new BehaviorPool();
-    for (var seed = from; seed < from + count; seed++) {
+    for (var seed = from; seed <= to; seed++) {
       var run = Focus.valueOf(focus).simulation(behaviors, Climate.valueOf(climate), seed, false);
-      var report = run.run();
-      var violation = report.violation();
+      var violation = run.run().violation();
       if (violation != null) {
-        return Map.entry(seed, report.checker() + ": " + violation.lines().findFirst().orElse(""));
+        var line = violation.getMessage().lines().findFirst().orElse("");
+        return List.of(seed, violation.property().name(), line);
       }
     }
-    return null;
+    return List.of();
   }
 }

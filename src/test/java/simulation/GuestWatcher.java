@@ -1,6 +1,6 @@
 package simulation;
 
-import checkers.Violation;
+import checkers.Property;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +25,6 @@ import sampo.state.watch.WatchStream;
 /// send it events only while the users and roles that this member has applied permit it, and must
 /// cancel the watcher otherwise.
 final class GuestWatcher {
-
-  private static final String CHECKER = "WatchRights";
 
   private final SimulatedCluster cluster;
   private final Knowledge known;
@@ -133,8 +131,7 @@ final class GuestWatcher {
   /// Checks a decision of the member, and that it has canceled the watcher if it had to.
   private void expect(boolean permitted) {
     if (isPermitted() != permitted) {
-      throw new Violation(
-          CHECKER,
+      throw Property.WATCH_RIGHTS.violation(
           "%s %s a watcher of %s"
               .formatted(
                   member,

@@ -1,5 +1,6 @@
 package simulation;
 
+import checkers.Property;
 import com.google.protobuf.ByteString;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -90,7 +91,9 @@ final class HeavySimulation extends Simulation {
     if (delays.stream().anyMatch(delay -> delay.items() > MAX_PENDING / 2)) {
       cluster.tally().add("modest writes behind a heavy client");
       if (rejected(write(kv, MODEST, 1)) > 0) {
-        cluster.fail(new IllegalStateException("a modest client is rejected before a heavy one"));
+        cluster.fail(
+            Property.HEAVY_CLIENT_REJECTED_FIRST.violation(
+                "a modest client is rejected before a heavy one"));
       }
     }
   }
@@ -124,6 +127,7 @@ final class HeavySimulation extends Simulation {
     // A burst may meet proposals that were lost earlier, or a change of leaders.
     var responses = new ArrayList<CompletableFuture<?>>();
     awaitLiveness(
+        Property.HEAVY_WRITES_APPLIED,
         "the writes of a heavy client are not applied",
         () -> {
           if (responses.stream().anyMatch(response -> !response.isDone())) {

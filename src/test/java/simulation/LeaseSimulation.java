@@ -6,6 +6,7 @@ import checkers.LeaseHistory;
 import checkers.LeaseNotEndedEarly;
 import checkers.LeaseTakesItsKeys;
 import checkers.OnlyTheLeaderEndsLeases;
+import checkers.Property;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,7 @@ final class LeaseSimulation extends Simulation {
     super.stopClients();
     var slowest = cluster.members().stream().mapToDouble(SimulatedMember::clockRate).max();
     cluster.runFor((long) (LONGER.toNanos() * slowest.orElse(1)));
-    awaitLiveness("a lease does not end", () -> leases.aliveCount() == 0);
+    awaitLiveness(Property.LEASES_END, "a lease does not end", () -> leases.aliveCount() == 0);
   }
 
   /// The checkers of leases have seen every step already. The history of keys is not checked for

@@ -1,11 +1,11 @@
 package simulation;
 
+import checkers.Property;
 import checkers.Violation;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
@@ -51,12 +51,9 @@ final class Life implements Run {
   public Report run() {
     try (var _ = MDC.putCloseable(QUIET, "true")) {
       live();
-      return report(null, null);
-    } catch (Violation found) {
-      return report(found.getMessage(), found.checker());
-    } catch (RuntimeException broken) {
-      return report(
-          broken + " at " + Stream.of(broken.getStackTrace()).limit(5).toList(), "Assertions");
+      return report(null);
+    } catch (Violation | RuntimeException thrown) {
+      return report(Violation.of(thrown));
     }
   }
 
@@ -75,16 +72,15 @@ final class Life implements Run {
     }
   }
 
-  private Report report(@Nullable String text, @Nullable String checker) {
+  private Report report(@Nullable Violation found) {
     return new Report(
         Focus.LIVES,
         climate,
         seed,
-        text,
-        checker,
+        found,
         tally,
         queue.now(),
-        () -> trace + "\n" + (text == null ? "" : text + "\n"));
+        () -> trace + "\n" + (found == null ? "" : found.getMessage() + "\n"));
   }
 
   void runFor(long nanos) {
@@ -103,9 +99,9 @@ final class Life implements Run {
   }
 
   /// Ends the run soon. An exception could be caught by the shipped code.
-  void fail(String rule, String what) {
+  void fail(Property property, String what) {
     if (violation == null) {
-      violation = new Violation(rule, what);
+      violation = property.violation(what);
       note(violation.getMessage());
     }
   }

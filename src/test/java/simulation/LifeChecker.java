@@ -1,5 +1,6 @@
 package simulation;
 
+import checkers.Property;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -99,7 +100,7 @@ final class LifeChecker {
         writes.computeIfAbsent(key, _ -> new LifeWrite(last, Long.parseLong(key.substring(1))));
     if (write.parent != last) {
       life.fail(
-          "OneHistory",
+          Property.ONE_HISTORY,
           "%s applies %s after %s, and another member after %s"
               .formatted(host, key, last, write.parent));
     }
@@ -109,7 +110,8 @@ final class LifeChecker {
   void installs(LifeHost host, LifeWrite received) {
     if (!received.contains(host.directory.last)) {
       life.fail(
-          "OneHistory", "%s loses %s to the store of a peer".formatted(host, host.directory.last));
+          Property.ONE_HISTORY,
+          "%s loses %s to the store of a peer".formatted(host, host.directory.last));
     }
   }
 
@@ -125,12 +127,14 @@ final class LifeChecker {
     for (var lost = before.write; !write.contains(lost); lost = lost.parent) {
       if (lost.acknowledgedAs > 0 && lost.number > givenUp && isKept(lost)) {
         broken(
-            "NewestState", Excuse.TWIN, "%s acknowledges %s without %s".formatted(host, key, lost));
+            Property.NEWEST_STATE,
+            Excuse.TWIN,
+            "%s acknowledges %s without %s".formatted(host, key, lost));
       }
     }
     if (at <= before.revision && !hasBegunEmpty(write, before.write)) {
       broken(
-          "FreshRevisions",
+          Property.FRESH_REVISIONS,
           Excuse.MANUAL_BUMP,
           "%s acknowledges revision %d after %d".formatted(host, at, before.revision));
     }
@@ -169,7 +173,7 @@ final class LifeChecker {
   }
 
   /// @param last the excuses up to this one apply to the rule
-  private void broken(String rule, Excuse last, String what) {
+  private void broken(Property rule, Excuse last, String what) {
     excuses.stream()
         .filter(each -> each.compareTo(last) <= 0)
         .findFirst()
@@ -254,7 +258,7 @@ final class LifeChecker {
 
   private void requireOwnBackups(LifeHost host) {
     if (!hadOwnRecord) {
-      life.fail("OwnBackups", host + " restores the backups of another installation");
+      life.fail(Property.OWN_BACKUPS, host + " restores the backups of another installation");
     }
   }
 

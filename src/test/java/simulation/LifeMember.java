@@ -17,7 +17,7 @@ import actors.peers.PeerAddresses;
 import actors.peers.PeerMessage;
 import actors.peers.RemovedFromCluster;
 import actors.peers.SecondCluster;
-import checkers.Violation;
+import checkers.Property;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -294,7 +294,7 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
     member.start(isForced);
     while (!isDone.test(member.status.withApplied(member.store.appliedIndex()))) {
       if (queue.now() > 10 * Life.SECOND) {
-        throw new Violation("AdviceHelps", host + " does not continue alone: " + member.status);
+        throw Property.ADVICE_HELPS.violation(host + " does not continue alone: " + member.status);
       }
       queue.runUntil(queue.now() + Life.SECOND / 50);
     }
@@ -637,7 +637,7 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
 
   @Override
   public void callbackFailed(Throwable cause) {
-    life.fail("Assertions", cause.toString());
+    life.fail(Property.NO_EXCEPTION, cause.toString());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package simulation;
 
+import checkers.Property;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -19,45 +20,52 @@ final class LifeMutations {
         .toList();
   }
 
-  private static Mutation of(String fault, String type, String text, String replacement) {
-    var edit = new Mutation.Edit(type, text, replacement);
-    return new Mutation("lives: " + fault, Focus.LIVES, Climate.MIXED, List.of(edit));
+  private static Mutation of(
+      String fault, Property violates, String type, String text, String replacement) {
+    return Mutation.of("lives: " + fault, violates, type, text, replacement).in(Focus.LIVES);
   }
 
   private static List<Mutation> ofSecondClusters() {
     return List.of(
         of(
             "members of different histories exchange entries",
+            Property.ONE_HISTORY,
             "sampo.raft.HistoryFence",
             "= contradicts(claim);",
             "= false;"),
         of(
             "the state existing bootstraps a cluster",
+            Property.NEWEST_STATE,
             RULES,
             "case EXISTING, AUTO, JOINING ->",
             "case EXISTING -> bootstrap(Basis.ASSUMED); case AUTO, JOINING ->"),
         of(
             "the state new ignores the record of its cluster",
+            Property.NEWEST_STATE,
             RULES,
             "evidence.ownRecord().isPresent()",
             "false"),
         of(
             "a silent member has no data",
+            Property.NEWEST_STATE,
             EVIDENCE,
             "recorded.contains(each) || isNamed(each)",
             "false"),
         of(
             "the first member restores beside its grown cluster",
+            Property.NEWEST_STATE,
             EVIDENCE,
             "members.addAll(each.addresses())",
             "{}"),
         of(
             "a survivor asks only the members of its flags",
+            Property.NEWEST_STATE,
             EVIDENCE,
             "data.members().stream().filter(this::canRun).forEach(named::add);",
             ""),
         of(
             "a second installation restores the first one",
+            Property.OWN_BACKUPS,
             RECOVERY,
             "unaskedWriters(best.state)",
             "Set.of()"));
@@ -67,21 +75,25 @@ final class LifeMutations {
     return List.of(
         of(
             "a survivor ignores newer backups",
+            Property.NEWEST_STATE,
             RECOVERY,
             "archived.stream().filter(isAhead)",
             "archived.stream().filter(_ -> false)"),
         of(
             "a survivor ignores a newer log",
+            Property.NEWEST_STATE,
             RECOVERY,
             ".filter(each -> each.state.sharesHistory(named.state))",
             ".filter(named::equals)"),
         of(
             "the backups of the first member win over newer ones",
+            Property.NEWEST_STATE,
             RECOVERY,
             "newest(each -> each.powers().restores())",
             "Comparator.comparing(Holding::holder, PREFERRED)"),
         of(
             "a seed wins over the backups that have followed it",
+            Property.NEWEST_STATE,
             RECOVERY,
             "each.backups().isDeclarationUsed()",
             "false"));
@@ -91,21 +103,25 @@ final class LifeMutations {
     return List.of(
         of(
             "a survivor uses revisions again",
+            Property.FRESH_REVISIONS,
             "sampo.state.mvcc.RevisionBump",
             "Math.max(head.revision(), firstRevision)",
             "head.revision()"),
         of(
             "a second restore uses the revisions of the first",
+            Property.FRESH_REVISIONS,
             STARTUP + "Backups",
             "MemberRecord::revision",
             "_ -> 0"),
         of(
             "members that join a bootstrap do not hear each other",
+            Property.ADVICE_HELPS,
             STARTUP + "Standing",
             "isPeerPort || !member.isBlank()",
             "true"),
         of(
             "a member forgets a peer whose removal is not committed",
+            Property.ADVICE_HELPS,
             "actors.peers.Handshake",
             "member.hasLeader().getAsBoolean()",
             "true"));

@@ -1,7 +1,7 @@
 package simulation;
 
 import actors.RoleName;
-import checkers.Violation;
+import checkers.Property;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,9 +20,9 @@ import sampo.config.Survivor;
 import sampo.raft.MemberId;
 import sampo.startup.Decision;
 
-/// Follows the advice of the members of a [Life] until all serve again, which is the rule
-/// `AdviceHelps`. It acts only on a symptom that lasts: a [Decision.Cause], an exit, a rejection by
-/// a peer, or the lack of a leader.
+/// Follows the advice of the members of a [Life] until all serve again, which is
+/// [Property#ADVICE_HELPS]. It acts only on a symptom that lasts: a [Decision.Cause], an exit, a
+/// rejection by a peer, or the lack of a leader.
 final class LifeOperator {
 
   private static final int MAX_ROUNDS = 80;
@@ -53,8 +53,7 @@ final class LifeOperator {
     roundsSinceRemedy = 0;
     for (int round = 0; !life.await(4, this::serves); round++) {
       if (round == MAX_ROUNDS) {
-        throw new Violation(
-            "AdviceHelps",
+        throw Property.ADVICE_HELPS.violation(
             cluster.members().stream().map(LifeOperator::describe).toList().toString());
       }
       if (++roundsSinceRemedy >= ROUNDS_OF_GRACE) {

@@ -3,6 +3,7 @@ package simulation;
 import actors.Raft;
 import checkers.LeadershipSettles;
 import checkers.MinorityWithdrawn;
+import checkers.Property;
 import checkers.Violation;
 import java.time.Duration;
 import java.util.List;
@@ -86,26 +87,23 @@ final class LinksSimulation implements Run {
         serve(RECOVERY_SECONDS);
       }
       if (!members.stream().allMatch(this::isServed) || !withdrawn().isEmpty()) {
-        throw new Violation("Liveness", "a member does not serve after the faults");
+        throw Property.WITHDRAWALS_END.violation("a member does not serve after the faults");
       }
-      return report(null, null);
-    } catch (Violation violation) {
-      return report(violation.getMessage(), violation.checker());
-    } catch (RuntimeException broken) {
-      return report(broken.toString(), "Assertions");
+      return report(null);
+    } catch (Violation | RuntimeException thrown) {
+      return report(Violation.of(thrown));
     }
   }
 
-  private Report report(@Nullable String violation, @Nullable String checker) {
+  private Report report(@Nullable Violation violation) {
     return new Report(
         Focus.LINKS,
         climate,
         seed,
         violation,
-        checker,
         cluster.tally(),
         now(),
-        () -> cluster.trace() + "\n" + (violation == null ? "" : violation + "\n"));
+        () -> cluster.trace() + "\n" + (violation == null ? "" : violation.getMessage() + "\n"));
   }
 
   private void start() {
@@ -122,7 +120,7 @@ final class LinksSimulation implements Run {
     serve(HANDOVER_SECONDS);
     int leading = monitor(leader().id()).priority();
     if (monitors.values().stream().anyMatch(monitor -> monitor.priority() > leading)) {
-      throw new Violation("Liveness", "the highest priority does not lead an idle cluster");
+      throw Property.PRIORITY_LEADS.violation("the highest priority does not lead an idle cluster");
     }
   }
 
@@ -139,7 +137,8 @@ final class LinksSimulation implements Run {
       if (now() - changedAt > CUT_IS_KNOWN
           && network.connects(from, other)
           && !network.connects(to, other)) {
-        throw leadership.violation("the handover to " + to + " cuts " + other + " off");
+        throw Property.HANDOVER_KEEPS_LINKS.violation(
+            "the handover to " + to + " cuts " + other + " off");
       }
     }
   }

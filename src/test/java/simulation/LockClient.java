@@ -1,6 +1,7 @@
 package simulation;
 
 import checkers.Checker;
+import checkers.Property;
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -188,7 +189,9 @@ final class LockClient implements Checker {
       var _ = at.leases().grant(grant, at.caller());
     } else if (rejected.error() == EtcdError.SESSION_EXPIRED
         || rejected.error() == EtcdError.ELECTION_NOT_LEADER) {
-      cluster.fail(violation("a waiting call of lease " + lease + " fails: " + rejected));
+      cluster.fail(
+          Property.WAITING_CALLS_SURVIVE.violation(
+              "a waiting call of lease " + lease + " fails: " + rejected));
     }
   }
 
@@ -221,7 +224,8 @@ final class LockClient implements Checker {
     if (first.stream()
         .noneMatch(key -> key.getLease() == lease && key.getCreateRevision() == now.created())) {
       cluster.fail(
-          violation("lease " + lease + " was told that it holds, but its key is not the first"));
+          Property.HOLDER_IS_FIRST.violation(
+              "lease " + lease + " was told that it holds, but its key is not the first"));
     }
   }
 }

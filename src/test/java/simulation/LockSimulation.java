@@ -2,6 +2,7 @@ package simulation;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
+import checkers.Property;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -74,6 +75,7 @@ final class LockSimulation extends Simulation {
   void stopClients() {
     var before = lockClients.stream().mapToLong(LockClient::turns).toArray();
     awaitLiveness(
+        Property.LOCKS_GRANTED,
         "a client does not get the lock",
         () ->
             IntStream.range(0, LOCK_CLIENTS).allMatch(i -> lockClients.get(i).turns() > before[i]));
@@ -89,6 +91,7 @@ final class LockSimulation extends Simulation {
     var queue = LockRecipe.first(name);
     var owner = PutRequest.newBuilder().setKey(LockRecipe.keyOf(name, 0)).build();
     awaitLiveness(
+        Property.CLIENTS_SERVED,
         "a put is not applied",
         () -> {
           atAny(at -> at.kv().put(owner, at.caller()));
@@ -100,6 +103,7 @@ final class LockSimulation extends Simulation {
     }
     cluster.runFor(cluster.weather().settings().electionTimeout().toNanos());
     awaitLiveness(
+        Property.ABANDONED_CALLS_LEAVE,
         "an abandoned call stays in the queue",
         () -> {
           cluster.members().forEach(SimulatedMember::timeOutRequests);

@@ -1,6 +1,7 @@
 package simulation;
 
 import build.Modules;
+import checkers.Property;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,6 +23,7 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
+import simulation.Mutation.Edit;
 
 /// A second copy of this program in this process, with a [Mutation] compiled into it. The sources
 /// stay as they are, and need no switch for the bug.
@@ -41,39 +43,51 @@ final class Mutant extends ClassLoader {
   private final Map<String, byte[]> changed;
   private final Set<String> packages;
 
-  private Mutant(Map<String, byte[]> changed) {
+  /// @param roots the classes that are loaded again, with all that depend on them
+  private Mutant(Map<String, byte[]> changed, Set<String> roots) {
     super(Mutant.class.getClassLoader());
     this.changed = changed;
-    this.packages = ClassFiles.OF_SIMULATION.packagesThatDependOn(changed.keySet());
+    this.packages = ClassFiles.OF_SIMULATION.packagesThatDependOn(roots);
+  }
+
+  /// A copy with a bug.
+  static Mutant with(List<Edit> edits) {
+    var changed = compile(edits);
+    return new Mutant(changed, changed.keySet());
+  }
+
+  /// A copy without a bug. A seed runs differently in a copy than outside of one (see
+  /// [SimulatedFences#omitTags]), so only this is a control for a seed that has found a bug.
+  static Mutant unchanged() {
+    return new Mutant(Map.of(), Set.of(FirstNoticed.class.getName()));
   }
 
   /// A failed check.
   ///
-  /// @param violation the check and what it has found
-  record Finding(long seed, String violation) {}
-
-  /// Runs seeds until a check fails: first the one that is known to find the bug, then all others.
-  ///
-  /// @param known a seed, or 0 if none is known
-  /// @param seeds the largest number of seeds
-  /// @return null if no seed failed
-  static @Nullable Finding firstNoticed(Mutation mutation, long known, long seeds) {
-    var mutant = new Mutant(compile(mutation));
-    var finding = known == 0 ? null : mutant.noticedAmong(mutation, known, 1);
-    return finding != null ? finding : mutant.noticedAmong(mutation, 1, seeds);
+  /// @param text the first line of the violation
+  record Finding(long seed, Property property, String text) {
+    @Override
+    public String toString() {
+      return "seed " + seed + ", " + text;
+    }
   }
 
-  private @Nullable Finding noticedAmong(Mutation mutation, long from, long count) {
+  /// Runs the seeds from `from` to `to` until a check fails.
+  ///
+  /// @return null if no seed failed
+  @Nullable Finding firstNoticed(Focus focus, Climate climate, long from, long to) {
     try {
       var found =
-          loadClass(FirstNoticed.class.getName())
-              .getMethod("among", String.class, String.class, long.class, long.class)
-              .invoke(null, mutation.focus().name(), mutation.climate().name(), from, count);
-      return found instanceof Map.Entry<?, ?> entry
-          ? new Finding((Long) entry.getKey(), (String) entry.getValue())
-          : null;
+          (List<?>)
+              loadClass(FirstNoticed.class.getName())
+                  .getMethod("among", String.class, String.class, long.class, long.class)
+                  .invoke(null, focus.name(), climate.name(), from, to);
+      return found.isEmpty()
+          ? null
+          : new Finding(
+              (Long) found.get(0), Property.valueOf((String) found.get(1)), (String) found.get(2));
     } catch (ReflectiveOperationException broken) {
-      throw new IllegalStateException(mutation.fault(), broken);
+      throw new IllegalStateException(broken);
     }
   }
 
@@ -99,22 +113,22 @@ final class Mutant extends ClassLoader {
   /// The sources that a mutation changes, by class.
   ///
   /// @throws IllegalStateException if a source does not contain a replaced text exactly once
-  static Map<String, String> sources(Mutation mutation) {
+  static Map<String, String> sources(List<Edit> edits) {
     var sources = new LinkedHashMap<String, String>();
-    for (var edit : mutation.edits()) {
+    for (var edit : edits) {
       var source = sources.computeIfAbsent(edit.type(), Mutant::source);
       sources.put(edit.type(), edit.in(source));
     }
     return sources;
   }
 
-  private static Map<String, byte[]> compile(Mutation mutation) {
+  private static Map<String, byte[]> compile(List<Edit> edits) {
     var files = new InMemory(FILES.get());
     var units = new ArrayList<JavaFileObject>();
-    sources(mutation).forEach((type, text) -> units.add(new SourceText(type, text)));
+    sources(edits).forEach((type, text) -> units.add(new SourceText(type, text)));
     var options = List.of("-proc:none", "-nowarn", "-Xlint:none", "-classpath", classPath());
     if (!COMPILER.getTask(null, files, null, options, null, units).call()) {
-      throw new IllegalStateException("\"" + mutation + "\" does not compile");
+      throw new IllegalStateException("these edits do not compile: " + edits);
     }
     return files.classes();
   }

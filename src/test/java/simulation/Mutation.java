@@ -1,5 +1,6 @@
 package simulation;
 
+import checkers.Property;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -7,10 +8,11 @@ import java.util.stream.Collectors;
 /// A bug for [MutationTest], as changes of the shipped sources.
 ///
 /// @param fault a description of the bug
+/// @param violates the property whose checker must notice the bug
 /// @param focus the runs that find the bug
 /// @param climate the weather in which few seeds are enough to find the bug
 /// @param edits the changes
-record Mutation(String fault, Focus focus, Climate climate, List<Edit> edits) {
+record Mutation(String fault, Property violates, Focus focus, Climate climate, List<Edit> edits) {
 
   /// A replacement in a source file.
   ///
@@ -40,19 +42,21 @@ record Mutation(String fault, Focus focus, Climate climate, List<Edit> edits) {
     }
   }
 
-  static Mutation of(String fault, String type, String text, String replacement) {
-    return of(fault, new Edit(type, text, replacement));
+  static Mutation of(
+      String fault, Property violates, String type, String text, String replacement) {
+    return of(fault, violates, new Edit(type, text, replacement));
   }
 
   /// A bug that needs several edits.
-  static Mutation of(String fault, Edit... edits) {
-    return new Mutation(fault, Focus.KEYS, Climate.MIXED, List.of(edits));
+  static Mutation of(String fault, Property violates, Edit... edits) {
+    return new Mutation(fault, violates, Focus.KEYS, Climate.MIXED, List.of(edits));
   }
 
   /// A member that takes the store of another one does not get a table.
-  static Mutation ofSnapshotWithout(String fault, String table) {
+  static Mutation ofSnapshotWithout(String fault, Property violates, String table) {
     return of(
         fault,
+        violates,
         "sampo.state.mvcc.BackupStream",
         "reader.read(rows::row)",
         """
@@ -70,47 +74,12 @@ record Mutation(String fault, Focus focus, Climate climate, List<Edit> edits) {
 
   /// The same bug, searched for in another climate.
   Mutation in(Climate weather) {
-    return new Mutation(fault, focus, weather, edits);
+    return new Mutation(fault, violates, focus, weather, edits);
   }
 
-  /// The same bug, searched for in runs with leases.
-  Mutation ofLeases() {
-    return new Mutation(fault, Focus.LEASES, climate, edits);
-  }
-
-  /// The same bug, searched for in runs with watches.
-  Mutation ofWatches() {
-    return new Mutation(fault, Focus.WATCHES, climate, edits);
-  }
-
-  /// The same bug, searched for in runs whose clients send their writes again.
-  Mutation ofWriters() {
-    return new Mutation(fault, Focus.WRITERS, climate, edits);
-  }
-
-  /// The same bug, searched for in runs with a heavy client.
-  Mutation ofHeavyClients() {
-    return new Mutation(fault, Focus.HEAVY, climate, edits);
-  }
-
-  /// The same bug, searched for in runs with slow links.
-  Mutation ofSites() {
-    return new Mutation(fault, Focus.SITES, climate, edits);
-  }
-
-  /// The same bug, searched for in runs with lasting faults of links.
-  Mutation ofLinks() {
-    return new Mutation(fault, Focus.LINKS, climate, edits);
-  }
-
-  /// The same bug, searched for in runs with locks.
-  Mutation ofLocks() {
-    return new Mutation(fault, Focus.LOCKS, climate, edits);
-  }
-
-  /// The same bug, searched for in runs that change the members.
-  Mutation ofMembers() {
-    return new Mutation(fault, Focus.MEMBERS, climate, edits);
+  /// The same bug, searched for in other runs.
+  Mutation in(Focus runs) {
+    return new Mutation(fault, violates, runs, climate, edits);
   }
 
   @Override

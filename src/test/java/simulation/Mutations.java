@@ -1,5 +1,6 @@
 package simulation;
 
+import checkers.Property;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,11 +34,12 @@ final class Mutations {
     all.add(
         Mutation.of(
                 "a full queue rejects the client that asks for the least",
+                Property.HEAVY_CLIENT_REJECTED_FIRST,
                 "sampo.fairness.Shares",
                 "share.work.cost() > (heaviest == null ? 0 : heaviest.cost())",
                 "share.work.cost() > 0 && (heaviest == null || share.work.cost() <"
                     + " heaviest.cost())")
-            .ofHeavyClients());
+            .in(Focus.HEAVY));
     all.addAll(ofLocks());
     return all;
   }
@@ -47,25 +49,29 @@ final class Mutations {
     return Stream.of(
             Mutation.of(
                 "an abandoned call deletes a key that it has not created",
+                Property.HOLDER_IS_FIRST,
                 call,
                 "if (ticket.before() == null) {",
                 "if (true) {"),
             Mutation.of(
                 "a call holds a key of another member without a write",
+                Property.HOLDER_IS_FIRST,
                 call,
                 "_ -> write(claim)",
                 "_ -> completedFuture(ticket.header())"),
             Mutation.of(
                 "a waiting call fails when its twin is abandoned",
+                Property.WAITING_CALLS_SURVIVE,
                 call,
                 "? enterAgain()",
                 "? failedFuture(failure)"),
             Mutation.of(
                 "an abandoned call leaves its key in the queue",
+                Property.ABANDONED_CALLS_LEAVE,
                 "sampo.service.locks.OpenCalls",
                 "return shared.created == 0",
                 "return shared.created >= 0"))
-        .map(Mutation::ofLocks)
+        .map(mutation -> mutation.in(Focus.LOCKS))
         .toList();
   }
 
@@ -73,16 +79,19 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "messages of another cluster are handled",
+            Property.COMMITTED_ON_QUORUM,
             "actors.peers.PeerAddresses",
             "message.clusterId() == clusterId",
             "message.clusterId() != 0"),
         Mutation.of(
             "messages for another member are handled",
+            Property.COMMITTED_ON_QUORUM,
             "actors.peers.PeerAddresses",
             "message.to().equals(self)",
             "message.to() != null"),
         Mutation.of(
             "messages of unknown members are handled",
+            Property.COMMITTED_ON_QUORUM,
             "actors.peers.PeerAddresses",
             "members.containsKey(member)",
             "member != null"));
@@ -92,33 +101,39 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "messages are sent before the journal is durable",
+            Property.COMMITTED_ON_QUORUM,
             "actors.Journal",
             "    store.tell(new JournalStore.Persist(",
             "    next.whenDurable().forEach(d -> peers.tell(d.to(), d.message()));\n"
                 + "    store.tell(new JournalStore.Persist("),
         Mutation.of(
             "the leader counts its own log before it is durable",
+            Property.COMMITTED_ON_QUORUM,
             "actors.Replicator",
             "replication.quorumIndex(state.durableIndex())",
             "replication.quorumIndex(state.log().lastIndex())"),
         Mutation.of(
             "entries are applied before they are durable locally",
+            Property.STATE_MACHINE_SAFETY,
             "actors.RaftState",
             "return Math.min(commitIndex, durableIndex());",
             "return commitIndex;"),
         Mutation.of(
             "the applied index does not match the data",
+            Property.STATES_AGREE,
             "actors.Applier",
             "batch.commit(last.index(), last.term());",
             "batch.commit(entries.getFirst().index(), last.term());"),
         Mutation.of(
                 "merged writes keep the first term and vote",
+                Property.ONE_VOTE,
                 "actors.Journal",
                 "next.hardState() != null ? next.hardState() : hardState;",
                 "hardState != null ? hardState : next.hardState();")
             .in(Climate.RESTLESS),
         Mutation.of(
                 "a restart loses the vote",
+                Property.ONE_VOTE,
                 "actors.RaftState",
                 "this.hardState = recovered.hardState();",
                 "this.hardState = new HardState(recovered.hardState().term(), null);")
@@ -129,6 +144,7 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "two votes in a term",
+            Property.ONE_VOTE,
             new Edit(
                 "actors.Role", "votedFor == null || votedFor.equals(ask.from())", "ask != null"),
             new Edit(
@@ -137,21 +153,25 @@ final class Mutations {
                 "if (votedFor != null && candidate == null) {")),
         Mutation.of(
             "votes for candidates whose logs are behind",
+            Property.LEADER_COMPLETENESS,
             "actors.Role",
             "lastLog.isAtLeastAsUpToDateAs(own)",
             "own != null"),
         Mutation.of(
             "half of the members are a quorum",
+            Property.ELECTION_SAFETY,
             "sampo.raft.Quorum",
             "voters / 2 + 1",
             "voters / 2"),
         Mutation.of(
             "messages of earlier terms are handled",
+            Property.LEADER_COMPLETENESS,
             "actors.Role",
             "      answerStale(rpc);\n      return this;",
             "      answerStale(rpc);\n      return handle(message);"),
         Mutation.of(
             "a log is compared by its length alone",
+            Property.LEADER_COMPLETENESS,
             "sampo.raft.EntryId",
             "term != other.term ? term > other.term : index >= other.index",
             "index >= other.index"));
@@ -161,28 +181,33 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "entries are appended after an entry of another term",
+            Property.LOG_MATCHING,
             "actors.Follower",
             "if (!state.log().contains(rpc.previous())) {",
             "if (rpc.previous().index() > state.log().lastIndex()) {"),
         Mutation.of(
                 "an entry of an earlier term is committed by counting replicas",
+                Property.LEADER_COMPLETENESS,
                 "actors.Leader",
                 "index <= state.commitIndex() || state.log().termAt(index) != state.term()",
                 "index <= state.commitIndex()")
             .in(Climate.RESTLESS),
         Mutation.of(
             "a matching prefix is truncated",
+            Property.LEADER_COMPLETENESS,
             "sampo.raft.RaftLog",
             "if (known == entries.size()) {\n      return List.of();",
             "if (entries.isEmpty()) {\n      return List.of();\n    } else if (known > 0) {\n"
                 + "      known--;"),
         Mutation.of(
             "conflicting entries stay in the log",
+            Property.LEADER_COMPLETENESS,
             "sampo.raft.RaftLog",
             "contains(entries.get(known).id())",
             "entries.get(known).index() <= lastIndex()"),
         Mutation.of(
             "the first of several entries is not applied",
+            Property.STATE_MACHINE_SAFETY,
             "actors.ApplierFeed",
             "log.from(next, upTo, pieceBytes)",
             "log.from(Math.min(upTo, next + 1), upTo, pieceBytes)"));
@@ -192,26 +217,31 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "forwarded proposals are accepted twice",
+            Property.LINEARIZABILITY,
             "actors.LeaderProposals",
             "&& taken.isFirst(forward.from(), forward.forwardId())",
             "&& (taken.isFirst(forward.from(), forward.forwardId()) || true)"),
         Mutation.of(
             "proposals that may still be applied are proposed again",
+            Property.LINEARIZABILITY,
             "actors.UnappliedProposals",
             "batches.element().term() < term",
             "batches.element().term() <= term"),
         Mutation.of(
             "an answer belongs to any request with the same number",
+            Property.LINEARIZABILITY,
             "sampo.raft.proposal.RequestIds",
             "return proposal.getProposer() == member && proposal.getProposerLife() == life;",
             "return proposal.getId() != 0;"),
         Mutation.of(
             "a member takes the proposals of its earlier process for its own",
+            Property.LINEARIZABILITY,
             "sampo.raft.proposal.RequestIds",
             "return proposal.getProposer() == member && proposal.getProposerLife() == life;",
             "return proposal.getProposer() == member;"),
         Mutation.of(
             "proposals count as lost as soon as there is a later leader",
+            Property.LINEARIZABILITY,
             new Edit(
                 "actors.Follower",
                 "    leader = from;\n",
@@ -225,6 +255,7 @@ final class Mutations {
                     + "  HeldRequests held() {")),
         Mutation.of(
             "a leader holds forwarded proposals for the next leader",
+            Property.LINEARIZABILITY,
             new Edit(
                 "actors.LeaderProposals",
                 "private List<ByteString> releaseForwarded()",
@@ -242,33 +273,39 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "a transaction that only compares reads the local store",
+            Property.LINEARIZABILITY,
             "sampo.service.request.TxnKind",
             "request.getFailureCount() > 0",
             "request.getFailureCount() >= 0"),
         Mutation.of(
             "reads are served without a quorum",
+            Property.LINEARIZABILITY,
             "actors.LeaderReads",
             "    confirm(state.self(), rounds.round(), peers);\n  }",
             "    confirm(state.self(), rounds.round(), peers);\n"
                 + "    List.copyOf(peers).forEach(p -> confirm(p, rounds.round(), peers));\n  }"),
         Mutation.of(
             "several ReadIndex requests have the same id",
+            Property.LINEARIZABILITY,
             "actors.FollowerReads",
             "new Pending(state.freshId(), reads)",
             "new Pending(1, reads)"),
         Mutation.of(
                 "several read rounds have the same number",
+                Property.LINEARIZABILITY,
                 "sampo.raft.ReadRounds",
                 "    round++;",
                 "    round = 1;")
             .in(Climate.BELATED),
         Mutation.of(
             "a new leader gives a read index before its first commit",
+            Property.LINEARIZABILITY,
             "actors.LeaderReads",
             "return state.log().termAt(state.commitIndex()) == state.term();",
             "return true;"),
         Mutation.of(
             "reads do not wait until their index is applied",
+            Property.LINEARIZABILITY,
             "actors.Applier",
             "if (read.index() <= lastApplied) {",
             "if (read.index() <= Long.MAX_VALUE) {"));
@@ -278,21 +315,25 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "compare-and-swap compares the create revision",
+            Property.LINEARIZABILITY,
             "sampo.state.mvcc.Compares",
             "case MOD -> Long.compare(key.main(), compare.getModRevision());",
             "case MOD -> Long.compare(key.create(), compare.getModRevision());"),
         Mutation.of(
             "a second compaction at the same revision is accepted",
+            Property.LINEARIZABILITY,
             "sampo.state.mvcc.Batch",
             "request.getRevision() <= writer.compactRevision()",
             "request.getRevision() < writer.compactRevision()"),
         Mutation.of(
             "a compacted revision can still be read",
+            Property.LINEARIZABILITY,
             "sampo.state.mvcc.ReadState",
             "revision < compactRevision()",
             "revision < compactRevision() - 5"),
         Mutation.of(
             "hashes include compacted pairs",
+            Property.STATES_AGREE,
             "sampo.state.mvcc.KeyHash",
             "|| isReadable(row, value)",
             "|| true"));
@@ -302,26 +343,31 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "lost messages are not sent again",
+            Property.MEMBERS_CONVERGE,
             "actors.Leader",
             "replicator.repeatWhatMayBeLost(peer);",
             "peer.value();"),
         Mutation.of(
             "no member stands for election when the leader is silent",
+            Property.CLIENTS_SERVED,
             "actors.Follower",
             "    leader = null;\n    leave();\n    awaitElection();",
             "    leader = null;\n    leave();"),
         Mutation.of(
             "a request for a read index is not repeated",
+            Property.CLIENTS_SERVED,
             "actors.FollowerReads",
             "void onTimeout(MemberId leader) {",
             "void onTimeout(MemberId leader) {} void unused(MemberId leader) {"),
         Mutation.of(
             "a leader whose disk stalls keeps the lead",
+            Property.STALLED_LEADER_REPLACED,
             "actors.Leader",
             "if (othersAreQuorum && state.isDiskBehind()",
             "if (!othersAreQuorum && state.isDiskBehind()"),
         Mutation.of(
             "a disk that works again counts as stalled",
+            Property.CLIENTS_SERVED,
             "actors.Journal",
             "noteStall(false);",
             ""));

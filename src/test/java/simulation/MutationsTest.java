@@ -1,5 +1,8 @@
 package simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -10,6 +13,12 @@ final class MutationsTest {
   @ParameterizedTest
   @MethodSource("simulation.Mutations#all")
   void findsTheTextThatItReplaces(Mutation mutation) {
-    Mutant.sources(mutation);
+    Mutant.sources(mutation.edits());
+  }
+
+  /// The description is the key of the known seed.
+  @Test
+  void eachHasADescriptionOfItsOwn() {
+    assertThat(Mutations.all()).map(Mutation::fault).doesNotHaveDuplicates();
   }
 }

@@ -2,6 +2,9 @@ package simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import checkers.Property;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import simulation.Mutation.Edit;
@@ -25,30 +28,32 @@ final class PlantedBugTest {
         .formatted(when, SimulatedMember.PLANTED);
   }
 
+  private static Mutant.@Nullable Finding firstNoticed(Edit... edits) {
+    return Mutant.with(List.of(edits)).firstNoticed(Focus.KEYS, Climate.MIXED, 1, SEEDS);
+  }
+
   // Clients are served, all members agree, and the answers are linearizable.
   @Test
   void anEntryThatFailsOnAllMembersIsRefused() {
-    assertThat(Mutant.firstNoticed(Mutation.of("entries fail", BUG), 0, SEEDS)).isNull();
+    assertThat(firstNoticed(BUG)).isNull();
   }
 
   @Test
   void withoutTheRefusalTheEntryEndsTheCluster() {
     var ended =
-        Mutation.of(
-            "an entry that fails ends the member",
+        firstNoticed(
             BUG,
             new Edit(
                 "actors.Applier",
                 "refuse(batch, entry, failed);",
                 "throw new IllegalStateException(failed);"));
-    assertThat(Mutant.firstNoticed(ended, 0, SEEDS)).isNotNull();
+    assertThat(ended.property()).isEqualTo(Property.NO_EXCEPTION);
   }
 
   @Test
   void anEntryThatFailsOnOneMemberIsNoticed() {
     var alone =
-        Mutation.of(
-            "entries fail on some members",
+        firstNoticed(
             new Edit(
                 "sampo.state.apply.StateMachine",
                 "private final AuthMachine auth;",
@@ -57,6 +62,6 @@ final class PlantedBugTest {
                 "sampo.state.apply.StateMachine",
                 CHECK,
                 CHECK + bug("proposal.getId() % 10 == 0 && number % 3 == 0")));
-    assertThat(Mutant.firstNoticed(alone, 0, SEEDS).violation()).contains("StatesAgree");
+    assertThat(alone.property()).isEqualTo(Property.STATES_AGREE);
   }
 }

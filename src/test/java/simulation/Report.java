@@ -1,12 +1,12 @@
 package simulation;
 
+import checkers.Violation;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a run.
 ///
-/// @param violation a description of the first violation; null if there was none
-/// @param checker the name of the checker that found the violation; null if there was none
+/// @param violation the first violation; null if there was none
 /// @param tally counters of events
 /// @param virtualNanos the virtual duration of the run
 /// @param story builds the text of [#text]
@@ -14,8 +14,7 @@ record Report(
     Focus focus,
     Climate climate,
     long seed,
-    @Nullable String violation,
-    @Nullable String checker,
+    @Nullable Violation violation,
     Tally tally,
     long virtualNanos,
     Supplier<String> story) {

@@ -76,7 +76,8 @@ final class Simulate implements Callable<Integer> {
         .forEach(count -> out.printf("%,12d  %s%n", count.getValue(), count.getKey()));
     printPairs(result.tally().counts());
     for (var bad : result.bad()) {
-      out.printf("%nseed %d: %s%nreplay: %s%n", bad.seed(), bad.violation(), bad.replay());
+      out.printf(
+          "%nseed %d: %s%nreplay: %s%n", bad.seed(), bad.violation().getMessage(), bad.replay());
     }
     out.printf("%n%d of %d seeds found a fault%n", result.bad().size(), result.runs());
     return result.bad().isEmpty() ? 0 : 1;

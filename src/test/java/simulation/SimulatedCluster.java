@@ -18,6 +18,7 @@ import checkers.LeaderCompleteness;
 import checkers.LogMatching;
 import checkers.Logs;
 import checkers.OneVote;
+import checkers.Property;
 import checkers.StateMachineSafety;
 import checkers.StatesAgree;
 import checkers.Violation;
@@ -354,7 +355,7 @@ final class SimulatedCluster {
               .distinct()
               .count();
       if (contents > 1) {
-        throw new Violation("StatesAgree", "the members have different " + table);
+        throw Property.STATES_AGREE.violation("the members have different " + table);
       }
     }
   }

@@ -2,6 +2,7 @@ package simulation;
 
 import actors.Raft;
 import actors.peers.PeerMessage;
+import checkers.Property;
 import checkers.Violation;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,7 +52,7 @@ final class SimulatedFences {
   void requireOneHistory(MemberId member) {
     var diverged = of(member).divergedPeers();
     if (!diverged.isEmpty()) {
-      throw new Violation("OneHistory", member + " rejects the history of " + diverged);
+      throw Property.ONE_HISTORY.violation(member + " rejects the history of " + diverged);
     }
   }
 }

@@ -1,6 +1,7 @@
 package simulation;
 
 import actors.RaftStatus;
+import checkers.Property;
 import checkers.Violation;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -56,20 +57,13 @@ class Simulation implements Run {
       runWithFaults();
       recover();
       check();
-      return report(null, null);
-    } catch (Violation violation) {
-      return report(violation.getMessage(), violation.checker());
-    } catch (RuntimeException broken) {
-      return report(broken + " at " + firstFrames(broken), "Assertions");
+      return report(null);
+    } catch (Violation | RuntimeException thrown) {
+      return report(Violation.of(thrown));
     }
   }
 
-  private static String firstFrames(RuntimeException broken) {
-    var frames = List.of(broken.getStackTrace());
-    return frames.subList(0, Math.min(4, frames.size())).toString();
-  }
-
-  private Report report(@Nullable String violation, @Nullable String checker) {
+  private Report report(@Nullable Violation violation) {
     var tally = cluster.tally();
     tally.add("operations", history.operations().size());
     tally.add(
@@ -80,10 +74,9 @@ class Simulation implements Run {
         climate,
         seed,
         violation,
-        checker,
         tally,
         cluster.eventQueue().now(),
-        () -> trace + "\n" + history + (violation == null ? "" : violation + "\n"));
+        () -> trace + "\n" + history + (violation == null ? "" : violation.getMessage() + "\n"));
   }
 
   /// Runs the cluster and its clients under faults.
@@ -155,6 +148,7 @@ class Simulation implements Run {
       }
     }
     awaitLiveness(
+        Property.CLIENTS_SERVED,
         "a last read is not answered",
         () -> readers.stream().allMatch(reader -> reader.responses() > 0));
   }
@@ -168,6 +162,7 @@ class Simulation implements Run {
     while (!cluster.hasConverged()) {
       long before = progress.getAsLong();
       awaitLiveness(
+          Property.MEMBERS_CONVERGE,
           "the members do not converge",
           () -> cluster.hasConverged() || progress.getAsLong() > before);
     }
@@ -187,6 +182,7 @@ class Simulation implements Run {
     if (leader != null && anyCanLead) {
       leader.disk().stallFor(100 * election);
       awaitLiveness(
+          Property.STALLED_LEADER_REPLACED,
           "a leader whose disk stalls is not replaced",
           () -> cluster.leader() != null && cluster.leader() != leader);
       leader.disk().heal();
@@ -206,6 +202,7 @@ class Simulation implements Run {
   final void awaitResponses(List<? extends SimulatedClient> clients, String failure) {
     var before = clients.stream().mapToLong(SimulatedClient::responses).toArray();
     awaitLiveness(
+        Property.CLIENTS_SERVED,
         failure,
         () ->
             IntStream.range(0, before.length)
@@ -216,13 +213,16 @@ class Simulation implements Run {
                             && clients.get(i).responses() == before[i]));
   }
 
-  final void awaitLiveness(String failure, BooleanSupplier condition) {
+  /// Waits for a condition, at most for [#maxWait].
+  ///
+  /// @param failure the description of the violation if that takes too long
+  final void awaitLiveness(Property property, String failure, BooleanSupplier condition) {
     var step = election / 10;
     for (var waited = 0L; !condition.getAsBoolean(); waited += step) {
       if (waited > maxWait() * election) {
         cluster.note(cluster.states());
-        throw new Violation(
-            "Liveness", failure + " in " + maxWait() + " election timeouts without faults");
+        throw property.violation(
+            failure + " in " + maxWait() + " election timeouts without faults");
       }
       cluster.runFor(step);
     }
@@ -233,7 +233,7 @@ class Simulation implements Run {
     switch (Linearizability.check(history.operations(), MAX_CHECK_STEPS)) {
       case Verdict.Linearizable _ -> {}
       case Verdict.NotLinearizable violation ->
-          throw new Violation("Linearizability", violation.toString());
+          throw Property.LINEARIZABILITY.violation(violation.toString());
       case Verdict.Undecided(var steps) -> cluster.tally().add("histories not decided");
     }
   }

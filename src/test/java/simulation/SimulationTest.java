@@ -66,7 +66,8 @@ final class SimulationTest {
     var seeds = Math.max(20, usualSeeds * SEEDS / USUAL_SEEDS);
     var result = Seeds.run(focus, Climate.MIXED, 1, seeds, THREADS, () -> false);
     assertThat(result.runs()).isEqualTo(seeds);
-    assertThat(result.bad().stream().map(bad -> bad.violation() + "; " + bad.replay())).isEmpty();
+    assertThat(result.bad().stream().map(bad -> bad.violation().getMessage() + "; " + bad.replay()))
+        .isEmpty();
     return result;
   }
 

@@ -1,7 +1,7 @@
 package simulation;
 
 import actors.LessorState;
-import checkers.Violation;
+import checkers.Property;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,7 @@ final class SitesSimulation extends Simulation {
     awaitSuccess(responses);
     connected.forEach(member -> awaitSuccess(List.of(write(member, 1))));
     if (Objects.requireNonNull(leader.status()).term() != term) {
-      throw new Violation("Liveness", "slow links have cost the leader its term");
+      throw Property.SLOW_LINKS_SERVE.violation("slow links have cost the leader its term");
     }
     cluster.tally().add("runs with slow links");
     cluster.network().heal();
@@ -101,12 +101,13 @@ final class SitesSimulation extends Simulation {
 
   private void awaitSuccess(List<CompletableFuture<?>> responses) {
     awaitLiveness(
+        Property.SLOW_LINKS_SERVE,
         "a request does not finish on slow links",
         () -> responses.stream().allMatch(CompletableFuture::isDone));
     for (var response : responses) {
       if (response.isCompletedExceptionally()) {
-        throw new Violation(
-            "Liveness", "a request fails on slow links: " + response.exceptionNow());
+        throw Property.SLOW_LINKS_SERVE.violation(
+            "a request fails on slow links: " + response.exceptionNow());
       }
     }
   }

@@ -3,6 +3,7 @@ package simulation;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.util.Objects.requireNonNull;
 
+import checkers.Property;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -158,7 +159,8 @@ final class SpaceSimulation extends Simulation {
                           || key.startsWith("/runaway/"))) {
                     cluster.tally().add("writes that failed with " + rejected.error());
                   } else {
-                    cluster.fail(new IllegalStateException(key + " has failed: " + failure));
+                    cluster.fail(
+                        Property.ONLY_RUNAWAYS_LIMITED.violation(key + " has failed: " + failure));
                   }
                 });
   }
@@ -177,12 +179,13 @@ final class SpaceSimulation extends Simulation {
     for (var member : running()) {
       if (!acknowledged.stream()
           .allMatch(requireNonNull(member.store()).view().current()::contains)) {
-        throw new IllegalStateException(member + " has lost a key");
+        throw Property.KEYS_KEPT.violation(member + " has lost a key");
       }
     }
     for (var member : running()) {
       String key = "/runaway/last-" + member;
       awaitLiveness(
+          Property.WRITES_RESUME,
           member + " accepts no write after the cleanup",
           () -> {
             var kv = guarded(member).kv;
@@ -203,15 +206,17 @@ final class SpaceSimulation extends Simulation {
     return Stream.of(
             Mutation.of(
                 "NOSPACE never ends under Kubernetes",
+                Property.WRITES_RESUME,
                 "sampo.service.space.SpaceGuard",
                 "return Need.KUBERNETES;",
                 "return Need.NONE;"),
             Mutation.of(
                 "a runaway costs other prefixes their new keys",
+                Property.ONLY_RUNAWAYS_LIMITED,
                 "sampo.service.space.PrefixLimits",
                 "key.startsWith(prefix)",
                 "true"))
-        .map(one -> new Mutation(one.fault(), Focus.SPACE, one.climate(), one.edits()))
+        .map(one -> one.in(Focus.SPACE))
         .toList();
   }
 

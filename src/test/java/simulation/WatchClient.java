@@ -1,6 +1,6 @@
 package simulation;
 
-import checkers.Violation;
+import checkers.Property;
 import checkers.WatchGuarantees;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -217,7 +217,7 @@ final class WatchClient {
     var cancel = WatchCancelRequest.newBuilder().setWatchId(id);
     send(open, WatchRequest.newBuilder().setCancelRequest(cancel).build());
     if (isTaken(id)) {
-      throw new Violation("WatchGuarantees", "watcher " + id + " is canceled and does not end");
+      throw Property.WATCH_GUARANTEES.violation("watcher " + id + " is canceled and does not end");
     }
   }
 
@@ -309,7 +309,7 @@ final class WatchClient {
     boolean isFree = asked.getWatchId() == 0 || !isTaken(asked.getWatchId());
     if (response.getCanceled() == isFree) {
       var what = isFree ? "is refused " : "is given ";
-      throw new Violation("WatchGuarantees", what + asked + ": " + response.getCancelReason());
+      throw Property.WATCH_GUARANTEES.violation(what + asked + ": " + response.getCancelReason());
     }
     if (isFree) {
       firstId = firstId == ALL ? response.getWatchId() : firstId;

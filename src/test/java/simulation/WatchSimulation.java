@@ -1,5 +1,6 @@
 package simulation;
 
+import checkers.Property;
 import checkers.WatchGuarantees;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -108,10 +109,13 @@ final class WatchSimulation extends Simulation {
   void check() {
     watchClients.forEach(WatchClient::catchUp);
     awaitLiveness(
+        Property.WATCHERS_CATCH_UP,
         "a watch client does not receive all events",
         () -> watchClients.stream().allMatch(watchClient -> watchClient.hasAllTo(revision())));
     awaitLiveness(
-        "a watcher without rights is not canceled", () -> guest == null || !guest.isOverdue());
+        Property.WATCH_RIGHTS,
+        "a watcher without rights is not canceled",
+        () -> guest == null || !guest.isOverdue());
     watchClients.forEach(WatchClient::disconnect);
     guarantees.check();
   }
