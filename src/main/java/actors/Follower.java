@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
+import sampo.etcd.EtcdError;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.MemberId;
 import sampo.raft.Parts;
 import sampo.raft.proposal.ProposalGate;
+import sampo.raft.proposal.RequestId;
 
 /// A member that follows the leader of the current term (paper §5.2).
 ///
@@ -108,7 +110,10 @@ final class Follower extends Role {
       case Raft.Committed rpc -> onCommitted(rpc);
       case Raft.TimeoutNow _ -> campaignForTransfer();
       case Raft.ReadIndexReply reply -> onReadIndexReply(reply);
-      case Raft.ProposalTooLarge refusal -> onTooLarge(refusal);
+      case Raft.ProposalTooLarge refusal ->
+          fail(List.of(refusal.request()), EtcdError.REQUEST_TOO_LARGE);
+      case Raft.ProposalsRejected rejected ->
+          fail(rejected.requests(), EtcdError.TOO_MANY_REQUESTS);
       case Raft.RequestPreVote ask -> answerPreVote(ask);
       case Raft.RequestVote ask -> onRequestVote(ask);
       case Raft.Election _, Raft.ToLeader _, Raft.Bootstrap _, Raft.Claimed _ -> ignore();
@@ -285,8 +290,8 @@ final class Follower extends Role {
 
   // -- requests of this member's clients
 
-  private Behavior<Message> onTooLarge(Raft.ProposalTooLarge refusal) {
-    state.failTooLarge(refusal.request());
+  private Behavior<Message> fail(List<RequestId> requests, EtcdError reason) {
+    requests.forEach(request -> state.fail(request, reason));
     return this;
   }
 

@@ -13,6 +13,7 @@ import sampo.raft.Entry;
 import sampo.raft.MemberId;
 import sampo.raft.Parts;
 import sampo.raft.RecentIds;
+import sampo.raft.proposal.AlarmReserve;
 import sampo.raft.proposal.ProposalGate;
 import sampo.raft.proposal.RequestId;
 
@@ -20,8 +21,11 @@ import sampo.raft.proposal.RequestId;
 /// [ProposalGate] already, and those that followers forward, which pass it here.
 ///
 /// The leader is full while its uncommitted entries and the forwarded proposals that wait have
-/// [RaftSettings#maxUncommittedBytes] or more. It then holds its own proposals back and drops
-/// forwarded ones. These time out, unless a later term begins ([UnappliedProposals]).
+/// [RaftSettings#maxUncommittedBytes] or more. It then holds its own proposals back until a commit
+/// makes room, and rejects forwarded ones, apart from a few that end an alarm ([AlarmReserve]).
+///
+/// A rejected proposal is never applied: only the first copy of a message counts, no other leader
+/// takes a message of this term, and its member proposes nothing again that has failed.
 ///
 /// Forwarded proposals wait here while leadership is transferred, and are forgotten with the term:
 /// their member may propose them again as soon as it has applied an entry of a later term, so no
@@ -32,6 +36,7 @@ final class LeaderProposals {
   private final Replicator replicator;
   private final MembershipChanges changes;
   private final RecentIds taken = new RecentIds();
+  private final AlarmReserve reserve = new AlarmReserve();
 
   /// The proposals of which some parts have arrived: at most one of each peer, as [Follower] sends
   /// the parts of one after the other.
@@ -59,12 +64,17 @@ final class LeaderProposals {
     return uncommittedBytes + forwardedBytes >= state.settings().maxUncommittedBytes();
   }
 
-  /// Takes the forwarded proposals of a message, unless the leader is full or the message is a
-  /// copy. Proposals that may not enter the log are dropped. The limit of their size is that of
-  /// this member, which may be smaller than that of the sender.
+  /// Takes or rejects the forwarded proposals of a message, unless it is a copy. Proposals that may
+  /// not enter the log are dropped. The limit of their size is that of this member, which may be
+  /// smaller than that of the sender.
   void take(Raft.ForwardProposals forward) {
-    if (!isFull() && taken.isFirst(forward.from(), forward.forwardId())) {
-      forward.proposals().forEach(proposal -> take(forward.from(), proposal));
+    boolean isFull = isFull();
+    var rejected = new ArrayList<RequestId>();
+    if (!forward.proposals().isEmpty() && taken.isFirst(forward.from(), forward.forwardId())) {
+      forward.proposals().forEach(proposal -> take(forward.from(), proposal, isFull, rejected));
+    }
+    if (!rejected.isEmpty()) {
+      state.tell(forward.from(), new Raft.ProposalsRejected(state.self(), state.term(), rejected));
     }
   }
 
@@ -97,13 +107,21 @@ final class LeaderProposals {
     state.refuse(from, EtcdError.REQUEST_TOO_LARGE.exception());
   }
 
-  private void take(MemberId from, ByteString proposal) {
+  private void take(MemberId from, ByteString proposal, boolean isFull, List<RequestId> rejected) {
     try {
       if (isTooLarge(proposal.size())) {
         refuseTooLarge(from, RequestId.of(ProposalGate.read(proposal)));
         return;
       }
       var admitted = ProposalGate.admitForwarded(proposal);
+      if (isFull) {
+        var request = ProposalGate.view(admitted);
+        long index = state.log().lastIndex() + forwarded.size() + 1;
+        if (!reserve.admits(request, index, state.commitIndex())) {
+          rejected.add(RequestId.of(request));
+          return;
+        }
+      }
       forwarded.add(admitted);
       forwardedBytes += admitted.size();
     } catch (EtcdException | InvalidProtocolBufferException refused) {

@@ -16,6 +16,7 @@ import sampo.raft.Membership;
 import sampo.raft.proposal.ProposalBatch;
 import sampo.raft.proposal.ReadBatch;
 import sampo.raft.proposal.RequestId;
+import sampo.remoting.Capability;
 
 /// The protocol of the Raft actor: every message that a role may receive.
 ///
@@ -55,7 +56,8 @@ public final class Raft {
     /// @param term that of the receiver
     boolean passes(HistoryFence fence, long term) {
       boolean wouldFollow = rpc instanceof FromLeader && rpc.term() >= term;
-      return fence.admits(rpc.from(), claim) && (!wouldFollow || fence.mayFollow(claim));
+      return fence.admits(rpc.from(), claim)
+          && (!wouldFollow || fence.mayFollow(rpc.from(), claim));
     }
   }
 
@@ -154,6 +156,19 @@ public final class Raft {
   /// @param request the request that waits at the receiver
   public record ProposalTooLarge(MemberId from, long term, RequestId request)
       implements FromLeader {}
+
+  /// Rejects proposals that the receiver has forwarded, because the leader is full. They will never
+  /// be applied ([LeaderProposals]).
+  ///
+  /// @param requests the requests that wait at the receiver
+  public record ProposalsRejected(MemberId from, long term, List<RequestId> requests)
+      implements FromLeader, PeerMessage.Extension {
+
+    @Override
+    public Capability capability() {
+      return Capability.PROPOSALS_REJECTED;
+    }
+  }
 
   /// A message that only the leader of its term handles.
   public sealed interface ToLeader extends Rpc {}

@@ -357,9 +357,11 @@ final class RaftState {
     raftContext.applier().tell(new Applier.ReadAt(index, reads));
   }
 
-  /// Fails a request of this member's clients that is too large for the leader.
-  void failTooLarge(RequestId request) {
-    raftContext.applier().tell(new Applier.Refuse(request, EtcdError.REQUEST_TOO_LARGE));
+  /// Fails a request of this member's clients that the leader has rejected. The applier does so
+  /// before it applies an entry of a later term, so the request is not proposed again
+  /// ([UnappliedProposals]).
+  void fail(RequestId request, EtcdError reason) {
+    raftContext.applier().tell(new Applier.Refuse(request, reason));
   }
 
   /// Requests of this member's clients that wait for a leader.

@@ -200,4 +200,31 @@ final class HistoriesTest {
     hearTwoLeaders(new Disk(new HardState(20, null), List.of(), 0, 0));
     assertThat(cluster.node(3).roles.status().term()).isEqualTo(20);
   }
+
+  /// Member 1 has only the heartbeat of the first leader, so its log contradicts neither.
+  @Test
+  void aSecondLeaderOfATermIsReportedWhileItIsHeard() {
+    Node member = cluster.start(1, Disk.EMPTY);
+    cluster.disconnect(1);
+    Stream.of(2, 3).forEach(id -> cluster.start(id, Disk.EMPTY));
+    Node first = cluster.elect(2);
+    var heartbeat = new Raft.Heartbeat(first.id, 1, 0, 0);
+    member.roles.tell(Raft.Claimed.of(heartbeat, first.fence.claimFor(member.id)));
+    Stream.of(2, 3).forEach(id -> cluster.start(id, Disk.EMPTY));
+    Node second = cluster.elect(3);
+    cluster.connect(member);
+
+    for (int seconds = 0; seconds < 20; seconds++) {
+      second.fire(HEARTBEAT_TICK, HEARTBEAT_TICK, HEARTBEAT_TICK);
+      // Its greeting arrives outside of Raft.
+      assertThat(member.fence.admits(second.id, second.fence.claimFor(member.id))).isTrue();
+      member.fence.age();
+      assertThat(member.fence.divergedPeers()).containsExactly(second.id);
+    }
+    assertThat(member.disk().log()).isEmpty();
+
+    cluster.elect(3);
+    assertThat(member.roles.leader()).isEqualTo(second.id);
+    assertThat(member.fence.divergedPeers()).isEmpty();
+  }
 }

@@ -189,9 +189,7 @@ final class SpaceSimulation extends Simulation {
           member + " accepts no write after the cleanup",
           () -> {
             var kv = guarded(member).kv;
-            // A write at each tick could keep the leader full whenever the alarm's end is
-            // forwarded.
-            if (inFlight.getOrDefault(kv, 0) == 0 && cluster.chance().clients().nextInt(4) == 0) {
+            if (inFlight.getOrDefault(kv, 0) == 0) {
               var _ = kv.deleteRange(cleanup);
               compactAsKubernetes(kv);
               write(kv, key, QUOTA / 100);

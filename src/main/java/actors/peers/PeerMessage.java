@@ -4,6 +4,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.HistoryClaim;
 import sampo.raft.MemberId;
+import sampo.remoting.Capability;
 
 /// A message from one member to another, with the identity of both. The entrance of the receiving
 /// process checks the identity and hands only the body to an actor.
@@ -64,5 +65,11 @@ public record PeerMessage(long clusterId, MemberId to, Body body, Metadata metad
     /// The beginning of the paths to which remoting sends on that connection. The rest of such a
     /// path is that of the receiving actor.
     String PATH = "/bulk";
+  }
+
+  /// A body that older releases cannot read. It is dropped unless its receiver has announced the
+  /// capability, so its protocol must work without it.
+  public interface Extension {
+    Capability capability();
   }
 }

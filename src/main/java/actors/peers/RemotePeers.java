@@ -50,11 +50,15 @@ public final class RemotePeers<M extends PeerMessage.Body> implements Peers<M> {
     return new RemotePeers<>(addresses, ActorRefResolver.get(system), path);
   }
 
-  /// The actor of a member; null if there is no such member, or this process has its address now. A
-  /// member that was replaced at the same address is still named by old entries of the log, and by
-  /// peers that replay them. A message to it would reach a local actor without the inbound filter,
-  /// and stop this member.
+  /// The actor of a member; null if there is no such member, it cannot read the message, or this
+  /// process has its address now. A member that was replaced at the same address is still named by
+  /// old entries of the log, and by peers that replay them. A message to it would reach a local
+  /// actor without the inbound filter, and stop this member.
   private @Nullable ActorRef<PeerMessage> find(MemberId member, M message) {
+    if (message instanceof PeerMessage.Extension extension
+        && !addresses.supports(member, extension.capability())) {
+      return null;
+    }
     Route route =
         message instanceof PeerMessage.Bulk
                 && addresses.supports(member, Capability.BULK_CONNECTION)

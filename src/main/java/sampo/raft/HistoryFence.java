@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps members of different histories apart, although their cluster and member ids are equal. A
@@ -48,6 +49,11 @@ public final class HistoryFence {
   private final boolean tagsEntries;
   private final Supplier<Lineage> lineage;
   private final Map<MemberId, Finding> findings = new ConcurrentHashMap<>();
+
+  /// The leaders that [#mayFollow] has rejected. They are no [#findings], because their other
+  /// messages are admitted.
+  private final Map<MemberId, Finding> secondLeaders = new ConcurrentHashMap<>();
+
   private volatile LogSummary own;
 
   /// The mark of the last leader that was admitted, which the log may not have yet.
@@ -203,13 +209,18 @@ public final class HistoryFence {
 
   /// Whether this member may follow a leader that it admits. A member that has only the entries
   /// that two histories share admits the leaders of both, and stays with the first one of a term.
-  /// Only for the Raft actor.
-  public boolean mayFollow(HistoryClaim leader) {
+  /// The other one is among the [#divergedPeers]. Only for the Raft actor.
+  public boolean mayFollow(MemberId from, HistoryClaim leader) {
     TermMark mark = leader.log().marks().newest();
     if (mark != null && (followed == null || mark.term() > followed.term())) {
       followed = mark;
     }
-    return mark == null || followed == null || !mark.rivals(followed);
+    if (mark == null || followed == null || !mark.rivals(followed)) {
+      secondLeaders.remove(from);
+      return true;
+    }
+    secondLeaders.put(from, new Finding(leader.process(), true, true, 0));
+    return false;
   }
 
   private boolean contradicts(HistoryClaim claim) {
@@ -250,7 +261,7 @@ public final class HistoryFence {
 
   /// The peers whose last message was of another history.
   public Set<MemberId> divergedPeers() {
-    return findings.entrySet().stream()
+    return Stream.concat(findings.entrySet().stream(), secondLeaders.entrySet().stream())
         .filter(peer -> peer.getValue().isDiverged())
         .map(Map.Entry::getKey)
         .collect(Collectors.toUnmodifiableSet());
@@ -259,5 +270,6 @@ public final class HistoryFence {
   /// Forgets diverged peers that have stopped. To be called once a second.
   public void age() {
     findings.replaceAll((_, last) -> last.isDiverged() ? last.older() : last);
+    secondLeaders.replaceAll((_, last) -> last.older());
   }
 }

@@ -21,6 +21,7 @@ import actors.Raft.InstallSnapshot;
 import actors.Raft.IsBootstrapped;
 import actors.Raft.IsBootstrappedReply;
 import actors.Raft.ProposalTooLarge;
+import actors.Raft.ProposalsRejected;
 import actors.Raft.ReadIndex;
 import actors.Raft.ReadIndexReply;
 import actors.Raft.RequestPreVote;
@@ -60,6 +61,7 @@ final class RaftCodecs {
           rpc("I2", ReadIndex.class, RaftCodecs::write, RaftCodecs::readIndex),
           rpc("i2", ReadIndexReply.class, RaftCodecs::write, RaftCodecs::readIndexReply),
           rpc("L2", ProposalTooLarge.class, RaftCodecs::write, RaftCodecs::proposalTooLarge),
+          rpc("J2", ProposalsRejected.class, RaftCodecs::write, RaftCodecs::proposalsRejected),
           rpc("B2", IsBootstrapped.class, RaftCodecs::write, RaftCodecs::isBootstrapped),
           rpc("b3", IsBootstrappedReply.class, RaftCodecs::write, RaftCodecs::bootstrapped));
 
@@ -234,6 +236,24 @@ final class RaftCodecs {
 
   private static ProposalTooLarge proposalTooLarge(CodedInputStream in) throws IOException {
     return new ProposalTooLarge(readMemberId(in), in.readUInt64(), readRequestId(in));
+  }
+
+  private static void write(CodedOutputStream out, ProposalsRejected m) throws IOException {
+    out.writeUInt32NoTag(m.requests().size());
+    for (RequestId request : m.requests()) {
+      write(out, request);
+    }
+  }
+
+  private static ProposalsRejected proposalsRejected(CodedInputStream in) throws IOException {
+    var from = readMemberId(in);
+    long term = in.readUInt64();
+    int count = Encoding.readCount(in, 2 * Long.BYTES);
+    var requests = new ArrayList<RequestId>(count);
+    for (int i = 0; i < count; i++) {
+      requests.add(readRequestId(in));
+    }
+    return new ProposalsRejected(from, term, List.copyOf(requests));
   }
 
   private static void write(CodedOutputStream out, ReadIndex m) throws IOException {

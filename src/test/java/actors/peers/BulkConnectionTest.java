@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.pekko.actor.AddressFromURIString;
@@ -90,6 +91,24 @@ final class BulkConnectionTest {
 
     await(() -> !systems.cluster().supports(RECEIVER, Capability.BULK_CONNECTION));
     awaitDelivery(peers, proposals(400_000));
+  }
+
+  /// Both messages take the ordinary connection, which keeps their order.
+  @Test
+  void onlyAPeerThatHasAnnouncedAnExtensionGetsIt() {
+    var rejection = new Raft.ProposalsRejected(SENDER, 1, List.of());
+    start(RECEIVER, withBulk(Map.of()));
+    var sender = start(SENDER, withBulk(Map.of()));
+    awaitDelivery(RemotePeers.of(sender, systems.cluster(), Guardian.RAFT_PATH), rejection);
+    var older = new PeerAddresses(7, systems.cluster().members());
+    older.announced(RECEIVER, Set.of(Capability.BULK_CONNECTION));
+    Peers<Raft.Rpc> asOlder = RemotePeers.of(sender, older, Guardian.RAFT_PATH);
+
+    var unread = new Raft.ProposalsRejected(SENDER, 2, List.of());
+    asOlder.tell(RECEIVER, unread);
+
+    awaitDelivery(asOlder, HEARTBEAT);
+    assertThat(received).doesNotContain(unread);
   }
 
   @Test

@@ -68,8 +68,13 @@ final class HistoryFenceTest {
   @Test
   void anEmptyMemberFollowsOneLeaderOfATerm() {
     var empty = at(0, TermMarks.NONE, Lineage.NONE);
-    assertThat(empty.mayFollow(knowing(1, 1, 5).claimFor(PEER))).isTrue();
-    assertThat(empty.mayFollow(knowing(1, 1, 6).claimFor(PEER))).isFalse();
+    assertThat(empty.mayFollow(PEER, knowing(1, 1, 5).claimFor(PEER))).isTrue();
+    assertThat(empty.mayFollow(PEER, knowing(1, 1, 6).claimFor(PEER))).isFalse();
+    for (int second = 0; second <= 10; second++) {
+      assertThat(empty.divergedPeers()).containsExactly(PEER);
+      empty.age();
+    }
+    assertThat(empty.divergedPeers()).isEmpty();
   }
 
   @Test

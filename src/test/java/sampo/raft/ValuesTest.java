@@ -172,6 +172,8 @@ final class ValuesTest {
     assertThat(ids.isFirst(one, 5)).isFalse();
     assertThat(ids.isFirst(new MemberId(2), 5)).as("of another member").isTrue();
     LongStream.range(100, 100 + 4096).forEach(id -> ids.isFirst(one, id));
-    assertThat(ids.isFirst(one, 5)).as("removed after many others").isTrue();
+    assertThat(ids.isFirst(one, 5)).as("forgotten after many others").isFalse();
+    assertThat(ids.isFirst(one, 50)).as("later than all forgotten ones").isTrue();
+    assertThat(ids.isFirst(one, -1L << 50)).as("of another process").isTrue();
   }
 }

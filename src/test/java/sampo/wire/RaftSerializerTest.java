@@ -84,6 +84,7 @@ final class RaftSerializerTest {
           new Raft.ReadIndex(FROM, 6, Long.MAX_VALUE),
           new Raft.ReadIndexReply(FROM, 6, 12, 303),
           new Raft.ProposalTooLarge(FROM, 6, new RequestId(0x0102030405060708L, 17)),
+          new Raft.ProposalsRejected(FROM, 6, List.of(new RequestId(0x0102030405060708L, 17))),
           new Raft.IsBootstrapped(FROM, 0, 1L << 56),
           new Raft.IsBootstrappedReply(FROM, 6, 1L << 56, true, List.of(FROM)));
 

@@ -149,8 +149,13 @@ public final class ProposalGate {
 
   /// The identity of a request that has passed the gate.
   public static RequestId requestOf(ByteString data) {
+    return RequestId.of(view(data));
+  }
+
+  /// A proposal that has passed the gate. It refers to the keys and values in `data`.
+  public static Proposal view(ByteString data) {
     try {
-      return RequestId.of(parse(Proposal.parser(), data, true));
+      return parse(Proposal.parser(), data, true);
     } catch (InvalidProtocolBufferException unreadable) {
       throw new IllegalStateException("a proposal of this member is unreadable", unreadable);
     }

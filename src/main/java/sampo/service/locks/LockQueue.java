@@ -142,9 +142,9 @@ public final class LockQueue {
                 });
   }
 
-  /// Deletes a key that no call needs. A proposal can be lost, as when the leader changes, and the
-  /// key would then block the queue as long as its lease lives. A late deletion is harmless,
-  /// because this member does not protect the key any more.
+  /// Deletes a key that no call needs. A proposal can be lost, as when the leader changes, or be
+  /// rejected by a full leader, and the key would then block the queue as long as its lease lives.
+  /// A late deletion is harmless, because this member does not protect the key any more.
   private void withdraw(TxnRequest deletion, Caller caller, int attempts) {
     var _ =
         context
@@ -154,9 +154,14 @@ public final class LockQueue {
                 (_, failure) -> {
                   if (attempts > 1
                       && failure != null
-                      && Failures.cause(failure) instanceof EtcdException rejected
-                      && TIMEOUTS.contains(rejected.error())) {
-                    withdraw(deletion, caller, attempts - 1);
+                      && Failures.cause(failure) instanceof EtcdException rejected) {
+                    Runnable retry = () -> withdraw(deletion, caller, attempts - 1);
+                    if (TIMEOUTS.contains(rejected.error())) {
+                      retry.run();
+                    } else if (rejected.error() == EtcdError.TOO_MANY_REQUESTS) {
+                      var backoff = context.member.limits().requestTimeout();
+                      var _ = context.member.time().schedule(backoff, Runnable::run, retry);
+                    }
                   }
                 });
   }

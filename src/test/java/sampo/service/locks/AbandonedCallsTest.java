@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
+import sampo.etcd.EtcdError;
 import sampo.etcd.LockRecipe;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.LeaseGrantRequest;
@@ -100,6 +101,22 @@ final class AbandonedCallsTest {
     assertThat(member.heldProposals()).isOne();
     member.loseHeldProposals();
     member.goOn();
+    assertThat(queue()).containsExactly(1L);
+  }
+
+  @Test
+  void aDeletionThatAFullLeaderRejectsIsRetriedLater() {
+    awaitHeld(first.apply(1));
+    var waiting = entered(first, 2);
+    member.fallSilent();
+    waiting.cancel(false);
+    member.failHeldProposals(EtcdError.TOO_MANY_REQUESTS);
+    member.goOn();
+    assertThat(queue()).containsExactly(1L, 2L);
+
+    member.time().advance(member.context().limits().requestTimeout());
+
+    settle();
     assertThat(queue()).containsExactly(1L);
   }
 

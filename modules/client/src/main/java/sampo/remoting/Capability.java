@@ -24,7 +24,9 @@ public enum Capability {
   /// The process understands the response `AskProtocol.NotStarted`.
   NOT_STARTED(3),
   /// The process understands a `NotStarted` with a report.
-  STARTUP_REPORT(4);
+  STARTUP_REPORT(4),
+  /// The member understands `Raft.ProposalsRejected`.
+  PROPOSALS_REJECTED(5);
 
   /// The bit on the wire. Never to be used for another capability.
   private final long bit;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// | [Capability#RECEIVER_IN_REQUEST] | [#nameSuffix] | members and applications of 0.3.0 |
 /// | [Capability#NOT_STARTED] | [#NO_DATA], [#wouldBootstrap] | members of 0.3.0 |
 /// | [Capability#STARTUP_REPORT] | only the intent | members of 0.4.0 |
+/// | [Capability#PROPOSALS_REJECTED] | no message: the requests time out | members up to 0.5.0 |
 ///
 /// 0.1.0 and 0.2.0 have none of these extensions, and tolerate what 0.3.0 sends for them. An entry
 /// can go once upgrades no longer start from the release that needs it.

@@ -29,6 +29,7 @@ final class OlderReleasesTest {
             case RECEIVER_IN_REQUEST -> 4;
             case NOT_STARTED -> 8;
             case STARTUP_REPORT -> 16;
+            case PROPOSALS_REJECTED -> 32;
           };
       assertThat(Capability.toBits(Set.of(capability))).isEqualTo(bit);
       assertThat(Capability.ofBits(bit | Long.MIN_VALUE)).containsExactly(capability);
