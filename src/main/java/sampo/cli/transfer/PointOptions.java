@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -85,6 +86,17 @@ final class PointOptions {
           "--to and --cluster-id need a --backup-dir, and %s is no directory with backups"
               .formatted(file));
     }
+  }
+
+  /// The revision that is asked of a data directory, which has only one state.
+  OptionalLong revisionOfStore(String file) {
+    if (timeline == null
+        && cluster == null
+        && moment(ZonedDateTime.now(Times.localZone())) instanceof Moment.Revision(var revision)) {
+      return OptionalLong.of(revision);
+    }
+    requireNone(file);
+    return OptionalLong.empty();
   }
 
   /// @throws HistoryException if the files do not have the state

@@ -11,9 +11,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import java.util.function.DoubleConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,6 +34,7 @@ import sampo.cli.connect.BackupSource;
 import sampo.config.InitialCluster;
 import sampo.config.InvalidSettings;
 import sampo.config.Urls;
+import sampo.datadir.DirectoryBackup;
 import sampo.datadir.EtcdWalCheck;
 import sampo.datadir.PrivateFiles;
 import sampo.datadir.RestoredDirectory;
@@ -55,7 +60,8 @@ public final class SnapshotCommand {
   private static final String NO_EFFECT = "Has no effect; for scripts that use etcdutl.";
 
   private static final String INPUT =
-      "A backup (a file or a pipe, plain, gzip or zip; - for standard input), or a --backup-dir.";
+      "A backup (a file or a pipe, plain, gzip or zip; - for stdin), a --backup-dir, or a data"
+          + " directory.";
 
   private SnapshotCommand() {}
 
@@ -72,13 +78,20 @@ public final class SnapshotCommand {
     return new IOException(error.getFile() + ": " + cause, error);
   }
 
+  /// The store in an argument that is a member's directory. A `--backup-dir` may be one too, and
+  /// takes precedence.
+  private static Optional<Path> storeIn(String file) throws IOException {
+    boolean isPath = !file.isEmpty() && !file.equals("-") && !file.startsWith("s3://");
+    return isPath ? DirectoryBackup.findStore(Path.of(file)) : Optional.empty();
+  }
+
   /// `sampo snapshot status`.
   @Command(
       name = "status",
       description = {
         "Verifies a backup and prints its summary.",
-        "The columns are hash, revision, number of keys, size and storage version. A pipe or an"
-            + " archive is copied to a temporary file in TMPDIR.",
+        "The columns are hash, revision, number of keys, size and storage version. A pipe, an"
+            + " archive or a data directory is copied to temporary files in TMPDIR.",
         "For a --backup-dir, it verifies all backups and the continuous archive, and prints the"
             + " times that can be restored. It fails if a file is corrupt, or no backup has closed"
             + " a gap."
@@ -112,6 +125,11 @@ public final class SnapshotCommand {
           checkDirectory();
           return 0;
         }
+        var store = storeIn(file);
+        if (store.isPresent()) {
+          checkStore(store.get());
+          return 0;
+        }
         try (var backup = argument.open(Digest.CHECKED, BackupFile.temporaryDirectory())) {
           var status = new SnapshotStatus(backup.verify().status());
           EtcdWalCheck.of(backup, file)
@@ -122,6 +140,18 @@ public final class SnapshotCommand {
         throw explained(e);
       }
       return 0;
+    }
+
+    private void checkStore(Path store) throws IOException {
+      Path scratch = BackupFile.temporaryDirectory();
+      try (var progress = new Progress(spec.commandLine().getErr());
+          var backup = DirectoryBackup.of(store, OptionalLong.empty(), scratch, progress::follow)) {
+        progress.follow("verifying", () -> 0);
+        var status = new SnapshotStatus(backup.file().verify().status());
+        progress.clear();
+        backup.notes().forEach(spec.commandLine().getErr()::println);
+        spec.commandLine().getOut().println(status.in(format));
+      }
     }
 
     private void checkDirectory() throws IOException {
@@ -256,15 +286,20 @@ public final class SnapshotCommand {
       Restored restored;
       try {
         boolean isDirectory = argument.isDirectory();
-        if (!isDirectory) {
+        Path store = isDirectory ? null : storeIn(file).orElse(null);
+        var revision = store == null ? OptionalLong.empty() : point.revisionOfStore(file);
+        if (!isDirectory && store == null) {
           point.requireNone(file);
         }
         progress.follow("step 1 of 2: verifying the backup", source::bytesRead);
         try (var directory = RestoredDirectory.begin(into)) {
-          restored =
-              isDirectory
-                  ? fromDirectory(directory, members, progress)
-                  : fromFile(argument, directory, members, progress);
+          if (store != null) {
+            restored = fromStore(store, revision, directory, members, progress);
+          } else if (isDirectory) {
+            restored = fromDirectory(directory, members, progress);
+          } else {
+            restored = fromFile(argument, directory, members, progress);
+          }
         }
       } catch (FileSystemException e) {
         throw explained(e);
@@ -298,16 +333,42 @@ public final class SnapshotCommand {
         throws IOException {
       var digest = skipsDigest ? Digest.IGNORED : Digest.REQUIRED;
       try (var backup = argument.open(digest, directory.scratch())) {
-        var content = backup.verify();
-        beforeWriting(content.revision(), content.indexBytes(), directory, progress);
-        directory.describe(
-            description(content.revision(), argument.namedTime().orElse(Instant.EPOCH)));
-        directory.fill(backup, content, backup.digest(), bump, members);
+        Instant time = argument.namedTime().orElse(Instant.EPOCH);
+        var content = fill(directory, backup, time, members, progress);
         var notes = new ArrayList<>(List.of(argument.describeTime()));
         EtcdWalCheck.of(backup, file).ifPresent(found -> notes.add(found.line()));
-        return new Restored(
-            content.revision(), content.compactRevision(), content.rows(), content.bytes(), notes);
+        return Restored.of(content, notes);
       }
+    }
+
+    private Restored fromStore(
+        Path store,
+        OptionalLong revision,
+        RestoredDirectory directory,
+        @Nullable RestoredMembers members,
+        Progress progress)
+        throws IOException {
+      BiConsumer<String, LongSupplier> steps =
+          (step, bytes) -> progress.follow("step 1 of 2: " + step, bytes);
+      try (var backup = DirectoryBackup.of(store, revision, directory.scratch(), steps)) {
+        steps.accept("verifying the backup", () -> 0);
+        var content = fill(directory, backup.file(), backup.time(), members, progress);
+        return Restored.of(content, backup.notes());
+      }
+    }
+
+    private BackupFile.Content fill(
+        RestoredDirectory directory,
+        BackupFile backup,
+        Instant time,
+        @Nullable RestoredMembers members,
+        Progress progress)
+        throws IOException {
+      var content = backup.verify();
+      beforeWriting(content.revision(), content.indexBytes(), directory, progress);
+      directory.describe(description(content.revision(), time));
+      directory.fill(backup, content, backup.digest(), bump, members);
+      return content;
     }
 
     private Restored fromDirectory(
@@ -395,6 +456,11 @@ public final class SnapshotCommand {
   /// @param notes lines for the standard error
   private record Restored(
       long revision, long compactRevision, long rows, long bytes, List<String> notes) {
+
+    static Restored of(BackupFile.Content content, List<String> notes) {
+      return new Restored(
+          content.revision(), content.compactRevision(), content.rows(), content.bytes(), notes);
+    }
 
     @Override
     public String toString() {

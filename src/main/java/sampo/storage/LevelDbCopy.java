@@ -1,0 +1,138 @@
+package sampo.storage;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a database from LevelDB's files in a directory, which may be of different moments, as a
+/// file copy of an open database leaves them. The directory is only read, and may be in use.
+///
+/// 1. The files are copied, and each is verified ([RowFile]).
+/// 2. [WholeRows] finds the newest state that they have without a hole.
+/// 3. If that state lacks something and the directory has changed meanwhile, the steps are repeated
+///    for the new files.
+/// 4. The files of that state become a database with a manifest of its own.
+///
+/// Only one thread at a time may call [#assemble].
+public final class LevelDbCopy {
+
+  /// LevelDB in Java writes the digits of its locale.
+  private static final Pattern OWN_FILE =
+      Pattern.compile("\\p{Nd}{1,18}\\.(sst|log)|MANIFEST-\\p{Nd}{1,18}|CURRENT");
+
+  /// A round is repeated only if a flush or a compaction has ended during it.
+  private static final int MAX_ROUNDS = 20;
+
+  /// The evidence that a database had later writes than its copy has.
+  ///
+  /// @param cause names a file, and says what is wrong with it
+  /// @param laterFile a file whose rows lie behind a hole; null if none has later rows
+  public record Loss(String cause, @Nullable String laterFile) {}
+
+  private final Path source;
+  private final Map<String, RowFile> verified = new HashMap<>();
+  private volatile long bytesRead;
+
+  public LevelDbCopy(Path source) {
+    this.source = source;
+  }
+
+  /// Whether a directory has any file of LevelDB.
+  public static boolean hasFiles(Path directory) throws IOException {
+    return Files.isDirectory(directory) && !list(directory).isEmpty();
+  }
+
+  /// The size of the files that [#assemble] would copy now.
+  public long bytes() throws IOException {
+    return list(source).values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /// The size of the files that are copied and verified so far. Thread-safe.
+  public long bytesRead() {
+    return bytesRead;
+  }
+
+  /// Creates a database that has exactly the rows that the source had after one of its writes, or
+  /// none. It is not durable.
+  ///
+  /// @param copies a directory that does not exist; the caller deletes it
+  /// @param database the same, in the same file system
+  /// @return null if no file shows that the source had later writes
+  public @Nullable Loss assemble(Path copies, Path database) throws IOException {
+    Files.createDirectory(copies);
+    Map<String, Long> before = Map.of();
+    Map<String, Long> listed = list(source);
+    for (int round = 1; ; round++) {
+      copy(listed, before, copies);
+      var rows = WholeRows.of(copies, verified);
+      Loss loss = rows.loss();
+      before = listed;
+      listed = list(source);
+      if (loss == null || listed.keySet().equals(before.keySet()) || round == MAX_ROUNDS) {
+        rows.moveTo(Files.createDirectory(database));
+        return loss;
+      }
+    }
+  }
+
+  /// Copies the tables first: the other files are small, so that little changes between them.
+  private void copy(Map<String, Long> listed, Map<String, Long> before, Path copies)
+      throws IOException {
+    for (String name : listed.keySet()) {
+      if (RowFile.isTable(name) && !(before.containsKey(name) && verified.containsKey(name))) {
+        copy(name, copies);
+      }
+    }
+    for (String name : listed.keySet()) {
+      if (!RowFile.isTable(name)) {
+        copy(name, copies);
+      }
+    }
+  }
+
+  /// A stream, because the copy must not get the permissions of a read-only file.
+  private void copy(String name, Path copies) throws IOException {
+    InputStream in;
+    try {
+      in = Files.newInputStream(source.resolve(name));
+    } catch (NoSuchFileException compacted) {
+      return;
+    }
+    try (in) {
+      long bytes = Files.copy(in, copies.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+      verified.remove(name);
+      RowFile rows = RowFile.read(copies.resolve(name));
+      if (rows != null) {
+        verified.put(name, rows);
+      }
+      bytesRead = Math.addExact(bytesRead, bytes);
+    }
+  }
+
+  /// The size of each of LevelDB's files, by its name.
+  private static Map<String, Long> list(Path directory) throws IOException {
+    var sizes = new TreeMap<String, Long>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        String name = file.getFileName().toString();
+        try {
+          if (OWN_FILE.matcher(name).matches()) {
+            sizes.put(name, Files.size(file));
+          }
+        } catch (NoSuchFileException _) {
+          // A compaction has ended since the listing.
+        }
+      }
+    }
+    return sizes;
+  }
+}

@@ -1,0 +1,130 @@
+package sampo.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LongSummaryStatistics;
+import org.iq80.leveldb.impl.Filename;
+import org.iq80.leveldb.impl.InternalKey;
+import org.iq80.leveldb.impl.InternalKeyComparator;
+import org.iq80.leveldb.impl.InternalUserComparator;
+import org.iq80.leveldb.table.BytewiseComparator;
+import org.jspecify.annotations.Nullable;
+
+/// A file of LevelDB with rows, as far as its checksums are right.
+///
+/// LevelDB gives each put and each deletion the next sequence number. A log has all numbers between
+/// its first and its last, and so has the table that a flush makes of it. A compaction mixes them.
+sealed interface RowFile {
+
+  Path path();
+
+  /// The lowest sequence number; above [#last] without rows.
+  long first();
+
+  /// The highest sequence number; 0 without rows.
+  long last();
+
+  default String name() {
+    return path().getFileName().toString();
+  }
+
+  default long number() {
+    return Filename.parseFileName(path().toFile()).getFileNumber();
+  }
+
+  /// A table that is complete and intact.
+  record Table(
+      Path path,
+      long bytes,
+      long first,
+      long last,
+      long rows,
+      InternalKey smallest,
+      InternalKey largest)
+      implements RowFile {
+
+    /// Whether it has every change from its first to its last.
+    boolean isContiguous() {
+      return rows == last - first + 1;
+    }
+  }
+
+  /// The records of a log up to the first one that is incomplete or corrupt.
+  ///
+  /// @param bytes the length of these records
+  /// @param unreadableBytes the length of the rest, without the zeros at its end
+  record Log(Path path, long bytes, long unreadableBytes, long first, long last)
+      implements RowFile {}
+
+  static boolean isTable(String name) {
+    return name.endsWith(".sst");
+  }
+
+  /// @return null for a table that is incomplete or corrupt, and for a file of another kind
+  static @Nullable RowFile read(Path path) throws IOException {
+    if (path.toString().endsWith(".log")) {
+      return readLog(path);
+    }
+    return isTable(path.toString()) && LevelDbCheck.isIntactTable(path) ? readTable(path) : null;
+  }
+
+  /// A record is one write. It begins with its first sequence number (8 bytes) and the number of
+  /// its changes (4).
+  private static Log readLog(Path path) throws IOException {
+    var numbers = new LongSummaryStatistics();
+    try (FileChannel file = FileChannel.open(path)) {
+      var log = new LogFile(file);
+      long bytes =
+          log.read(
+              0,
+              record -> {
+                var write = ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN);
+                long first = write.getLong();
+                int changes = write.getInt();
+                if (changes > 0) {
+                  numbers.accept(first);
+                  numbers.accept(first + changes - 1);
+                }
+              });
+      return new Log(
+          path, bytes, log.length() - bytes, numbers.getMin(), Math.max(0, numbers.getMax()));
+    }
+  }
+
+  private static @Nullable Table readTable(Path path) throws IOException {
+    var order = new InternalUserComparator(new InternalKeyComparator(new BytewiseComparator()));
+    var numbers = new LongSummaryStatistics();
+    InternalKey smallest = null;
+    InternalKey largest = null;
+    TableFile table = TableFile.open(path.toFile(), order);
+    try {
+      for (var rows = table.iterator(); rows.hasNext(); ) {
+        largest = new InternalKey(rows.next().getKey());
+        smallest = smallest == null ? largest : smallest;
+        numbers.accept(largest.getSequenceNumber());
+      }
+    } finally {
+      table.close();
+    }
+    if (smallest == null || largest == null) {
+      return null;
+    }
+    return new Table(
+        path,
+        Files.size(path),
+        numbers.getMin(),
+        numbers.getMax(),
+        numbers.getCount(),
+        copyOf(smallest),
+        copyOf(largest));
+  }
+
+  /// A key may refer to the whole block from which it was read.
+  private static InternalKey copyOf(InternalKey key) {
+    return new InternalKey(key.encode());
+  }
+}

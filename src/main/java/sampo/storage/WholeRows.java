@@ -1,0 +1,298 @@
+package sampo.storage;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.iq80.leveldb.impl.FileChannelLogWriter;
+import org.iq80.leveldb.impl.Filename;
+import org.iq80.leveldb.impl.VersionEdit;
+import org.iq80.leveldb.util.Slices;
+import org.jspecify.annotations.Nullable;
+import sampo.storage.LevelDbCopy.Loss;
+import sampo.storage.RowFile.Log;
+import sampo.storage.RowFile.Table;
+
+/// The newest state of a database that some files of different moments have without a hole.
+///
+/// 1. After each record of a manifest, its tables have exactly the rows of one moment. The last
+///    record whose tables are all intact gives the beginning; without one it is the empty database.
+/// 2. A log continues these rows if it begins with the next sequence number ([RowFile]). So does a
+///    contiguous table that the manifest does not name yet, if a log shows that it ends with a
+///    write.
+/// 3. Each manifest leads to a state. That of `CURRENT` counts if none of its files is missing,
+///    because the others may be left from another database. Otherwise the newest one counts.
+final class WholeRows {
+
+  /// LevelDB in Java records the tables of its compactions as this much longer than they are.
+  private static final int EXCESS_BYTES = 4;
+
+  private final Path directory;
+  private final Map<Long, Table> tables = new TreeMap<>();
+  private final Map<Long, Log> logs = new TreeMap<>();
+
+  /// The manifest after its last record, and after the last one whose tables are all intact.
+  private final Version newest = new Version();
+
+  private final Version base = new Version();
+
+  /// The files that continue the tables of [#base], in the order of their rows.
+  private final List<RowFile> following = new ArrayList<>();
+
+  /// The sequence number of the last change of the state.
+  private long end;
+
+  /// The content of a manifest after some of its records.
+  private final class Version {
+    final Map<Long, Integer> levels = new HashMap<>();
+    final SortedSet<Long> missing = new TreeSet<>();
+    long records;
+
+    /// The first log whose rows are not in the tables; 0 if none is named.
+    long log;
+
+    /// The last sequence number at the time of the record, which may be in a log.
+    long sequence;
+
+    void apply(byte[] record) {
+      var edit = new VersionEdit(Slices.wrappedBuffer(record));
+      for (long number : edit.getDeletedFiles().values()) {
+        levels.remove(number);
+        missing.remove(number);
+      }
+      for (var added : edit.getNewFiles().entries()) {
+        long number = added.getValue().getNumber();
+        Table table = tables.get(number);
+        long excess = table == null ? -1 : added.getValue().getFileSize() - table.bytes();
+        levels.put(number, added.getKey());
+        if (excess != 0 && excess != EXCESS_BYTES) {
+          missing.add(number);
+        }
+      }
+      log = Objects.requireNonNullElse(edit.getLogNumber(), log);
+      sequence = Objects.requireNonNullElse(edit.getLastSequenceNumber(), sequence);
+      records++;
+    }
+  }
+
+  /// @param manifest null for none
+  private WholeRows(Path directory, Map<String, RowFile> files, @Nullable Path manifest)
+      throws IOException {
+    this.directory = directory;
+    for (RowFile file : files.values()) {
+      switch (file) {
+        case Table table -> tables.put(table.number(), table);
+        case Log log -> logs.put(log.number(), log);
+      }
+    }
+    if (manifest != null) {
+      read(manifest);
+    }
+    end = base.levels.keySet().stream().mapToLong(one -> table(one).last()).max().orElse(0);
+    follow();
+  }
+
+  /// @param files the logs and the intact tables in the directory, by their names
+  static WholeRows of(Path directory, Map<String, RowFile> files) throws IOException {
+    Path root = directory.resolve(Filename.currentFileName());
+    byte[] current = Files.exists(root) ? Files.readAllBytes(root) : new byte[0];
+    WholeRows best = null;
+    try (DirectoryStream<Path> manifests = Files.newDirectoryStream(directory, "MANIFEST-*")) {
+      for (Path manifest : manifests) {
+        var rows = new WholeRows(directory, files, manifest);
+        String name = manifest.getFileName() + "\n";
+        if (name.equals(new String(current, StandardCharsets.UTF_8)) && rows.hasAllFiles()) {
+          return rows;
+        }
+        if (best == null
+            || rows.end > best.end
+            || (rows.end == best.end && rows.newest.log > best.newest.log)) {
+          best = rows;
+        }
+      }
+    }
+    return best == null ? new WholeRows(directory, files, null) : best;
+  }
+
+  private boolean hasAllFiles() {
+    return newest.missing.isEmpty() && logs.containsKey(newest.log);
+  }
+
+  private Table table(long number) {
+    return Objects.requireNonNull(tables.get(number));
+  }
+
+  /// Reads it twice, because the manifest of an older release can be too large for the memory.
+  private void read(Path manifest) throws IOException {
+    var whole = new long[1];
+    try (FileChannel file = FileChannel.open(manifest)) {
+      var records = new LogFile(file);
+      var _ =
+          records.read(
+              0,
+              record -> {
+                newest.apply(record);
+                whole[0] = newest.missing.isEmpty() ? newest.records : whole[0];
+              });
+      var _ =
+          records.read(
+              0,
+              record -> {
+                if (base.records < whole[0]) {
+                  base.apply(record);
+                }
+              });
+    }
+  }
+
+  private void follow() {
+    var flushed = new ArrayList<Table>();
+    for (Table next = flushedAfter(end); next != null; next = flushedAfter(next.last())) {
+      flushed.add(next);
+      if (logAfter(next.last()) != null) {
+        flushed.forEach(this::append);
+        flushed.clear();
+      }
+    }
+    // The tables can end below their log: a compaction drops deletions, and a power cut leaves
+    // numbers unused.
+    Log named = logs.get(base.log);
+    if (following.isEmpty()
+        && named != null
+        && named.first() > end
+        && named.first() <= base.sequence + 1) {
+      append(named);
+    }
+    for (Log next = logAfter(end); next != null; next = logAfter(end)) {
+      append(next);
+    }
+  }
+
+  private void append(RowFile file) {
+    following.add(file);
+    end = file.last();
+  }
+
+  private @Nullable Table flushedAfter(long sequence) {
+    return tables.values().stream()
+        .filter(table -> table.first() == sequence + 1 && table.isContiguous())
+        .findFirst()
+        .orElse(null);
+  }
+
+  private @Nullable Log logAfter(long sequence) {
+    return logs.values().stream()
+        .filter(log -> log.first() == sequence + 1)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// The loss of the state; null if no file shows that the database had later writes.
+  @Nullable Loss loss() {
+    String later = laterFile().map(RowFile::name).orElse(null);
+    String cause = cause(later != null);
+    return cause == null ? null : new Loss(cause, later);
+  }
+
+  private Optional<RowFile> laterFile() {
+    var files = new ArrayList<RowFile>(tables.values());
+    files.addAll(logs.values());
+    // A log without rows also shows that the files reach up to the flush that has named it.
+    Log named = newest.log != base.log && newest.sequence > end ? logs.get(newest.log) : null;
+    return files.stream()
+        .filter(file -> file.last() > end)
+        .min(Comparator.comparingLong(RowFile::last))
+        .or(() -> Optional.<RowFile>ofNullable(named).filter(log -> !following.contains(log)));
+  }
+
+  private @Nullable String cause(boolean hasHole) {
+    boolean isBehind = hasHole || end < newest.sequence;
+    if (!newest.missing.isEmpty() && (isBehind || !logs.containsKey(newest.log))) {
+      String name = Filename.tableFileName(newest.missing.first());
+      int others = newest.missing.size() - 1;
+      return name
+          + (Files.exists(directory.resolve(name)) ? " is incomplete or corrupt" : " is missing")
+          + (others > 0 ? " (and %d more)".formatted(others) : "");
+    }
+    if (newest.log == 0) {
+      return "the file MANIFEST-* is missing or incomplete";
+    }
+    RowFile last = following.isEmpty() ? logs.get(newest.log) : following.getLast();
+    if (!(last instanceof Log log)) {
+      return Filename.logFileName(newest.log) + " is missing";
+    }
+    if (log.unreadableBytes() > 0) {
+      return "the last %d bytes of %s are incomplete or corrupt"
+          .formatted(log.unreadableBytes(), log.name());
+    }
+    return isBehind ? log.name() + " is incomplete, or the next log is missing" : null;
+  }
+
+  /// Makes the files of the state a database. Those that follow the tables get new numbers, because
+  /// LevelDB takes a file with a higher number for a newer one.
+  ///
+  /// @param database an empty directory in the same file system
+  void moveTo(Path database) throws IOException {
+    var edit = new VersionEdit();
+    long number = 0;
+    for (var named : base.levels.entrySet()) {
+      move(table(named.getKey()), named.getValue(), named.getKey(), database, edit);
+      number = Math.max(number, named.getKey());
+    }
+    long firstLog = number + 1 + following.stream().filter(Table.class::isInstance).count();
+    for (RowFile file : following) {
+      switch (file) {
+        case Table table -> move(table, 0, ++number, database, edit);
+        case Log log -> move(log, database.resolve(Filename.logFileName(++number)));
+      }
+    }
+    if (following.isEmpty()) {
+      Files.createFile(database.resolve(Filename.logFileName(++number)));
+    }
+    edit.setComparatorName("leveldb.BytewiseComparator");
+    edit.setLogNumber(firstLog);
+    edit.setPreviousLogNumber(0);
+    edit.setLastSequenceNumber(end);
+    edit.setNextFileNumber(number + 2);
+    writeManifest(edit, database, number + 1);
+  }
+
+  private static void move(Table table, int level, long number, Path database, VersionEdit edit)
+      throws IOException {
+    Files.move(table.path(), database.resolve(Filename.tableFileName(number)));
+    edit.addFile(level, number, table.bytes(), table.smallest(), table.largest());
+  }
+
+  /// LevelDB would skip a corrupt record, and apply those after it.
+  private static void move(Log log, Path target) throws IOException {
+    try (var file = FileChannel.open(Files.move(log.path(), target), StandardOpenOption.WRITE)) {
+      file.truncate(log.bytes());
+    }
+  }
+
+  private static void writeManifest(VersionEdit edit, Path database, long number)
+      throws IOException {
+    String name = Filename.descriptorFileName(number);
+    var writer = new FileChannelLogWriter(database.resolve(name).toFile(), number);
+    try {
+      writer.addRecord(edit.encode(), false);
+      PortFields.requireWhole(writer);
+    } finally {
+      writer.close();
+    }
+    Files.writeString(database.resolve(Filename.currentFileName()), name + "\n");
+  }
+}
