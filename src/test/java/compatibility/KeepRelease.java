@@ -23,6 +23,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import process.fixture.Processes;
 import process.fixture.Program;
+import process.fixture.ReleasedJar;
 import sampo.cli.Commands;
 import sampo.client.SampoClient;
 import sampo.etcd.authpb.Permission;
@@ -61,7 +63,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// Writes the files of a release that [ReleasedDataTest] opens. It runs by hand, once for each
-/// release; [compatibility] has the command.
+/// release, in a checkout of that release; [compatibility] has the commands.
 final class KeepRelease {
 
   /// The URL of the members in the files. Nobody connects to it.
@@ -79,6 +81,17 @@ final class KeepRelease {
 
   private static String release() {
     return System.getProperty("release");
+  }
+
+  /// Names, commands and clients are those of this checkout, and not of the members' jar.
+  @BeforeAll
+  static void requireTheSourcesOfTheRelease() {
+    String commit = ReleasedJar.values()[Integer.parseInt(release()) - 1].commit();
+    var diff = List.of("git", "diff", "--name-only", "--exit-code", commit, "--", ":!src/test");
+    var changed = Processes.run(Map.of(), "", diff);
+    assertThat(changed.exitCode())
+        .as("see compatibility/package-info.java: this is no checkout of %s: %s", commit, changed)
+        .isZero();
   }
 
   @BeforeEach
@@ -388,6 +401,37 @@ final class KeepRelease {
         .atMost(Member.TIMEOUT)
         .ignoreExceptions()
         .until(() -> Contents.of(member.channel()), lines -> lines.getLast().contains(" m1 at "));
+  }
+
+  @Test
+  void keepAnInstallationOfInit() throws Exception {
+    String name = KeptInstallation.NAME;
+    var kept = new KeptInstallation(Files.createDirectories(folder.resolve(name)));
+    kept.create();
+    var member = kept.member(kept.lasting(), folder);
+    members.add(member);
+    Path admin = kept.lasting().resolve("admin");
+    // Each startup begins a term.
+    KeptInstallation.start(member, kept.lasting());
+    member.terminate();
+    member.awaitExit();
+    KeptInstallation.start(member, kept.lasting());
+    for (String command :
+        List.of(
+            "role add shop",
+            "role grant-permission shop readwrite shop/ --prefix",
+            "user add shop --no-password",
+            "user grant-role shop shop",
+            "put shop/a kept",
+            "snapshot now")) {
+      var _ = KeptInstallation.run(member, admin, command);
+    }
+    member.terminate();
+    member.awaitExit();
+    archive.pack(name, kept.directory());
+    archive.describe(name + "-terms", kept.termMarks());
+    archive.describe(name + "-members", kept.members());
+    archive.describe(name + "-outputs", KeptInstallation.outputs(folder.resolve("cluster")));
   }
 
   /// The jar of the release lacks Pekko Persistence, which therefore follows it on the class path.

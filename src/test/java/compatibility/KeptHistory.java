@@ -54,6 +54,7 @@ record KeptHistory(Path directory) {
       history app/ --from SAVED ROOT
       get app/ --prefix --at 11 --from SAVED ROOT
       get app/ --prefix --at 11 --from SAVED --timeline PARENT ROOT
+      snapshot timelines SAVED
       """;
 
   private static final Pattern TIME =
@@ -136,8 +137,16 @@ record KeptHistory(Path directory) {
     return Outputs.of(
         words -> program.run(expand(words)),
         Files.exists(parent()) ? COMMANDS_FOR_TIMELINES : COMMANDS,
-        (_, line) ->
-            TIME.matcher(line.replace(saved().toString(), "SAVED").replaceAll(" +", " "))
-                .replaceAll(time -> OffsetDateTime.parse(time.group()).toInstant().toString()));
+        (_, line) -> comparable(line));
+  }
+
+  private String comparable(String line) {
+    String stable =
+        line.replace(saved().toString(), "SAVED")
+            .replaceAll(" +", " ")
+            // Whether a timeline can be removed depends on its age.
+            .replaceFirst("( files of its own, .*?): .*", "$1");
+    return TIME.matcher(stable)
+        .replaceAll(time -> OffsetDateTime.parse(time.group()).toInstant().toString());
   }
 }

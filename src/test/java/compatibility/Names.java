@@ -24,6 +24,9 @@ final class Names {
 
   private static final Pattern VARIABLE = Pattern.compile("\\bSAMPO_[A-Z_]+\\b");
 
+  /// A variable that the program reads, rather than names in a message.
+  private static final Pattern LITERAL = Pattern.compile("(?<=\")SAMPO_[A-Z_]*[A-Z](?=\")");
+
   private Names() {}
 
   /// All names of this build.
@@ -33,17 +36,23 @@ final class Names {
         .flatMap(Names::settings)
         .forEach(name -> names.add("setting " + name));
     names.addAll(Commands.names());
-    try (Stream<Path> files = Files.walk(Path.of("ops"))) {
-      for (Path script : files.filter(Files::isRegularFile).toList()) {
-        VARIABLE
-            .matcher(Files.readString(script))
+    addVariables("ops", VARIABLE, names);
+    addVariables("src/main/java", LITERAL, names);
+    MetricsDocument.read().shown().forEach(metric -> names.add("metric " + metric));
+    return names;
+  }
+
+  private static void addVariables(String directory, Pattern pattern, SortedSet<String> names)
+      throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of(directory))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        pattern
+            .matcher(Files.readString(file))
             .results()
             .map(MatchResult::group)
             .forEach(variable -> names.add("variable " + variable));
       }
     }
-    MetricsDocument.read().shown().forEach(metric -> names.add("metric " + metric));
-    return names;
   }
 
   private static Stream<String> settings(String file) {

@@ -41,7 +41,7 @@ import process.fixture.ReleasedJar;
 @Tag("long")
 final class ReleasedTestsTest {
 
-  private static final ReleasedJar RELEASE = ReleasedJar.V0_4_0;
+  private static final ReleasedJar RELEASE = ReleasedJar.V0_5_0;
   private static final Path DIFFERENCES = Path.of("src/test/resources/released-tests.patch");
 
   /// Their subpackages test classes that are not public.

@@ -3,6 +3,7 @@
 ///
 /// - [ReleasedDataTest] opens the data directories, backups, continuous archives and durable states
 ///   of all releases
+/// - [ReleasedInstallationTest] starts a member from the files of `sampo init`, and renews them
 /// - [NamesTest] looks for the settings, commands, options, variables, metrics and HTTP routes
 /// - [OutputsTest] runs commands, and looks for the lines and values that they have printed
 /// - [VersionsTest] checks where a member reports its version, and what it adds to etcd 3.7
@@ -11,22 +12,29 @@
 /// - `process.UpgradeTest` replaces the members of each release under load
 /// - `ops/build/PublicClasses.java` compares the public classes
 ///
-/// To add a release, here number 5, do this right after `ops/release`
-/// (`docs/internals/releasing.md`), while the program differs from its tag only by the version:
+/// To add a release, here 0.6.0 with the number 6, do this right after `ops/release`
+/// (`docs/internals/releasing.md`), while the tests still compile against its classes:
 ///
-/// 1. Add its new commands to the end of the list in [Outputs] or to [KeptHistory], and its new
-///    stored formats to [KeepRelease] and [ReleasedDataTest].
-/// 2. Let [KeepRelease] write its files with the commands below. It needs `age`. Only `routes.txt`
-///    is made by hand: a copy of the last one, with the new routes.
-/// 3. Add the number to `ApplicationConfTest`, the commit of the tag to
-///    `process.fixture.ReleasedJar` and `Program`, and a row to `docs/reference/compatibility.md`.
-/// 4. Make it the last release of `process.UpgradeTest`. The previous one gets the tag `long`.
-/// 5. Name it in [ReleasedTestsTest] and [MixedClientsTest], and empty `released-tests.patch`.
+/// 1. Add the commit of the tag to `process.fixture.ReleasedJar`, the release to `Program`, and a
+///    row to `docs/reference/compatibility.md`.
+/// 2. Add its new commands to the end of the list in [Outputs] or to [KeptHistory], and its new
+///    stored formats to [KeepRelease] and to the tests that open them.
+/// 3. Let [KeepRelease] write its files with the commands below. They need `age`. Your branch has
+///    the next version already, so they build the tag, with the tests of your branch.
+/// 4. Add the new routes to its `routes.txt`, and its number to `ApplicationConfTest`.
+/// 5. Make it the last release of `process.UpgradeTest`. The previous one gets the tag `long`.
+/// 6. Name it in [ReleasedTestsTest] and [MixedClientsTest], and remove all but the first paragraph
+///    from `released-tests.patch`.
 ///
 /// ```
-/// mvn -q -Dfast -DskipTests package
-/// mvn -q -Dfast -Dtest=KeepRelease -Drelease=5 -Dprocess.aot=false \
-///   -Dprocess.classpath=target/sampo.jar test
+/// git worktree add --detach ../released v0.6.0
+/// cp -R src/test/java ../released/src/test
+/// (cd ../released && mvn -q -Dfast -DskipTests package &&
+///   mvn -q -Dfast -Dtest=KeepRelease -Drelease=6 -Dprocess.aot=false \
+///     -Dprocess.classpath=target/sampo.jar test)
+/// cp -R ../released/src/test/resources/released/6 src/test/resources/released
+/// cp src/test/resources/released/5/routes.txt src/test/resources/released/6
+/// git worktree remove --force ../released
 /// ```
 @NullMarked
 package compatibility;

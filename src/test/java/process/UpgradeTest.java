@@ -35,7 +35,7 @@ import sampo.config.SampoVersion;
 @Tag("process")
 final class UpgradeTest {
 
-  private static final Program LAST_RELEASE = Program.SAMPO_0_4_0;
+  private static final Program LAST_RELEASE = Program.SAMPO_0_5_0;
   private static final int SOME_PUTS = 100;
 
   /// No step depends on which member leads or on how long a request takes.
@@ -81,7 +81,20 @@ final class UpgradeTest {
 
     @Test
     void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
-      upgradeAndGoBackWithTransfers(cluster, LAST_RELEASE, "m2 and m3: 0.4.0");
+      upgradeAndGoBackWithTransfers(cluster, LAST_RELEASE, "m2 and m3: 0.5.0");
+    }
+  }
+
+  /// Members of 0.4.0 keep no marks of terms and no file `members`, and do not compare histories.
+  @Nested
+  @Tag("long")
+  final class WithTheFourthRelease {
+    @RegisterExtension
+    static final Cluster cluster = ShortLogs.of(Cluster.ofRelease(Program.SAMPO_0_4_0, 3));
+
+    @Test
+    void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
+      upgradeAndGoBackWithTransfers(cluster, Program.SAMPO_0_4_0, "m2 and m3: 0.4.0");
     }
   }
 

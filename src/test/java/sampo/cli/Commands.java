@@ -61,8 +61,9 @@ public final class Commands {
     addCommand("sampo", program(), names);
     for (var option : program().getSubcommands().get(Server.NAME).getCommandSpec().options()) {
       var flag = option.longestName().substring(2);
-      addVariable(option, flag, names);
-      addVariable(option, "experimental-" + flag, names);
+      for (var prefix : List.of("ETCD_", "ETCD_EXPERIMENTAL_", "SAMPO_")) {
+        addVariable(option, prefix + flag.replace('-', '_').toUpperCase(Locale.ROOT), names);
+      }
     }
     return names;
   }
@@ -77,8 +78,7 @@ public final class Commands {
     command.getSubcommands().forEach((name, each) -> addCommand(words + " " + name, each, names));
   }
 
-  private static void addVariable(OptionSpec option, String flag, SortedSet<String> names) {
-    var variable = "ETCD_" + flag.replace('-', '_').toUpperCase(Locale.ROOT);
+  private static void addVariable(OptionSpec option, String variable, SortedSet<String> names) {
     boolean isRead;
     try {
       isRead = new Environment(Map.of(variable, "1")).defaultValue(option) != null;

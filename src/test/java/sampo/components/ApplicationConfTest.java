@@ -61,7 +61,7 @@ final class ApplicationConfTest {
 
   /// Users copy the file, or parts of it, into their application.
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4})
+  @ValueSource(ints = {1, 2, 3, 4, 5})
   void theFileOfAReleaseNamesTodaysClasses(int release) throws Exception {
     var copy = Path.of("src/test/resources/released/%d/application.conf".formatted(release));
     Files.writeString(resources.resolve("application.conf"), Files.readString(copy));
