@@ -24,6 +24,7 @@ import sampo.service.request.MemberContext;
 import sampo.service.request.Quota;
 import sampo.service.request.RaftRequests;
 import sampo.service.request.RequestLimits;
+import sampo.service.space.Compactor;
 import sampo.service.space.Space;
 import sampo.service.space.SpaceGuard;
 import sampo.util.threads.Failures;
@@ -97,8 +98,14 @@ final class SpaceSimulation extends Simulation {
     boolean protects = kind == 0 || (kind == 1 && member.id().value() % 2 == 0);
     var settings = SpaceSettings.of(QUOTA, new AutoCompaction.Off(), protects, "");
     var space = new Space(QUOTA, Long.MAX_VALUE, () -> 0);
-    var guard =
-        new SpaceGuard(context, quota, space, settings, member::swept, revision -> revision);
+    var sources =
+        new Compactor.Sources(
+            requireNonNull(member.store()),
+            member::swept,
+            Compactor.Archive.NONE,
+            Compactor.Disk.UNLIMITED,
+            Compactor.AgesFile.NONE);
+    var guard = new SpaceGuard(context, quota, space, settings, sources);
     var requests = member.requests(guard);
     return new Guarded(context, guard, requests, new Kv(context, requests, member::swept));
   }
@@ -205,9 +212,9 @@ final class SpaceSimulation extends Simulation {
             Mutation.of(
                 "NOSPACE never ends under Kubernetes",
                 Property.WRITES_RESUME,
-                "sampo.service.space.SpaceGuard",
-                "return Need.KUBERNETES;",
-                "return Need.NONE;"),
+                "sampo.service.space.Compactor",
+                "? Mandate.KUBERNETES",
+                "? Mandate.NONE"),
             Mutation.of(
                 "a runaway costs other prefixes their new keys",
                 Property.ONLY_RUNAWAYS_LIMITED,

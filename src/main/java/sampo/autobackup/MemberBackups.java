@@ -163,6 +163,7 @@ public final class MemberBackups implements AutoCloseable {
         recordThread.every(
             "the record of the members", Duration.ZERO, ARCHIVE_TICK, recorder::tick);
     if (archive != null) {
+      parts.state().store().tail().restoresUpTo(health::restorableRevision);
       archive.register(metrics, health);
       var _ =
           mergeThread.every("merging segments", TICK, () -> archive.merge(parts.time().instant()));

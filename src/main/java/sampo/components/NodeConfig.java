@@ -31,7 +31,6 @@ import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.raft.journal.JournalSettings;
 import sampo.remoting.HostNameDns;
-import sampo.service.AutoCompaction;
 import sampo.service.request.Quota;
 import sampo.service.request.RequestLimits;
 import sampo.state.lease.LeaseTimes;
@@ -338,14 +337,5 @@ public final class NodeConfig {
     long quota = quota();
     long lowWater = quota < 0 ? Long.MAX_VALUE : (long) (quota * fraction);
     return new Quota.Bounds(quota, lowWater, file.getDuration("sampo.store.quota-alarm-hold"));
-  }
-
-  /// etcd's `--auto-compaction-mode` and `--auto-compaction-retention`.
-  public AutoCompaction.Retention retention() {
-    return switch (settings.service().space().autoCompaction()) {
-      case sampo.config.AutoCompaction.Off _ -> new AutoCompaction.Everything();
-      case sampo.config.AutoCompaction.Periodic(var period) -> new AutoCompaction.Since(period);
-      case sampo.config.AutoCompaction.Revisions(var count) -> new AutoCompaction.Revisions(count);
-    };
   }
 }

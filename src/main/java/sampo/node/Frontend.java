@@ -26,6 +26,7 @@ import sampo.components.CloseStack;
 import sampo.components.MemberAuth;
 import sampo.components.MemberComponents;
 import sampo.config.ThreadCount;
+import sampo.datadir.StoredAges;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.health.ImpairmentChecks;
@@ -42,7 +43,6 @@ import sampo.node.tasks.RootUser;
 import sampo.node.tasks.SelfPublication;
 import sampo.raft.MemberId;
 import sampo.raft.proposal.wire.Proposal;
-import sampo.service.AutoCompaction;
 import sampo.service.CorruptionWatch;
 import sampo.service.LeaderTransfers;
 import sampo.service.Leases;
@@ -51,6 +51,7 @@ import sampo.service.Members;
 import sampo.service.request.MemberContext;
 import sampo.service.request.RaftRequests;
 import sampo.service.request.RequestTimeouts;
+import sampo.service.space.Compactor;
 import sampo.service.space.Space;
 import sampo.service.space.SpaceGuard;
 import sampo.state.apply.RefusedEntries;
@@ -99,11 +100,11 @@ public final class Frontend {
     var parts = core.parts();
     var passwords = open.add(startPasswords(parts));
     var member = parts.context(startBulkReads(parts, open));
-    var space = spaceGuard(core, member);
+    var compaction = DiskCompaction.of(parts);
+    var space = spaceGuard(core, member, compaction);
     var requests = requests(core, member, space);
     var transfers = new LeaderTransfers(member, core.actors().raft()::tell, parts.time()::nanoTime);
     var hub = hub(parts, member);
-    var compaction = DiskCompaction.of(parts);
     var maintenance = maintenance(parts, member.clusterId(), transfers, compaction);
     var services =
         MemberServices.of(
@@ -121,7 +122,7 @@ public final class Frontend {
                 passwords,
                 parts.settings().service().backups().absoluteLocation()));
     open.add(services.watches());
-    var timeouts = open.add(startTimeouts(core, member, requests, services, transfers));
+    var timeouts = open.add(startTimeouts(core, requests, services, transfers));
     timeouts.with("the return of disk space", compaction::tick);
     releaseCaches(parts, hub, timeouts);
     var insight = observe(parts, hub, delays(member, requests, hub, passwords), space, timeouts);
@@ -154,16 +155,29 @@ public final class Frontend {
         .every("the release of unread values", CACHE_PERIOD, parts.state().store()::ageValueCache);
   }
 
-  private static SpaceGuard spaceGuard(Core core, MemberContext member) {
+  private static SpaceGuard spaceGuard(Core core, MemberContext member, DiskCompaction files) {
     var parts = core.parts();
     var config = parts.config();
+    var store = parts.state().store();
+    var archive =
+        new Compactor.Archive() {
+          @Override
+          public long restorable() {
+            return store.tail().restorable();
+          }
+
+          @Override
+          public void expedite(long revision) {
+            store.tail().expedite(revision);
+          }
+        };
+    var ages = new StoredAges(config.memberDir());
     return new SpaceGuard(
         member,
         parts.quota(member),
         new Space(config.quota(), config.memory().indexLimit(), parts.state().leases()::memory),
         parts.settings().service().space(),
-        core.actors()::swept,
-        parts.state().store().tail()::expedite);
+        new Compactor.Sources(store, core.actors()::swept, archive, files.on(parts), ages));
   }
 
   private static RaftRequests requests(Core core, MemberContext member, SpaceGuard space) {
@@ -372,24 +386,12 @@ public final class Frontend {
 
   /// Starts the thread that ends requests after their timeout. Other periodic work runs on it too.
   private static RequestTimeouts startTimeouts(
-      Core core,
-      MemberContext member,
-      RaftRequests requests,
-      MemberServices services,
-      LeaderTransfers transfers) {
+      Core core, RaftRequests requests, MemberServices services, LeaderTransfers transfers) {
     var parts = core.parts();
     var self = parts.settings().memberId();
-    var compaction =
-        new AutoCompaction(
-            member,
-            parts.config().retention(),
-            services.kv()::compact,
-            parts.time()::nanoTime,
-            parts.time()::millis);
     return RequestTimeouts.start(requests, parts.leaderHistory(), TIMEOUT_CHECKS)
         .with("the check for impairments", new ImpairmentChecks(parts, core.actors())::tick)
         .with("the transfer of leadership", transfers::observe)
-        .with("automatic compaction", compaction::tick)
         .with(
             "the end of stalled snapshots",
             () -> services.maintenance().tick(parts.time().nanoTime()))

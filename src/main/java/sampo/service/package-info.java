@@ -22,7 +22,7 @@
 /// - Maintenance: [sampo.service.Maintenance], `Backups`, [sampo.service.LeaderTransfers].
 /// - Auth: [sampo.service.Auth].
 /// - Lock and Election: package `sampo.service.locks`.
-/// - Automatic compaction: [sampo.service.AutoCompaction].
+/// - Automatic compaction: package `sampo.service.space`.
 /// - Detection of corrupt stores: [sampo.service.CorruptionWatch] while the cluster runs,
 ///   [sampo.service.StartCheck] before a member serves, both by a [sampo.service.Comparison].
 @NullMarked

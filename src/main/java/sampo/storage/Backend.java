@@ -34,6 +34,11 @@ public interface Backend extends AutoCloseable {
   /// compaction. Takes long; reads and writes continue.
   void compact(byte[] from, byte[] to);
 
+  /// Whether a [Cursor] is open, which keeps the files that [#compact] replaces.
+  default boolean hasCursors() {
+    return false;
+  }
+
   /// Whether files may remain that [#compact] has replaced, and whose reader has ended since.
   default boolean hasObsoleteFiles() {
     return false;

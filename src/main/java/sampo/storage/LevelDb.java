@@ -432,6 +432,11 @@ final class LevelDb implements Backend {
   }
 
   @Override
+  public boolean hasCursors() {
+    return !cursors.isEmpty();
+  }
+
+  @Override
   public boolean hasObsoleteFiles() {
     return hasObsoleteFiles;
   }

@@ -7,6 +7,7 @@ import org.slf4j.LoggerFactory;
 import sampo.components.MemberComponents;
 import sampo.monitoring.metrics.StoreMetrics;
 import sampo.service.Maintenance;
+import sampo.service.space.Compactor;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.Throttle;
 import sampo.storage.Backend;
@@ -47,6 +48,10 @@ public final class DiskCompaction implements Runnable {
   /// The value of [Store#removedBytes] before the last compaction chose its revisions.
   private volatile long removedBefore;
 
+  /// The same for the last compaction that has ended. Before the first one, it counts what earlier
+  /// processes have left in the files.
+  private volatile long returned;
+
   /// Whether obsolete files are being deleted, which is no compaction for the metrics.
   private volatile boolean isDeleting;
 
@@ -65,6 +70,7 @@ public final class DiskCompaction implements Runnable {
     this.minDeletedBytes = minDeletedBytes;
     this.times = times;
     this.time = time;
+    this.returned = store.removedBytes() - Math.max(0, deleted());
   }
 
   /// Adds the metrics of the compaction too.
@@ -88,6 +94,41 @@ public final class DiskCompaction implements Runnable {
         "Revisions of keys that compactions have removed.",
         state.store()::removedRevisions);
     return compaction;
+  }
+
+  /// The disk of a member, as a limit of its store.
+  public Compactor.Disk on(MemberComponents parts) {
+    long reserve = parts.config().journal().diskReserve();
+    return new Compactor.Disk() {
+      @Override
+      public long room() {
+        return parts.disk().free() - reserve;
+      }
+
+      /// The journal grows by tens of MiB before it is compacted.
+      @Override
+      public long margin() {
+        return reserve / 8;
+      }
+
+      @Override
+      public long unreturned() {
+        return store.removedBytes() - returned;
+      }
+
+      @Override
+      public boolean isHeld() {
+        return isUnderWay() || isDeleting || backend.hasCursors() || backend.hasObsoleteFiles();
+      }
+
+      @Override
+      public void giveBack() {
+        store.tail().dropPins();
+        if (unreturned() > 0 && !isHeld()) {
+          start(() -> store.defragment(Math.max(1, store.view().compactRevision()), Throttle.FULL));
+        }
+      }
+    };
   }
 
   /// Compacts all files, unless a compaction is already running. Returns at once.
@@ -149,6 +190,7 @@ public final class DiskCompaction implements Runnable {
     try {
       compaction.run();
       left = notFreed(deleted());
+      returned = removedBefore;
     } catch (BackendException closed) {
       LOGGER.info("disk space was not all given back: {}", closed.getMessage());
     } finally {

@@ -1,16 +1,13 @@
 package sampo.service.space;
 
-/// The use of one limit, the quota or the memory of the index, in fractions of that limit.
+/// The use of one limit, in fractions of that limit.
 ///
 /// @param used by keys and their history
 /// @param current what a compaction of all history would leave
 record Fill(double used, double current) {
 
-  /// Below the levels at which `doctor` and the alerts report a store.
-  private static final double EARLY = 0.75;
-
   /// Less history is not worth the watchers and reads that a compaction ends.
-  private static final double LEAST_GAIN = 0.01;
+  static final double LEAST_GAIN = 0.01;
 
   /// This fill after a write; unchanged if no compaction could make room for that write.
   Fill with(double write) {
@@ -21,13 +18,18 @@ record Fill(double used, double current) {
     return current + write < 1 - LEAST_GAIN;
   }
 
-  /// Whether history is about to fill the store.
-  boolean needsEarlyCompaction() {
-    return used >= EARLY && used - current >= LEAST_GAIN && historyCrowds(1);
+  /// This fill in fractions of a lower limit.
+  Fill of(double level) {
+    return new Fill(used / level, current / level);
   }
 
-  /// Whether the keys fit below a level, and history takes at least half of what they leave.
-  boolean historyCrowds(double level) {
-    return current < level && used - current >= (level - current) / 2;
+  /// Whether at most a margin is free, and history takes at least half of what the keys leave.
+  boolean leavesAtMost(double margin) {
+    return 1 - used <= Math.min(margin, (1 - current) / 2);
+  }
+
+  /// The share of the history that has to go, so that [#leavesAtMost] is not true again at once.
+  double excess(double margin) {
+    return (used - 1 + Math.min(2 * margin, (1 - current) * 3 / 4)) / (used - current);
   }
 }

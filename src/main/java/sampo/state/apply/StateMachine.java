@@ -81,7 +81,7 @@ public final class StateMachine {
       case PUT -> batch.put(proposal.getPut());
       case DELETE_RANGE -> batch.deleteRange(proposal.getDeleteRange());
       case TXN -> batch.txn(proposal.getTxn());
-      case COMPACTION -> batch.compact(proposal.getCompaction());
+      case COMPACTION -> batch.compact(proposal.getCompaction(), proposal.getAuthRevision() == 0);
       case PUBLISH_MEMBER -> members.publish(batch, proposal.getPublishMember());
       case REGISTER_WRITER -> writers.register(batch, proposal.getRegisterWriter());
       case MEMBER_CHANGE -> accepted(proposal.getMemberChange());

@@ -64,6 +64,10 @@ public final class Batch {
   private final List<Backend.Rows> tableChanges = new ArrayList<>();
   private final List<StoreTail.TableChange> forTail = new ArrayList<>();
   private boolean synced;
+
+  /// The revision of the last compaction in this batch that waits for no watcher; -1 for none.
+  private long removable = -1;
+
   private OpenMark time;
   private Lineage lineage;
   private TermMarks termMarks;
@@ -236,6 +240,13 @@ public final class Batch {
   /// Fails with COMPACTED if the revision is not above that of the last compaction, and with
   /// FUTURE_REVISION.
   public CompactionResponse compact(CompactionRequest request) {
+    return compact(request, false);
+  }
+
+  /// As [#compact(CompactionRequest)].
+  ///
+  /// @param isOwn whether a member has proposed it. The rows then stay for watchers that keep up.
+  public CompactionResponse compact(CompactionRequest request, boolean isOwn) {
     if (request.getRevision() <= writer.compactRevision()) {
       throw EtcdError.COMPACTED.exception();
     }
@@ -243,6 +254,7 @@ public final class Batch {
       throw EtcdError.FUTURE_REVISION.exception();
     }
     writer.compact(request.getRevision());
+    removable = isOwn && !request.getPhysical() ? removable : request.getRevision();
     noteForTail(StoreTail.COMPACTION, ByteString.EMPTY, RowKey.ofId(request.getRevision()));
     return CompactionResponse.newBuilder().setHeader(RangeRead.header(writer.revision())).build();
   }
@@ -354,6 +366,7 @@ public final class Batch {
       store.publish(lineage, termMarks);
     }
     store.commit(base, next, this::write, time, synced);
+    store.allowRemoval(removable);
     store.tail().committed(head, forTail);
     store.events().append(writer.changes());
   }

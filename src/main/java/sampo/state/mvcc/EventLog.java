@@ -3,6 +3,7 @@ package sampo.state.mvcc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,8 @@ public final class EventLog {
 
   private Listener listener = _ -> {};
   private volatile LongSupplier firstNeeded = () -> Long.MAX_VALUE;
+  private volatile LongUnaryOperator firstNeededAfter = _ -> Long.MAX_VALUE;
+  private volatile long sparedAfter = Long.MAX_VALUE;
 
   /// A ring buffer. Revision `r` is at index `r` modulo the length, which is a power of two.
   private @Nullable RevisionEvents[] ring = new @Nullable RevisionEvents[FIRST_CAPACITY];
@@ -89,6 +92,23 @@ public final class EventLog {
     this.firstNeeded = firstNeeded;
   }
 
+  /// As [#keepFrom], for the first such revision after a given one.
+  public void spareFrom(LongUnaryOperator firstNeededAfter) {
+    this.firstNeededAfter = firstNeededAfter;
+  }
+
+  /// Sets which watchers keep up: those that were sent all their events up to a revision. The rows
+  /// of a compaction that a member has proposed stay while one of these needs them.
+  public void spareWatchersAfter(long revision) {
+    sparedAfter = revision;
+  }
+
+  /// Whether a watcher that keeps up needs an event, or its previous value, from the rows that a
+  /// compaction removes.
+  boolean isSpared(long compactRevision) {
+    return firstNeededAfter.applyAsLong(sparedAfter) <= compactRevision;
+  }
+
   /// Frees the events of the revisions before one, except for those that a watcher needs.
   public void releaseBefore(long revision) {
     if (maxBytes > MAX_RELOAD_BYTES) {
@@ -103,9 +123,9 @@ public final class EventLog {
   }
 
   /// Reads released events back if a watcher needs some that a compaction removes. The thread that
-  /// commits must call this before it publishes the compaction. No lock is held during the read.
+  /// commits must call this before it allows their removal. No lock is held during the read.
   void reloadBefore(long compactRevision, Store store) {
-    long needed = Math.max(firstNeeded.getAsLong(), store.view().compactRevision());
+    long needed = Math.max(firstNeeded.getAsLong(), store.removableRevision());
     long from;
     long to;
     synchronized (this) {

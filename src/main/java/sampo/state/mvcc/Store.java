@@ -46,6 +46,12 @@ public final class Store implements AutoCloseable {
   private volatile TermMarks termMarks = TermMarks.NONE;
   private volatile long lastProposalIndex;
 
+  /// See [#removableRevision].
+  private volatile long removable;
+
+  /// The revision of the last compaction whose rows are all removed.
+  private volatile long swept = Long.MIN_VALUE;
+
   private final AtomicLong removedRevisions = new AtomicLong();
   private final AtomicLong removedBytes = new AtomicLong();
 
@@ -63,6 +69,7 @@ public final class Store implements AutoCloseable {
     Recovery recovery = Recovery.of(backend, checkpoint, room);
     this.durable = recovery.durable();
     this.view = new View(this, new CommittedState(this, recovery.index(), recovery.head()));
+    this.removable = view.compactRevision();
     this.events = new EventLog(limits.eventLogBytes(), view.revision());
     this.tail = new StoreTail(backend, recovery.head());
     readLineage();
@@ -177,9 +184,6 @@ public final class Store implements AutoCloseable {
       throw new IllegalArgumentException(
           "applied index " + head.appliedIndex() + " after " + appliedIndex());
     }
-    if (head.compactRevision() > base.compactRevision()) {
-      events.reloadBefore(head.compactRevision(), this);
-    }
     Backend.Rows withHead =
         sink -> {
           rows.into(sink);
@@ -254,9 +258,8 @@ public final class Store implements AutoCloseable {
   public EventHistory readEvents(long from, long to, EventHistory.Bounds bounds) {
     EventScan scan = new EventScan(from, to, bounds);
     backend.scan(RowKey.of(from), scan);
-    // This check comes last, because a compaction is published before the first of its rows is
-    // deleted.
-    long compacted = view.compactRevision();
+    // This check comes last, because the revision rises before the first of its rows is deleted.
+    long compacted = removable;
     if (from < compacted) {
       return new EventHistory.Compacted();
     }
@@ -321,7 +324,10 @@ public final class Store implements AutoCloseable {
       // deleted.
       sync();
     }
-    CompactionSweep.Slice slice = sweep.next(before.index(), before.compactRevision(), maxRows);
+    if (removable < before.compactRevision() && !events.isSpared(before.compactRevision())) {
+      allowRemoval(before.compactRevision());
+    }
+    CompactionSweep.Slice slice = sweep.next(before.index(), removable, maxRows);
     int removed = slice.trims().stream().mapToInt(CompactionSweep.Trim::count).sum();
     removedRevisions.addAndGet(removed);
     if (!slice.trims().isEmpty()) {
@@ -332,7 +338,28 @@ public final class Store implements AutoCloseable {
       removedBytes.addAndGet(before.index().weight - next.index().weight);
       commit(before, next, slice::deleteRows, times.newest(), slice.endsWithinKey());
     }
-    return sweep.done(slice);
+    boolean hasMore = sweep.done(slice);
+    swept = hasMore ? swept : removable;
+    return hasMore;
+  }
+
+  /// Lets [#compactSlice] remove the rows of a published compaction, whatever watchers need.
+  void allowRemoval(long compactRevision) {
+    if (compactRevision > removable) {
+      events.reloadBefore(compactRevision, this);
+      removable = compactRevision;
+    }
+  }
+
+  /// The revision from which all events can be read. It is that of the last compaction, or that of
+  /// an earlier one while watchers are [spared][EventLog#spareWatchersAfter]. Thread-safe.
+  public long removableRevision() {
+    return removable;
+  }
+
+  /// The revision of the last compaction whose rows are all removed. Thread-safe.
+  public long sweptRevision() {
+    return swept;
   }
 
   /// The number of revisions that compactions have removed since the store was opened. Thread-safe.

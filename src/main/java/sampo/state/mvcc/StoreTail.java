@@ -83,6 +83,8 @@ public final class StoreTail {
   /// The revision for which a compaction waits.
   private long awaited;
 
+  private volatile LongSupplier restorable = () -> Long.MAX_VALUE;
+
   StoreTail(Backend backend, StoreHead head) {
     this.backend = backend;
     this.head = head;
@@ -100,10 +102,15 @@ public final class StoreTail {
   /// Releases everything that is kept.
   public synchronized void stop() {
     tables = null;
+    dropPins();
+    dropChanges(Long.MAX_VALUE);
+  }
+
+  /// Gives up the compacted rows that are not read yet, because their disk space is needed.
+  public synchronized void dropPins() {
     while (!pins.isEmpty()) {
       pins.remove().unpin();
     }
-    dropChanges(Long.MAX_VALUE);
   }
 
   /// To be called after each batch, before rows that it has compacted are deleted.
@@ -146,11 +153,20 @@ public final class StoreTail {
   }
 
   /// Asks for the changes up to a revision to be archived soon.
-  ///
-  /// @return the newest of them that is archived; `revision` if there is no archive
-  public synchronized long expedite(long revision) {
+  public synchronized void expedite(long revision) {
     awaited = revision;
-    return tables == null ? revision : Math.min(revision, archived);
+  }
+
+  /// Sets the source of [#restorable]. The changes that were read do not tell it: they restore
+  /// nothing without a backup before them.
+  public void restoresUpTo(LongSupplier revision) {
+    restorable = revision;
+  }
+
+  /// The newest revision up to which the archive restores all revisions of the store; the greatest
+  /// number if there is no archive.
+  public long restorable() {
+    return restorable.getAsLong();
   }
 
   /// Whether changes may be dropped, or a compaction waits, unless they are read soon.

@@ -23,7 +23,9 @@ import sampo.raft.Lineage;
 import sampo.state.mvcc.index.KeyHistory;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.state.mvcc.read.CurrentKeys;
+import sampo.state.mvcc.read.OldRevisions;
 import sampo.state.mvcc.read.RangeSelection;
+import sampo.state.mvcc.read.Resource;
 import sampo.state.mvcc.read.StoreRead;
 import sampo.storage.Backend;
 
@@ -78,6 +80,11 @@ public final class View {
   /// The sizes of the keys without their history.
   public CurrentKeys current() {
     return new CurrentKeys(state.index());
+  }
+
+  /// As [OldRevisions#thatFree].
+  public long revisionThatFrees(Resource resource, double share) {
+    return OldRevisions.thatFree(state.index(), compactRevision(), revision(), resource, share);
   }
 
   /// The times at which revisions were written, also those after this view.

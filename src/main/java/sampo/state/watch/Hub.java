@@ -59,6 +59,7 @@ public final class Hub {
     synchronized (this) {
       this.marked = store.events().listen(this::appended);
       store.events().keepFrom(this::firstNeeded);
+      store.events().spareFrom(this::firstNeededAfter);
     }
   }
 
@@ -107,8 +108,11 @@ public final class Hub {
 
   /// Takes the mark of a stream. The next commit that concerns the stream sets it again and wakes
   /// the stream.
-  synchronized Due take(StreamMark stream) {
-    return new Due(marked, stream.take());
+  ///
+  /// @param synced the first revision that its synced watchers may still have to be sent
+  /// @param unsynced the same for the others
+  synchronized Due take(StreamMark stream, long synced, long unsynced) {
+    return new Due(marked, stream.take(synced, unsynced));
   }
 
   private void appended(List<RevisionEvents> revisions) {
@@ -150,6 +154,13 @@ public final class Hub {
 
   private synchronized long firstNeeded() {
     return streams.stream().mapToLong(StreamMark::firstNeeded).min().orElse(StreamMark.NONE);
+  }
+
+  private synchronized long firstNeededAfter(long revision) {
+    return streams.stream()
+        .mapToLong(stream -> stream.firstNeededAfter(revision))
+        .min()
+        .orElse(StreamMark.NONE);
   }
 
   /// Wakes all streams, because users or roles have changed. Each stream then cancels the watchers

@@ -1,5 +1,7 @@
 package sampo.state.watch;
 
+import java.util.stream.LongStream;
+
 /// The part of a stream that the [Hub] knows: the first revision that the stream has to read, and
 /// how to wake it. The mark is guarded by the lock of the hub.
 final class StreamMark {
@@ -13,6 +15,12 @@ final class StreamMark {
 
   /// The first revision since the last [#take] that concerns the stream; [#NONE] if there is none.
   private long first = NONE;
+
+  /// The first revisions that the synced and the unsynced watchers needed at the last [#take]. The
+  /// stream may be sending them right now, which [#lag] does not show.
+  private long synced = NONE;
+
+  private long unsynced = NONE;
 
   private volatile StreamLag lag = new StreamLag(0, 0, NONE);
 
@@ -39,8 +47,10 @@ final class StreamMark {
   }
 
   /// Removes the mark and returns its revision.
-  long take() {
+  long take(long syncedFrom, long unsyncedFrom) {
     long taken = first;
+    synced = Math.min(syncedFrom, taken);
+    unsynced = unsyncedFrom;
     first = NONE;
     return taken;
   }
@@ -48,6 +58,14 @@ final class StreamMark {
   /// The first revision that the stream may still read; [#NONE] if it is up to date.
   long firstNeeded() {
     return Math.min(first, lag.from());
+  }
+
+  /// The same after a revision, so that a watcher far behind does not hide one that keeps up.
+  long firstNeededAfter(long revision) {
+    return LongStream.of(first, synced, unsynced, lag.from())
+        .filter(needed -> needed > revision)
+        .min()
+        .orElse(NONE);
   }
 
   String client() {

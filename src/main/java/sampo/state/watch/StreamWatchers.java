@@ -245,7 +245,11 @@ final class StreamWatchers {
   /// The first revision that a watcher may still have to be sent; [StreamMark#NONE] if there is
   /// none.
   private long firstDue() {
-    return Math.min(sorted.isEmpty() ? unsorted : position + 1, unsynced.first());
+    return Math.min(firstDueOfSynced(), unsynced.first());
+  }
+
+  private long firstDueOfSynced() {
+    return sorted.isEmpty() ? unsorted : position + 1;
   }
 
   /// The revision up to which all watchers have been sent all their events.
@@ -260,7 +264,7 @@ final class StreamWatchers {
     if (!areSyncedUpToDate() && !sink.isReady()) {
       return false;
     }
-    var due = hub.take(mark);
+    var due = hub.take(mark, firstDueOfSynced(), unsynced.first());
     unsorted = Math.min(unsorted, due.first());
     position = areSyncedUpToDate() ? due.newest() : position;
     if (!sink.isReady()) {
@@ -323,7 +327,7 @@ final class StreamWatchers {
     return switch (readHistory(newest)) {
       case null -> catchUp.hasResult();
       case EventHistory.Compacted() -> {
-        cancelAllCompacted(hub.store().view().compactRevision());
+        cancelAllCompacted();
         yield true;
       }
       case EventHistory.Window window -> {
@@ -347,8 +351,9 @@ final class StreamWatchers {
   }
 
   /// Cancels the watchers whose next events are neither in the store nor in the event log.
-  private void cancelAllCompacted(long compactRevision) {
-    long firstReadable = Math.min(compactRevision, hub.store().events().oldest());
+  private void cancelAllCompacted() {
+    long firstReadable = Math.min(hub.store().removableRevision(), hub.store().events().oldest());
+    long compactRevision = hub.store().view().compactRevision();
     unsynced
         .take(0, firstReadable - 1)
         .forEach(watcher -> cancelCompacted(watcher, compactRevision));

@@ -16,11 +16,18 @@ import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fixture.JvmMember;
+import sampo.fixture.ManualTime;
 import sampo.monitoring.insight.LimitedPrefix;
 import sampo.service.Kv;
 import sampo.service.request.Caller;
+import sampo.service.request.MemberContext;
 import sampo.service.request.Quota;
 import sampo.service.request.RaftRequests;
+import sampo.service.request.RequestLimits;
+import sampo.service.space.Compactor.AgesFile;
+import sampo.service.space.Compactor.Archive;
+import sampo.service.space.Compactor.Disk;
+import sampo.service.space.Compactor.Sources;
 import sampo.state.mvcc.View;
 import sampo.state.mvcc.read.Resource;
 import sampo.util.threads.Failures;
@@ -42,37 +49,85 @@ final class GuardedMember {
   final RaftRequests requests;
   final Kv kv;
   private final JvmMember member;
+  private final ManualTime time;
   private final Quota quota;
   private final Space space;
 
   GuardedMember(JvmMember member, boolean protects, String prefixQuotas, long indexLimit) {
+    this(
+        member,
+        member.time(),
+        SpaceSettings.of(QUOTA, new AutoCompaction.Off(), protects, prefixQuotas),
+        indexLimit,
+        sources(member, Archive.NONE, Disk.UNLIMITED, AgesFile.NONE));
+  }
+
+  /// A guard with a clock of its own, on which hours pass without the timers of the member.
+  GuardedMember(JvmMember member, boolean protects, AutoCompaction retention, Sources sources) {
+    this(
+        member,
+        new ManualTime(),
+        SpaceSettings.of(QUOTA, retention, protects, ""),
+        1L << 30,
+        sources);
+  }
+
+  static Sources sources(JvmMember member, Archive archive, Disk disk, AgesFile ages) {
+    return new Sources(member.store(), member::swept, archive, disk, ages);
+  }
+
+  private GuardedMember(
+      JvmMember member, ManualTime time, SpaceSettings settings, long indexLimit, Sources sources) {
     this.member = member;
+    this.time = time;
+    member.readInline();
+    var context = withTime(member.context(), time);
     space = new Space(QUOTA, indexLimit, () -> 0);
     quota =
         new Quota(
-            member.context(),
+            context,
             new Quota.Bounds(QUOTA, QUOTA * 9 / 10, Duration.ofSeconds(5)),
             () -> view().liveBytes(),
             new Quota.IndexMemory(() -> view().indexBytes(), indexLimit, _ -> true),
-            _ -> true,
+            cost -> cost <= sources.disk().room(),
             new Quota.Alarms(member.alarms()::raised, member.alarms()::foundByMembers),
             _ -> true,
-            member.time()::nanoTime);
-    var settings = SpaceSettings.of(QUOTA, new AutoCompaction.Off(), protects, prefixQuotas);
-    guard =
-        new SpaceGuard(
-            member.context(),
-            quota,
-            space,
-            settings,
-            member::swept,
-            member.store().tail()::expedite);
+            time::nanoTime);
+    guard = new SpaceGuard(context, quota, space, settings, sources);
     requests = new RaftRequests(member.context(), member.pending(), member::tell, guard);
     kv = new Kv(member.context(), requests, member::swept);
   }
 
   GuardedMember(JvmMember member, boolean protects) {
     this(member, protects, "", 1L << 30);
+  }
+
+  /// The timeouts are the default ones.
+  private static MemberContext withTime(MemberContext own, ManualTime time) {
+    var usual = own.limits();
+    var limits =
+        new RequestLimits(
+            usual.maxRequestBytes(),
+            usual.maxTxnOps(),
+            usual.maxPending(),
+            usual.maxQueuedBytes(),
+            usual.minProposalWindow(),
+            usual.inlineReadKeys(),
+            Duration.ofSeconds(7),
+            Duration.ofSeconds(1));
+    return new MemberContext(
+        own.clusterId(),
+        own.memberId(),
+        own.status(),
+        own.views(),
+        own.bulkReads(),
+        limits,
+        own.permissions(),
+        own.memory(),
+        own.insight(),
+        own.withdrawal(),
+        own.servesAsLearner(),
+        time);
   }
 
   View view() {
@@ -137,8 +192,12 @@ final class GuardedMember {
 
   /// Lets time pass, and waits after each second for the compactions that it has caused.
   void pass(int seconds) {
-    for (int i = 0; i < seconds; i++) {
-      member.time().advance(Duration.ofSeconds(1));
+    pass(seconds, Duration.ofSeconds(1));
+  }
+
+  void pass(int steps, Duration step) {
+    for (int i = 0; i < steps; i++) {
+      time.advance(step);
       guard.tick(requests);
       for (int quiet = 0; quiet < 4; ) {
         long applied = view().appliedIndex();
