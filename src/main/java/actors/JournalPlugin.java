@@ -9,8 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.dispatch.Futures;
+import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
@@ -21,13 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.raft.journal.JournalDamaged;
 import sampo.raft.journal.JournalEvent;
+import sampo.storage.BackendException;
 import sampo.storage.IoFailure;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.NativeLevelDb;
 import sampo.storage.RecordLog;
+import scala.PartialFunction;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
+import scala.runtime.BoxedUnit;
 
 /// The plugin of Pekko Persistence that keeps the events of the Raft log in a [RecordLog].
 ///
@@ -36,14 +43,19 @@ import scala.jdk.javaapi.CollectionConverters;
 /// 3. Deletions run on a third thread. They are complete for Pekko when they begin, because Pekko
 ///    refuses all writes after a call that has failed or taken long.
 ///
-/// If the files cannot be opened, this actor ends, and keeps the cause for [JournalFailure].
+/// If the files cannot be opened, or a check finds that records are lost, this actor ends, and
+/// keeps the cause for [JournalFailure].
 public final class JournalPlugin extends AsyncWriteJournal {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(JournalPlugin.class);
 
   /// The failures by the unique number of the actor. There is one for each member of the process
-  /// that could not start.
+  /// whose plugin has ended that way.
   private static final Map<Integer, RuntimeException> FAILURES = new ConcurrentHashMap<>();
+
+  private enum Check {
+    FILES
+  }
 
   private final SerializerWithStringManifest serializer;
   private final Path folder;
@@ -74,17 +86,48 @@ public final class JournalPlugin extends AsyncWriteJournal {
     try {
       events = RecordLog.open(folder, opener, volumeBytes, syncs);
     } catch (RuntimeException unusable) {
-      FAILURES.put(
-          self().path().uid(),
-          IoFailure.of(unusable) == IoFailure.DAMAGED
-              ? new JournalDamaged(IoFailure.text(unusable), unusable)
-              : new IllegalStateException(IoFailure.explain(folder, unusable), unusable));
+      noteFailure(unusable);
       // An exception would be logged with a stack trace.
       context().stop(self());
     }
   }
 
-  /// The reason why the files could not be opened; null if they could.
+  private void noteFailure(RuntimeException cause) {
+    FAILURES.put(
+        self().path().uid(),
+        IoFailure.of(cause) == IoFailure.DAMAGED
+            ? new JournalDamaged(IoFailure.text(cause), cause)
+            : new IllegalStateException(IoFailure.explain(folder, cause), cause));
+  }
+
+  /// Lets the plugin of a member look whether its files are still there. The journal must have been
+  /// recovered.
+  public static void checkFiles(ActorSystem<?> member) {
+    JournalReader.plugin(member).tell(Check.FILES, Adapter.toClassic(member.deadLetters()));
+  }
+
+  @Override
+  public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
+    return ReceiveBuilder.create()
+        .matchEquals(Check.FILES, _ -> deletions.execute(this::checkFiles))
+        .build()
+        .onMessage();
+  }
+
+  private void checkFiles() {
+    try {
+      events().checkFiles();
+    } catch (BackendException failure) {
+      if (failure.trouble() == IoFailure.DAMAGED) {
+        noteFailure(failure);
+        self().tell(PoisonPill.getInstance(), self());
+      } else {
+        LOGGER.debug("the files of the journal could not be checked", failure);
+      }
+    }
+  }
+
+  /// The reason why the plugin has ended itself; null if it has not.
   ///
   /// @param plugin the actor of the plugin, which has ended
   static @Nullable RuntimeException failureOf(ActorRef<?> plugin) {

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -74,7 +75,7 @@ final class JournalReader {
   private final int window;
 
   private JournalReader(ActorContext<Message> context, StashBuffer<Message> waiting, int window) {
-    this.journal = plugin(context);
+    this.journal = plugin(context.getSystem());
     this.self =
         Adapter.toClassic(context.messageAdapter(JournalProtocol.Response.class, Replayed::new));
     context.messageAdapter(DeleteMessagesSuccess.class, _ -> Deleted.DELETED);
@@ -93,9 +94,8 @@ final class JournalReader {
   /// The actor of the journal plugin. Its protocol is internal to Pekko, but the public
   /// alternative, a persistence query, never ends if events are missing and always requests a
   /// hundred events, whatever their size.
-  static org.apache.pekko.actor.ActorRef plugin(ActorContext<?> context) {
-    return Persistence.get(Adapter.toClassic(context.getSystem()))
-        .journalFor("", ConfigFactory.empty());
+  static org.apache.pekko.actor.ActorRef plugin(ActorSystem<?> system) {
+    return Persistence.get(Adapter.toClassic(system)).journalFor("", ConfigFactory.empty());
   }
 
   private Behavior<Message> idle() {

@@ -165,7 +165,7 @@ public final class JournalStore
           }
           // The plugin stops when it cannot open its files. Without this watch, recovery would
           // only fail after its timeout.
-          context.watch(Adapter.toTyped(JournalReader.plugin(context)));
+          context.watch(Adapter.toTyped(JournalReader.plugin(context.getSystem())));
           return store.unpublished();
         });
   }
@@ -310,6 +310,7 @@ public final class JournalStore
   /// applied index of the key-value store: lost events at the end of the journal leave no gap.
   private void onRecoveryCompleted(JournalIndex index) {
     index.requireWhole();
+    index.requireEventsFrom(RecordLog.first(settings.directory()));
     long written = lastSequenceNumber(context);
     if (written != index.number()) {
       throw new JournalDamaged(

@@ -353,7 +353,7 @@ public final class SampoNode implements AutoCloseable {
     }
     if (closing.compareAndSet(false, true)) {
       broken = true;
-      LOGGER.error(FATAL, "{} stops: {}", settings.name(), core.status().explainFailure());
+      LOGGER.error(FATAL, "{} stops: {}", settings.name(), core.explainFailure());
       close(GRACE_AFTER_FAILURE);
     }
   }

@@ -39,6 +39,7 @@ record JournalRows(Path directory, DBFactory factory) {
     var volumes = new TreeMap<Long, Path>();
     try (Stream<Path> folders = Files.list(directory.resolve("journal"))) {
       folders
+          .filter(Files::isDirectory)
           .filter(folder -> !folder.toString().endsWith(".deleted"))
           .forEach(folder -> volumes.put(Long.parseLong(folder.getFileName().toString()), folder));
     }

@@ -192,7 +192,7 @@ final class JournalStoreTest {
       }
     }
     try (var node = JournalNode.start(directory, 0)) {
-      assertThat(node.whyStopped()).containsPattern("event \\d+ is missing");
+      assertThat(node.whyStopped()).containsPattern("the journal is damaged: .* lacks record \\d+");
     }
   }
 
@@ -210,7 +210,7 @@ final class JournalStoreTest {
   void stopsAtOnceIfTheFilesCannotBeOpened() throws IOException {
     Files.createDirectories(directory.resolve("journal/0000000000000000001/LOCK"));
     try (var node = JournalNode.start(directory, 0)) {
-      assertThat(node.whyStopped()).contains("0000000000000000001/LOCK: ");
+      assertThat(node.whyStopped()).contains("0000000000000000001/LOCK");
     }
   }
 

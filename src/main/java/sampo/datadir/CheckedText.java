@@ -58,7 +58,7 @@ final class CheckedText {
   /// Whether a file is missing, empty or all zeros. A power cut during its first write may leave a
   /// file so. The caller must know that the file has had no content before.
   static boolean isUnwritten(Path file) throws IOException {
-    if (Files.notExists(file)) {
+    if (!Directories.exists(file)) {
       return true;
     }
     byte[] bytes = Files.readAllBytes(file);

@@ -2,9 +2,10 @@ package sampo.datadir;
 
 import actors.peers.RemovedFromCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,6 +13,7 @@ import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.raft.Membership;
 import sampo.storage.BackendException;
+import sampo.storage.Directories;
 import sampo.storage.IoFailure;
 import sampo.util.time.Time;
 
@@ -30,15 +32,13 @@ public final class DataDirectory implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
-  static final String LOST = "see docs/operations.md, \"When a member has lost its data\"";
-
   private final Path folder;
   private final Settings settings;
   private final DirectoryLock lock;
   private final ReceivedStore received;
   private final DirectoryOwner owner;
   private final CurrentMembers members;
-  private DirectoryManifest manifest;
+  private volatile DirectoryManifest manifest;
 
   private DataDirectory(Path folder, DirectoryOwner owner, DirectoryLock lock, Time time) {
     this.folder = folder;
@@ -53,6 +53,18 @@ public final class DataDirectory implements AutoCloseable {
   /// The folder of all data of a member.
   public static Path of(Path dataDir) {
     return dataDir.resolve("member");
+  }
+
+  /// Tells an operator what to do with a directory that a member cannot use.
+  static String lost(Path member) {
+    return "see docs/operations.md, \"When a member has lost its data\". " + restore(member);
+  }
+
+  /// Names the command that takes the data from a directory that a member cannot use.
+  public static String restore(Path member) {
+    return ("If no other member has the data, \"sampo snapshot restore %s --data-dir NEW\" restores"
+            + " what is whole in this directory")
+        .formatted(member.getParent() == null ? "." : member.getParent());
   }
 
   public static Path journal(Path member) {
@@ -105,7 +117,8 @@ public final class DataDirectory implements AutoCloseable {
   private static void prepare(Path folder, Settings settings) throws IOException {
     new EtcdDirectory(folder).takeOver(settings);
     RestoredDirectory.requireFinished(folder);
-    if (Files.isDirectory(folder) && !Files.exists(folder.resolve(DirectoryManifest.FILE))) {
+    if (Directories.isDirectory(folder)
+        && !Directories.exists(folder.resolve(DirectoryManifest.FILE))) {
       DirectoryManifest.requireUnused(folder);
     }
     PrivateFiles.createFolder(folder);
@@ -175,6 +188,40 @@ public final class DataDirectory implements AutoCloseable {
     String what = String.valueOf(failure.getMessage());
     boolean needsOperator = failure.trouble() == IoFailure.DAMAGED && !repairsStore();
     return needsOperator ? what + ". " + repair().advice() : what;
+  }
+
+  /// The fault of a file that says whose data these are, for which the next startup would reject
+  /// the journal or the store. To be called after [#confirm].
+  public Optional<String> lostRecord() throws IOException {
+    if (!hasManifest()) {
+      return Optional.of(folder.resolve(DirectoryManifest.FILE) + " is missing or was changed");
+    }
+    for (var part :
+        Map.of(journal(folder), manifest.log(), store(folder), manifest.store()).entrySet()) {
+      if (new StampedDirectory(part.getKey()).state(part.getValue())
+          != StampedDirectory.State.OWN) {
+        return Optional.of("the file stamp in " + part.getKey() + " is missing or was changed");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean hasManifest() throws IOException {
+    try {
+      return DirectoryManifest.read(folder) != null;
+    } catch (CheckedText.Damaged | DirectoryManifest.OtherLayout changed) {
+      return false;
+    }
+  }
+
+  /// Whether the directory still says whose it is. Otherwise a restart within this process would
+  /// take it for that of a new member.
+  public boolean isKnown() {
+    try {
+      return hasManifest();
+    } catch (IOException unknown) {
+      return false;
+    }
   }
 
   /// Whether the next start replaces the store if it is damaged.

@@ -1,12 +1,10 @@
 package sampo.datadir;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
@@ -45,6 +43,7 @@ record DirectoryManifest(
           DirectoryLock.FILE,
           FILE,
           StoredSecrets.FILE,
+          "journal-end",
           "lost+found",
           "last-scan",
           "last-comparison",
@@ -68,8 +67,8 @@ record DirectoryManifest(
   static @Nullable DirectoryManifest read(Path folder) throws IOException {
     Path file = folder.resolve(FILE);
     boolean hasNoData =
-        Files.notExists(DataDirectory.journal(folder))
-            && Files.notExists(DataDirectory.store(folder));
+        !Directories.exists(DataDirectory.journal(folder))
+            && !Directories.exists(DataDirectory.store(folder));
     String text = hasNoData && CheckedText.isUnwritten(file) ? null : CheckedText.read(file);
     if (text == null) {
       return null;
@@ -108,7 +107,7 @@ record DirectoryManifest(
     } catch (CheckedText.Damaged damaged) {
       throw new InvalidSettings(
           "%s is damaged (%s): bring back its file %s from a copy, or move the folder away; %s"
-              .formatted(folder, damaged.getMessage(), FILE, DataDirectory.LOST));
+              .formatted(folder, damaged.getMessage(), FILE, DataDirectory.lost(folder)));
     }
   }
 
@@ -118,19 +117,17 @@ record DirectoryManifest(
 
   /// @throws InvalidSettings if a directory without a manifest has data
   static void requireUnused(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      List<String> others =
-          files
-              .filter(file -> !holdsNoData(file))
-              .map(file -> file.getFileName().toString())
-              .sorted()
-              .toList();
-      if (!others.isEmpty()) {
-        throw new InvalidSettings(
-            ("%s has no file \"%s\", which says whose data these are, but it has %s: bring the file"
-                    + " back, or give an empty --data-dir; if they were a member's only data, %s")
-                .formatted(folder, FILE, others, DataDirectory.LOST));
-      }
+    List<String> others =
+        Directories.list(folder).stream()
+            .filter(file -> !holdsNoData(file))
+            .map(file -> file.getFileName().toString())
+            .sorted()
+            .toList();
+    if (!others.isEmpty()) {
+      throw new InvalidSettings(
+          ("%s has no file \"%s\", which says whose data these are, but it has %s: bring the file"
+                  + " back, or give an empty --data-dir; if they were a member's only data, %s")
+              .formatted(folder, FILE, others, DataDirectory.lost(folder)));
     }
   }
 

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +14,7 @@ import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
+import sampo.storage.Directories;
 
 /// The member that a locked data directory belongs to. Its ids come from the first of these that
 /// applies:
@@ -54,7 +54,7 @@ record DirectoryOwner(
       }
       return belonging(folder, flags, found);
     }
-    if (found.isAsRestored() && !Files.exists(DataDirectory.journal(folder))) {
+    if (found.isAsRestored() && !Directories.exists(DataDirectory.journal(folder))) {
       restored = beginWith(restored, flags, folder);
       found = restored.identify(found);
     }
@@ -105,8 +105,8 @@ record DirectoryOwner(
           folder + ": " + RemovedFromCluster.explain(new MemberId(removed.member())));
     }
     LOGGER.info("{} has the data of a member that was removed. This member joins anew", folder);
-    try (Stream<Path> all = Files.list(folder)) {
-      for (Path data : all.filter(Files::isDirectory).toList()) {
+    for (Path data : Directories.list(folder)) {
+      if (Directories.isDirectory(data)) {
         new StampedDirectory(data).delete();
       }
     }

@@ -62,7 +62,7 @@ final class DirectoryRepair {
           "the journal %s %s. It has the votes and the log of this member: bring the last one back;"
                   .formatted(journal.folder(), journalFault)
               + " if it is lost, "
-              + DataDirectory.LOST);
+              + DataDirectory.lost(folder));
     }
     String storeFault = fault(store, store.isNew() ? 0 : manifest.store());
     if (storeFault != null && !mayReplaceStore(storeFault)) {
@@ -159,6 +159,7 @@ final class DirectoryRepair {
     return "Move %s and %s to another place and keep them, never the journal: the next start makes"
             .formatted(DataDirectory.store(folder), DataDirectory.storeIndex(folder))
         + " the store again from the log, or takes it from another member. If the log was compacted"
-        + " and there is no other member, restore a backup into another --data-dir";
+        + " and there is no other member, restore a backup into another --data-dir. "
+        + DataDirectory.restore(folder);
   }
 }

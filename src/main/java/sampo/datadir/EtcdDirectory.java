@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.Urls;
 import sampo.config.flags.Flags;
+import sampo.storage.Directories;
 
 /// The folder `member` of an etcd.
 ///
@@ -58,7 +60,7 @@ final class EtcdDirectory {
       var _ = members(folder, settings);
       Files.move(folder, unfinished);
     }
-    if (Files.exists(unfinished)) {
+    if (Directories.exists(unfinished)) {
       if (ownParts().isEmpty()) {
         deleteUnused();
         restore(settings);
@@ -70,8 +72,8 @@ final class EtcdDirectory {
   }
 
   /// Whether files of etcd are there, also those of an interrupted conversion.
-  boolean hasData() {
-    return !etcdParts().isEmpty() || Files.exists(unfinished);
+  boolean hasData() throws IOException {
+    return !etcdParts().isEmpty() || Directories.exists(unfinished);
   }
 
   /// Whether an entry of `member` is a directory of etcd without files, as scripts and mounts
@@ -87,22 +89,28 @@ final class EtcdDirectory {
     }
   }
 
-  private List<Path> etcdParts() {
-    return PARTS.stream()
-        .map(folder::resolve)
-        .filter(part -> Files.exists(part) && !isEmptyPart(part))
-        .toList();
+  private List<Path> etcdParts() throws IOException {
+    var parts = existing(PARTS.stream().map(folder::resolve).toList());
+    return parts.stream().filter(part -> !isEmptyPart(part)).toList();
   }
 
-  private List<Path> ownParts() {
-    return Stream.of(DataDirectory.journal(folder), DataDirectory.store(folder))
-        .filter(Files::exists)
-        .toList();
+  private List<Path> ownParts() throws IOException {
+    return existing(List.of(DataDirectory.journal(folder), DataDirectory.store(folder)));
+  }
+
+  private static List<Path> existing(List<Path> paths) throws IOException {
+    var found = new ArrayList<Path>();
+    for (Path path : paths) {
+      if (Directories.exists(path)) {
+        found.add(path);
+      }
+    }
+    return found;
   }
 
   /// etcd ignores the files of Sampo and begins empty, so each may have writes that the other
   /// lacks.
-  private void requireNoOwnData() {
+  private void requireNoOwnData() throws IOException {
     if (!ownParts().isEmpty()) {
       throw new InvalidSettings(
           ("%s has Sampo's data in %s, and beside them files of etcd, which does not read Sampo's."
@@ -118,7 +126,7 @@ final class EtcdDirectory {
 
   /// Deletes a `member` without data, which a script has created since the interrupted conversion.
   private void deleteUnused() throws IOException {
-    if (Files.exists(folder)) {
+    if (Directories.exists(folder)) {
       DirectoryManifest.requireUnused(folder);
       new StampedDirectory(folder).delete();
     }
@@ -152,7 +160,7 @@ final class EtcdDirectory {
   /// Whether etcdutl has written its Raft snapshot, which it does after the log.
   private static boolean hasSnapFile(Path directory) throws IOException {
     Path snap = directory.resolve("snap");
-    if (!Files.isDirectory(snap)) {
+    if (!Directories.isDirectory(snap)) {
       return false;
     }
     try (Stream<Path> files = Files.list(snap)) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import sampo.storage.Directories;
 
 /// The log of an etcd (etcd: `server/storage/wal`): its records, and whether an etcd has written
 /// it, or only `etcdutl snapshot restore`.
@@ -78,7 +79,7 @@ final class EtcdWal {
 
   /// The files of a directory `wal`, oldest first. A name is a sequence number and a first index.
   static List<Path> files(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
+    if (!Directories.isDirectory(directory)) {
       return List.of();
     }
     try (Stream<Path> files = Files.list(directory)) {

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.config.ApplicationConf;
 import sampo.config.Identity;
@@ -103,12 +102,10 @@ public final class IdleDirectory {
   }
 
   private List<Path> entries() throws IOException {
-    if (!Files.isDirectory(member)) {
+    if (!Directories.isDirectory(member)) {
       return List.of();
     }
-    try (Stream<Path> entries = Files.list(member)) {
-      return entries.toList();
-    }
+    return Directories.list(member);
   }
 
   /// Renames the directory to `member.before-SUFFIX`, or to that with a number.
@@ -116,7 +113,7 @@ public final class IdleDirectory {
   /// @return its new path
   public Path moveAside(String suffix) throws IOException {
     Path aside = dataDir.resolve("member.before-" + suffix);
-    for (int number = 2; Files.exists(aside); number++) {
+    for (int number = 2; Directories.exists(aside); number++) {
       aside = dataDir.resolve("member.before-%s-%d".formatted(suffix, number));
     }
     try (var _ = DirectoryLock.acquire(member, "another member")) {
@@ -131,7 +128,7 @@ public final class IdleDirectory {
   /// @return the data directory for a restore that counts only after [#acceptStaged]
   public Path clearStaged() throws IOException {
     Path staged = dataDir.resolve(STAGED);
-    if (Files.exists(staged)) {
+    if (Directories.exists(staged)) {
       new StampedDirectory(staged).delete();
     }
     return staged;

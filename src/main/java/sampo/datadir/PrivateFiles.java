@@ -37,7 +37,7 @@ public final class PrivateFiles {
   /// Creates a folder and its missing parents, and makes them durable. An existing folder keeps its
   /// permissions.
   public static void createFolder(Path folder) throws IOException {
-    if (Files.isDirectory(folder)) {
+    if (Directories.isDirectory(folder)) {
       return;
     }
     Path parent = folder.toAbsolutePath().getParent();

@@ -24,7 +24,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.raft.MemberId;
 import sampo.storage.Directories;
@@ -81,12 +80,7 @@ final class ReceivedFiles implements FileTransfer.Target {
   }
 
   private List<Path> tables() throws IOException {
-    if (!Files.isDirectory(partial)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(partial)) {
-      return files.toList();
-    }
+    return Directories.list(partial);
   }
 
   @Override
@@ -147,7 +141,7 @@ final class ReceivedFiles implements FileTransfer.Target {
     @Override
     public boolean has(File file) throws IOException {
       Path path = pathOf(sender, file);
-      if (!Files.exists(path) || Files.size(path) != file.size() || !isIntact(file, path)) {
+      if (!Directories.exists(path) || Files.size(path) != file.size() || !isIntact(file, path)) {
         return false;
       }
       inBackground(() -> Directories.sync(path));

@@ -120,6 +120,7 @@ public final class ReceivedStore implements AutoCloseable {
       try (Backend rows = new StoreFiles(received).open(file)) {
         installed = new BackupStream(snapshot).install(rows);
       }
+      new StoreFiles(received).settle(file);
       PrivateFiles.restrictAll(received);
       Directories.sync(received);
       last = installed;
@@ -163,7 +164,7 @@ public final class ReceivedStore implements AutoCloseable {
   void putInPlace() throws IOException {
     new StampedDirectory(received).delete();
     new StampedDirectory(SentFiles.directory(member)).delete();
-    if (Files.exists(next)) {
+    if (Directories.exists(next)) {
       new StampedDirectory(DataDirectory.store(member)).delete();
       new StampedDirectory(DataDirectory.storeIndex(member)).delete();
       moveCheckpoint();
@@ -177,7 +178,7 @@ public final class ReceivedStore implements AutoCloseable {
   /// store follows loses it, which costs only time.
   private void moveCheckpoint() throws IOException {
     Path checkpoint = next.resolve(FileListing.CHECKPOINT);
-    if (Files.exists(checkpoint)) {
+    if (Directories.exists(checkpoint)) {
       Path index = DataDirectory.storeIndex(member);
       new StampedDirectory(index).stampAs(new StampedDirectory(next));
       Files.move(checkpoint, index.resolve(FileListing.CHECKPOINT));

@@ -9,6 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,21 +40,19 @@ public final class RestoredDirectory implements Closeable {
   private final Path unfinished;
 
   /// The directories that did not exist before, the deepest first.
-  private final List<Path> created;
+  private final List<Path> created = new ArrayList<>();
 
   private @Nullable DirectoryLock lock;
   private @Nullable Recovered description;
   private boolean finished;
 
-  private RestoredDirectory(Path dataDir) {
+  private RestoredDirectory(Path dataDir) throws IOException {
     this.member = DataDirectory.of(dataDir);
     this.unfinished = member.resolveSibling(UNFINISHED);
-    this.created =
-        Stream.iterate(
-                unfinished.toAbsolutePath(),
-                each -> each != null && !Files.exists(each),
-                Path::getParent)
-            .toList();
+    Path each = unfinished.toAbsolutePath();
+    for (; each != null && !Directories.exists(each); each = each.getParent()) {
+      created.add(each);
+    }
   }
 
   /// Begins a restore.
@@ -61,8 +60,8 @@ public final class RestoredDirectory implements Closeable {
   /// @throws InvalidSettings if the directory has a member already, or another restore is running
   public static RestoredDirectory begin(Path dataDir) throws IOException {
     var restored = new RestoredDirectory(dataDir);
-    if (Files.exists(restored.member, LinkOption.NOFOLLOW_LINKS)
-        && !(Files.isDirectory(restored.member, LinkOption.NOFOLLOW_LINKS)
+    if (Directories.exists(restored.member, LinkOption.NOFOLLOW_LINKS)
+        && !(Directories.isDirectory(restored.member, LinkOption.NOFOLLOW_LINKS)
             && entries(restored.member).isEmpty())) {
       throw new InvalidSettings(
           "%s holds a member already: move %s away, or give another --data-dir"
@@ -79,7 +78,7 @@ public final class RestoredDirectory implements Closeable {
 
   private void prepare() throws IOException {
     Path existing = created.isEmpty() ? unfinished : created.getLast().getParent();
-    if (existing != null && !Files.isDirectory(existing)) {
+    if (existing != null && !Directories.isDirectory(existing)) {
       throw new NotDirectoryException(existing.toString());
     }
     PrivateFiles.createFolder(unfinished);
@@ -107,12 +106,12 @@ public final class RestoredDirectory implements Closeable {
   ///
   /// @param member the directory `member`
   /// @throws InvalidSettings if the member has no other data
-  static void requireFinished(Path member) {
+  static void requireFinished(Path member) throws IOException {
     Path unfinished = member.resolveSibling(UNFINISHED);
-    if (!Files.exists(unfinished)) {
+    if (!Directories.exists(unfinished)) {
       return;
     }
-    if (!Files.exists(member.resolve(DirectoryManifest.FILE))) {
+    if (!Directories.exists(member.resolve(DirectoryManifest.FILE))) {
       throw new InvalidSettings(
           ("%s is a restore that was interrupted or is still running: run \"sampo snapshot"
                   + " restore\" again, or wait for it. To start without the backup, move that"
@@ -174,6 +173,7 @@ public final class RestoredDirectory implements Closeable {
         new RestoredRows(store).describe(description);
       }
     }
+    new StoreFiles(DataDirectory.store(unfinished)).settle(ApplicationConf.load());
     long origin = origin(digest, bump);
     new StampedDirectory(DataDirectory.store(unfinished)).stamp(origin, origin);
     var manifest = new DirectoryManifest(0, 0, origin, 0, origin, false, false);
@@ -218,7 +218,7 @@ public final class RestoredDirectory implements Closeable {
       }
       // A parent stays if the restore of another member has begun to use it.
       for (Path directory : created) {
-        if (Files.isDirectory(directory) && entries(directory).isEmpty()) {
+        if (Directories.isDirectory(directory) && entries(directory).isEmpty()) {
           Files.delete(directory);
         }
       }

@@ -1,6 +1,7 @@
 package sampo.datadir;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -77,22 +78,19 @@ record StampedDirectory(Path folder) {
         return true;
       }
     }
-    return volumes.isEmpty() && Files.notExists(folder.resolve(LEVELDB_ROOT));
+    return volumes.isEmpty() && !Directories.exists(folder.resolve(LEVELDB_ROOT));
   }
 
   private boolean isEmpty() throws IOException {
-    if (Files.notExists(folder)) {
-      return true;
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.findAny().isEmpty();
-    }
+    return Directories.list(folder).isEmpty();
   }
 
   /// The damage that was found in this part at an earlier time; null if there was none.
   @Nullable String damageFound() throws IOException {
     Path note = folder.resolve(DAMAGED);
-    return Files.exists(note) ? "is damaged, as was found before: " + Files.readString(note) : null;
+    return Directories.exists(note)
+        ? "is damaged, as was found before: " + Files.readString(note)
+        : null;
   }
 
   /// Notes that the part is damaged.
@@ -110,7 +108,7 @@ record StampedDirectory(Path folder) {
 
   /// Whether the directory is from [#createAnew], and has no number yet.
   boolean isNew() throws IOException {
-    return Files.exists(folder.resolve(NEW)) && CheckedText.isUnwritten(folder.resolve(FILE));
+    return Directories.exists(folder.resolve(NEW)) && CheckedText.isUnwritten(folder.resolve(FILE));
   }
 
   /// Gives the part a new number, and remembers the one before.
@@ -137,9 +135,9 @@ record StampedDirectory(Path folder) {
     if (isEmpty()) {
       return false;
     }
-    for (int number = 1; Files.exists(aside); number++) {
+    for (int number = 1; Directories.exists(aside); number++) {
       Path earlier = aside.resolveSibling(aside.getFileName() + "." + number);
-      if (!Files.exists(earlier)) {
+      if (!Directories.exists(earlier)) {
         Files.move(aside, earlier);
       }
     }
@@ -149,12 +147,14 @@ record StampedDirectory(Path folder) {
 
   /// Deletes the part.
   void delete() throws IOException {
-    if (!Files.exists(folder)) {
+    if (!Directories.exists(folder)) {
       return;
     }
     List<Path> all;
     try (Stream<Path> files = Files.walk(folder)) {
       all = files.sorted(Comparator.reverseOrder()).toList();
+    } catch (UncheckedIOException failed) {
+      throw failed.getCause();
     }
     for (Path path : all) {
       Files.delete(path);

@@ -75,6 +75,12 @@ public final class StoreFiles {
     return backend;
   }
 
+  /// Makes a table of the log of a closed store whose rows no journal has. A table that is
+  /// shortened later is found corrupt, while a log would pass for that of a crash.
+  void settle(Config file) {
+    open(file).close();
+  }
+
   /// The last result of [#open].
   public Backend backend() {
     return Objects.requireNonNull(opened, "the store is not open");

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.storage.Directories;
 import sampo.storage.IoFailure;
 import sampo.tls.SecretsInUse;
 
@@ -23,7 +24,7 @@ public final class StoredSecrets {
 
   /// Notes that no release has used a secret with this directory.
   static void begin(Path member) throws IOException {
-    if (Files.notExists(member.resolve(FILE))) {
+    if (!Directories.exists(member.resolve(FILE))) {
       Files.createFile(member.resolve(FILE));
     }
   }
@@ -37,7 +38,7 @@ public final class StoredSecrets {
   private static @Nullable Set<String> read(Path member, boolean isClaimed) {
     Path file = member.resolve(FILE);
     try {
-      if (Files.notExists(file)) {
+      if (!Directories.exists(file)) {
         var manifest = DirectoryManifest.read(member);
         return isClaimed || (manifest != null && manifest.hasRun()) ? null : Set.of();
       }

@@ -26,6 +26,7 @@ import sampo.config.Settings;
 import sampo.datadir.DataDirectory;
 import sampo.datadir.StoreFiles;
 import sampo.health.CorruptionChecks;
+import sampo.health.FileChecks;
 import sampo.health.StoreFailures;
 import sampo.node.observe.MemberReport;
 import sampo.node.tasks.Checkpoints;
@@ -51,6 +52,7 @@ public final class Core {
   private final MemberActors actors;
   private final CorruptionChecks checks;
   private final StoreFailures failures;
+  private final FileChecks files;
   private final CloseStack background;
 
   private Core(
@@ -66,6 +68,7 @@ public final class Core {
     this.checks = checks;
     this.failures = failures;
     this.background = background;
+    this.files = background.add(new FileChecks(parts, folder, actors.system()));
   }
 
   /// Claims the data folder, opens the store and starts the actors.
@@ -197,12 +200,21 @@ public final class Core {
   /// @throws InvalidSettings if the member has failed, or takes longer than ten minutes
   public void awaitRecovery() throws InterruptedException {
     if (!status().awaitRecovery(RECOVERY_MILLIS) || status().hasFailed()) {
-      throw new InvalidSettings(status().explainFailure());
+      throw new InvalidSettings(explainFailure());
     }
     // New numbers would make the lost store foreign, and nothing else has its data.
     if (!lacksSnapshot() || !isOnlyVoter()) {
       folder.confirm();
+      files.start();
     }
+  }
+
+  /// One line that says why the member stops, and what an operator can do.
+  public String explainFailure() {
+    String reason = status().explainFailure();
+    return status().hasLostLog()
+        ? reason + ". " + DataDirectory.restore(parts.config().memberDir())
+        : reason;
   }
 
   private boolean isOnlyVoter() {
@@ -251,6 +263,9 @@ public final class Core {
   /// @return whether its next start replaces the damaged part; false if another start would not
   ///   help
   public boolean prepareRepair() {
+    if (!folder.isKnown()) {
+      return false;
+    }
     if (status().hasLostLog()) {
       return folder.noteDamagedJournal(status().explainFailure());
     }

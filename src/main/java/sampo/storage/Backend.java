@@ -52,6 +52,11 @@ public interface Backend extends AutoCloseable {
   /// need disk space. Rows of the last seconds may be missing.
   long fileBytes(byte[] from, byte[] to);
 
+  /// Looks whether another program has removed, shortened or replaced a file that the rows need.
+  /// One call checks only a part of a large store. If the file system cannot tell, it raises an
+  /// exception without telling [#onFailure].
+  default void checkFiles() {}
+
   /// Sets the receiver of all later failures. It is called on the thread of the failed call, before
   /// that call raises its exception. After a failure no answer of this backend can be relied on.
   default void onFailure(Consumer<BackendException> listener) {}

@@ -10,4 +10,8 @@ final class CorruptFile extends IOException {
   CorruptFile(Object file, String what) {
     super(file + " " + what);
   }
+
+  static CorruptFile missing(Object file) {
+    return new CorruptFile(file, "is missing");
+  }
 }

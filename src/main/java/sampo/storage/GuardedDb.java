@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Date;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +21,7 @@ import org.iq80.leveldb.impl.FileMetaData;
 import org.iq80.leveldb.impl.Filename;
 import org.iq80.leveldb.impl.InternalUserComparator;
 import org.iq80.leveldb.impl.LogWriter;
+import org.iq80.leveldb.impl.MemTable;
 import org.iq80.leveldb.impl.VersionEdit;
 import org.iq80.leveldb.impl.VersionSet;
 import org.iq80.leveldb.impl.WriteBatchImpl;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// A database of LevelDB in Java, with [GuardedVersions] and [OpenTables] in place of the library's
 /// own components. It also differs from the library in this:
 ///
+/// - An opening deletes no file, and fails if it has lost rows.
 /// - A write that the disk has taken only in part fails.
 /// - A failed compaction ends all compactions, and fails the calls that wait for one. The library
 ///   would retry for ever.
@@ -38,6 +40,7 @@ final class GuardedDb extends DbImpl {
 
   private static final Field LOG = field("log");
   private static final Field VERSIONS = field("versions");
+  private static final Field FLUSHED = field("immutableMemTable");
   private static final Field FAILURE = field("backgroundException");
 
   private final Lock lock = (Lock) PortFields.get(field("mutex"), this);
@@ -56,11 +59,14 @@ final class GuardedDb extends DbImpl {
   }
 
   /// Opens or creates a database. Waits for a compaction that the library begins at once.
-  static GuardedDb open(File directory, Options options) throws IOException {
-    var db = new GuardedDb(options, directory);
+  static GuardedDb open(File directory, Options options, Preflight.Expected expected)
+      throws IOException {
+    var opening = new Opening(directory, expected, options.createIfMissing());
+    var db = new GuardedDb(options, opening);
     try {
       db.suspendCompactions();
       try {
+        opening.requireSuccess();
         db.replaceComponents(directory, DbOptions.openTables(options));
       } finally {
         db.resumeCompactions();
@@ -80,8 +86,11 @@ final class GuardedDb extends DbImpl {
     var old = (VersionSet) PortFields.get(VERSIONS, this);
     var order = old.getInternalKeyComparator();
     var tables = new OpenTables(directory, openTables, new InternalUserComparator(order));
-    var versions = new GuardedVersions(directory, tables, order);
+    var versions = new GuardedVersions(directory, tables, order, this::flushesRows);
     versions.recover();
+    if (versions.getLogNumber() != old.getLogNumber()) {
+      throw new IOException(Opening.BEGUN_ANEW);
+    }
     // The first change begins a new manifest.
     versions.logAndApply(new VersionEdit());
     Directories.sync(directory.toPath());
@@ -94,8 +103,11 @@ final class GuardedDb extends DbImpl {
     PortFields.set(progress, this, new Progress((Condition) PortFields.get(progress, this)));
     // A first compaction that has failed is retried, now with checksums that tell the cause.
     PortFields.set(FAILURE, this, null);
-    Files.deleteIfExists(
-        directory.toPath().resolve(Filename.descriptorFileName(old.getManifestFileNumber())));
+  }
+
+  /// Whether the library is making a table of rows. The caller holds the lock.
+  private boolean flushesRows() {
+    return PortFields.get(FLUSHED, this) instanceof MemTable rows && !rows.isEmpty();
   }
 
   @Override
@@ -190,6 +202,83 @@ final class GuardedDb extends DbImpl {
     @Override
     public boolean awaitUntil(Date deadline) throws InterruptedException {
       return real.awaitUntil(deadline);
+    }
+  }
+
+  /// The directory as the library lists it while it opens a database: first to find the logs, then
+  /// to delete obsolete files. It takes a look-up that fails for a file that is missing or empty.
+  private static final class Opening extends File {
+    private static final long serialVersionUID = 1;
+
+    static final String BEGUN_ANEW = "LevelDB has failed to look up the file CURRENT";
+
+    private final transient Preflight.Expected expected;
+    private final boolean isNew;
+    private int listings;
+    private @Nullable IOException failure;
+
+    Opening(File directory, Preflight.Expected expected, boolean isNew) {
+      super(directory.getPath());
+      this.expected = expected;
+      this.isNew = isNew;
+    }
+
+    /// [Preflight] has just listed it.
+    @Override
+    public boolean exists() {
+      return true;
+    }
+
+    @Override
+    public boolean isDirectory() {
+      return true;
+    }
+
+    @Override
+    public File[] listFiles() {
+      try {
+        if (++listings == 1) {
+          return logs();
+        }
+        if (listings == 2) {
+          requireAllRows();
+        }
+      } catch (IOException e) {
+        if (listings == 1) {
+          throw new UncheckedIOException(e);
+        }
+        failure = e;
+      }
+      return new File[0];
+    }
+
+    /// A database that has begun anew would give its first tables the names of existing ones.
+    private File[] logs() throws IOException {
+      if (!isNew
+          && DatabaseFiles.currentManifest(toPath()).endsWith(DatabaseFiles.FIRST_MANIFEST)) {
+        throw new IOException(BEGUN_ANEW);
+      }
+      return DatabaseFiles.in(toPath()).logs().values().stream()
+          .map(Path::toFile)
+          .toArray(File[]::new);
+    }
+
+    /// No compaction has begun yet, so the manifest must name all new tables.
+    private void requireAllRows() throws IOException {
+      var manifest = Manifest.current(toPath());
+      expected.requireIn(manifest);
+      for (var table :
+          DatabaseFiles.in(toPath()).tables().tailMap(expected.freeNumber()).entrySet()) {
+        if (!manifest.tables().containsKey(table.getKey())) {
+          throw new IOException("LevelDB has failed to look up " + table.getValue());
+        }
+      }
+    }
+
+    void requireSuccess() throws IOException {
+      if (failure != null) {
+        throw failure;
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 import org.iq80.leveldb.impl.Compaction;
 import org.iq80.leveldb.impl.FileMetaData;
 import org.iq80.leveldb.impl.Filename;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///   overlap, and the port misjudges which ones do. So all new rows go to that level, and it is
 ///   compacted only as a whole.
 /// - The manifest names a table only when it is complete, and durable with its directory entry.
+/// - A log is replaced only by a table with its rows. The port takes a table for empty if it cannot
+///   look up its size.
 /// - After a failed write to the manifest, no file is deleted and nothing more is written to it,
 ///   because the record may be on the disk or not.
 ///
@@ -33,13 +36,17 @@ final class GuardedVersions extends VersionSet {
   private static final Field MANIFEST = PortFields.of(VersionSet.class, "descriptorLog");
 
   private final Path directory;
+  private final BooleanSupplier flushesRows;
   private @Nullable IOException failure;
   private long requestedCompactions;
 
-  GuardedVersions(File directory, TableCache tables, InternalKeyComparator order)
+  /// @param flushesRows whether the log that is being replaced has rows
+  GuardedVersions(
+      File directory, TableCache tables, InternalKeyComparator order, BooleanSupplier flushesRows)
       throws IOException {
     super(directory, tables, order);
     this.directory = directory.toPath();
+    this.flushesRows = flushesRows;
   }
 
   /// The number of compactions of a range that have begun.
@@ -88,6 +95,9 @@ final class GuardedVersions extends VersionSet {
   }
 
   private void requireDurableTables(VersionEdit edit) throws IOException {
+    if (edit.getLogNumber() != null && edit.getNewFiles().isEmpty() && flushesRows.getAsBoolean()) {
+      throw new IOException("LevelDB has failed to look up a new table in " + directory);
+    }
     for (FileMetaData table : edit.getNewFiles().values()) {
       Path file = directory.resolve(Filename.tableFileName(table.getNumber()));
       boolean isMoved = edit.getDeletedFiles().containsValue(table.getNumber());

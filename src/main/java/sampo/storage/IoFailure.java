@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /// Why files cannot be used. Java and LevelDB report most causes only as a text, and an operator
@@ -51,6 +52,10 @@ public enum IoFailure {
       Pattern.compile(".*/(\\d+\\.sst|MANIFEST-\\d+)(: | \\()No such file or directory\\)?");
 
   private static final Pattern TABLE = Pattern.compile("/(\\d+\\.sst): ");
+
+  /// A line in the native library's `LOG` about a failure after which it has gone on.
+  private static final Pattern IGNORED =
+      Pattern.compile("(MANIFEST write: |Ignoring error |\\(ignoring error\\) ).*");
 
   private final String words;
 
@@ -99,6 +104,11 @@ public enum IoFailure {
   /// The name of the table that the native library has failed to read, if its text has one.
   static Optional<String> tableIn(Throwable failure) {
     return TABLE.matcher(text(failure)).results().map(found -> found.group(1)).findFirst();
+  }
+
+  /// The first failure that the native library has ignored, by the text of its `LOG`.
+  static Optional<String> ignoredIn(String log) {
+    return IGNORED.matcher(log).results().map(MatchResult::group).findFirst();
   }
 
   private static List<Throwable> causes(Throwable failure) {

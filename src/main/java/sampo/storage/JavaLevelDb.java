@@ -36,8 +36,7 @@ public final class JavaLevelDb {
   }
 
   static DB openFiles(File directory, Options options) throws IOException {
-    Preflight.forJava(directory.toPath());
-    return GuardedDb.open(directory, options);
+    return GuardedDb.open(directory, options, Preflight.run(directory.toPath(), options, true));
   }
 
   /// Opens or creates the database of a volume of a [RecordLog].

@@ -1,10 +1,8 @@
 package sampo.storage;
 
-import com.google.protobuf.MessageLite;
 import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -106,8 +104,12 @@ final class LevelDb implements Backend {
   private long writtenBytes;
 
   /// A database that is never reopened.
-  LevelDb(Path directory, DB db, Compactor compactor) {
-    this(directory, new DbHandle(db, null, new MetadataFiles(directory, 0)), compactor, null);
+  LevelDb(Path directory, DB db, Compactor compactor) throws IOException {
+    this(
+        directory,
+        DbHandle.of(db, new ManifestGuard(directory.toString()), directory, 0),
+        compactor,
+        null);
   }
 
   private LevelDb(
@@ -126,8 +128,12 @@ final class LevelDb implements Backend {
   /// @param growthBytes as [MetadataFiles#GROWTH_BYTES]
   static LevelDb open(
       Factory factory, Path directory, Options options, Compactor compactor, long growthBytes) {
-    if (Files.exists(directory) && !Files.isDirectory(directory)) {
-      throw new BackendException(directory + " is not a directory");
+    try {
+      if (Directories.exists(directory) && !Directories.isDirectory(directory)) {
+        throw new BackendException(directory + " is not a directory");
+      }
+    } catch (IOException e) {
+      throw BackendException.of(directory, e);
     }
     try {
       Directories.create(directory);
@@ -164,7 +170,9 @@ final class LevelDb implements Backend {
     try {
       stamp = closing.tryWriteLock(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
       if (stamp != 0 && !closed && cursors.isEmpty()) {
+        handle.requireLog();
         handle.checkCompactions();
+        handle.files().check();
         closed = true;
         handle.close();
         handle.checkManifest();
@@ -275,9 +283,9 @@ final class LevelDb implements Backend {
     }
     long stamp = enter();
     try (WriteBatch batch = handle.db().createWriteBatch()) {
-      var sink = new BatchSink(batch);
+      var sink = new RowChecksum.SealingSink(batch);
       rows.into(sink);
-      write(batch, sink.bytes, sync);
+      write(batch, sink.bytes(), sync);
     } catch (IOException | DBException e) {
       throw failed(e);
     } finally {
@@ -292,6 +300,7 @@ final class LevelDb implements Backend {
     stalls.begin();
     try {
       handle.checkManifest();
+      handle.requireLog();
       if (bytes < PrefilledPages.UNIT_BYTES) {
         db.write(batch, options);
       } else {
@@ -301,6 +310,7 @@ final class LevelDb implements Backend {
         // LevelDB in Java ignores a write without changes.
         logs.sync(bytes > 0);
       }
+      handle.files().noteWritten(bytes);
       hasUnsynced = !sync;
     } catch (IOException | RuntimeException e) {
       writeFailure = failed(e);
@@ -310,35 +320,23 @@ final class LevelDb implements Backend {
     }
   }
 
-  private static final class BatchSink implements Sink {
-    private final WriteBatch batch;
-
-    /// The size of the keys and values so far.
-    private long bytes;
-
-    BatchSink(WriteBatch batch) {
-      this.batch = batch;
+  @Override
+  public void checkFiles() {
+    boolean hasLog;
+    long stamp = enter();
+    try {
+      handle.files().check();
+      hasLog = handle.files().hasLog();
+    } catch (CorruptFile lost) {
+      throw failed(lost);
+    } catch (IOException unknown) {
+      throw BackendException.of(directory, unknown);
+    } finally {
+      closing.unlockRead(stamp);
     }
-
-    @Override
-    public void put(byte[] key, byte[] value) {
-      putSealed(key, RowChecksum.seal(key, value));
-    }
-
-    @Override
-    public void put(byte[] key, MessageLite value) {
-      putSealed(key, RowChecksum.seal(key, value));
-    }
-
-    private void putSealed(byte[] key, byte[] sealed) {
-      batch.put(key, sealed);
-      bytes += key.length + sealed.length;
-    }
-
-    @Override
-    public void delete(byte[] key) {
-      batch.delete(key);
-      bytes += key.length;
+    if (!hasLog) {
+      // Each write begins by saving the rows of a lost log.
+      write(_ -> {}, true);
     }
   }
 

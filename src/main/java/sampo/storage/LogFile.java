@@ -22,7 +22,16 @@ final class LogFile {
   private static final int LENGTH = 4;
   private static final int TYPE = 6;
   private static final byte FULL = 1;
+  private static final byte FIRST = 2;
   private static final byte LAST = 4;
+
+  /// The writes of a log up to its first gap. LevelDB numbers all rows that it changes, and a
+  /// record begins with the number of its first row (8 bytes) and the count of its rows (4).
+  ///
+  /// @param first the number of the first row
+  /// @param last the number of the last row
+  /// @param end the position after the last write; 0 if there is none
+  record Writes(long first, long last, long end) {}
 
   private final FileChannel file;
   private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -59,6 +68,38 @@ final class LogFile {
       }
     }
     return end;
+  }
+
+  /// Reads a `*.log`.
+  Writes writes() throws IOException {
+    return writes(0);
+  }
+
+  private Writes writes(long from) throws IOException {
+    long[] numbers = {-1, -1};
+    long end =
+        read(
+            from,
+            record -> {
+              var header = ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN);
+              numbers[0] = numbers[0] < 0 ? header.getLong(0) : numbers[0];
+              numbers[1] = header.getLong(0) + header.getInt(Long.BYTES) - 1;
+            });
+    return new Writes(numbers[0], numbers[1], end);
+  }
+
+  /// The number of the last row of a `*.log`; -1 if its last record is not whole, or it has none.
+  /// It reads only the end of the file.
+  long lastSequence() throws IOException {
+    long length = length();
+    for (long start = length - length % BLOCK_BYTES; start >= 0; start -= BLOCK_BYTES) {
+      for (int at = 0; load(start) && isFragment(at); at = after(at)) {
+        if (block.get(at + TYPE) == FULL || block.get(at + TYPE) == FIRST) {
+          return writes(start + at).last();
+        }
+      }
+    }
+    return -1;
   }
 
   /// Whether no fragment was begun after a position. It reads only one block.

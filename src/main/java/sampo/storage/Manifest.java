@@ -2,34 +2,74 @@ package sampo.storage;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.iq80.leveldb.impl.FileChannelLogWriter;
 import org.iq80.leveldb.impl.FileMetaData;
+import org.iq80.leveldb.impl.Filename;
 import org.iq80.leveldb.impl.VersionEdit;
 import org.iq80.leveldb.util.Slices;
 
 /// The content of a `MANIFEST-*` of LevelDB, as far as it has been read: which files have the rows.
 final class Manifest {
 
-  record Table(int level, FileMetaData file) {}
+  /// LevelDB in Java records the tables of its compactions as this much longer than they are.
+  private static final int EXCESS_BYTES = 4;
 
-  private final Map<Long, Table> tables = new TreeMap<>();
+  record Table(int level, FileMetaData file) {
+
+    /// The size of the file.
+    ///
+    /// @throws CorruptFile if it is missing or too short
+    long requireFile(Path directory) throws IOException {
+      Path path = directory.resolve(Filename.tableFileName(file.getNumber()));
+      try {
+        long size = Files.size(path);
+        if (size < file.getFileSize() && size + EXCESS_BYTES != file.getFileSize()) {
+          throw new CorruptFile(path, "is corrupt: it is shorter than it was written");
+        }
+        return size;
+      } catch (NoSuchFileException _) {
+        throw CorruptFile.missing(path);
+      }
+    }
+  }
+
+  private final NavigableMap<Long, Table> tables = new TreeMap<>();
   private long bytes;
   private long oldestLog;
   private long lastSequence;
   private long nextNumber;
 
   /// The tables by their numbers. Changes of the map count for [#write].
-  Map<Long, Table> tables() {
+  NavigableMap<Long, Table> tables() {
     return tables;
   }
 
   /// The number of the first log whose rows are not in the tables.
   long oldestLog() {
     return oldestLog;
+  }
+
+  /// LevelDB's number of the last row that was changed before the last record.
+  long lastSequence() {
+    return lastSequence;
+  }
+
+  /// The length of the records that have been read.
+  long bytes() {
+    return bytes;
+  }
+
+  /// Reads the manifest of a database.
+  static Manifest current(Path directory) throws IOException {
+    var manifest = new Manifest();
+    var _ = manifest.read(DatabaseFiles.currentManifest(directory));
+    return manifest;
   }
 
   /// The first number that the manifest knows no file for; 0 if it describes no database yet.

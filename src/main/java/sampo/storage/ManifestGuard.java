@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// and appends more records after one that a full disk has cut off. It then deletes files that the
 /// readable part of the manifest still names. So the library gets another `unlink`:
 ///
-/// 1. The manifest must end with a whole record.
-/// 2. A sync of it must succeed. Linux reports a failed write to each descriptor that was open
-///    then.
+/// 1. While the library opens a database, it deletes nothing ([DbHandle]).
+/// 2. The manifest must end with a whole record. A sync of it and of its directory must succeed.
+///    Linux reports a failed write to each descriptor that was open then.
 /// 3. Otherwise no file of the database is deleted any more, and its next write fails. [Preflight]
 ///    then finds all files of the last readable state.
+///
+/// Each open database of this process has a guard, also if no library asks it.
 final class ManifestGuard implements AutoCloseable {
 
   /// The guards by the directory, as the library spells it.
@@ -31,15 +33,16 @@ final class ManifestGuard implements AutoCloseable {
   private static volatile @Nullable CFunction realUnlink;
 
   private final String directory;
-  private final Path path;
-  private final FileChannel manifest;
+
+  /// Null while the database is being opened.
+  private @Nullable FileChannel manifest;
+
   private long checkedBytes;
   private volatile @Nullable IOException failure;
 
-  private ManifestGuard(Path directory) throws IOException {
-    this.directory = directory.toFile().getCanonicalPath();
-    this.path = directory.resolve(Files.readString(directory.resolve("CURRENT")).strip());
-    this.manifest = FileChannel.open(path);
+  /// A guard that no library asks.
+  ManifestGuard(String directory) {
+    this.directory = directory;
   }
 
   /// Replaces the function in a library that this process has loaded.
@@ -50,19 +53,29 @@ final class ManifestGuard implements AutoCloseable {
     library.replace("unlink", MethodHandles.lookup(), "unlink");
   }
 
-  /// Guards a database that the native library has opened; null if the library is unchanged.
-  static @Nullable ManifestGuard of(Path directory) throws IOException {
-    if (realUnlink == null) {
-      return null;
+  /// Guards a database that a library is about to open.
+  ///
+  /// @throws OverlappingFileLockException if this process has it open. A second attempt to lock its
+  ///   files would release the lock of the first
+  static ManifestGuard beforeOpening(Path directory) throws IOException {
+    var guard = new ManifestGuard(directory.toRealPath().toString());
+    if (ALL.putIfAbsent(guard.directory, guard) != null) {
+      throw new OverlappingFileLockException();
     }
-    var guard = new ManifestGuard(directory);
-    ALL.put(guard.directory, guard);
     return guard;
   }
 
-  /// Whether this process has a guarded database open, which its file lock does not show.
-  static boolean isOpen(Path directory) throws IOException {
-    return ALL.containsKey(directory.toFile().getCanonicalPath());
+  /// Makes the manifest of an opening durable, and lets the library delete files from now on.
+  synchronized void begin(Path file) throws IOException {
+    FileChannel opened = FileChannel.open(file);
+    try {
+      opened.force(false);
+      Directories.sync(Path.of(directory));
+    } catch (IOException failed) {
+      opened.close();
+      throw failed;
+    }
+    manifest = opened;
   }
 
   /// LevelDB calls this, on the thread that writes the manifest; an exception would end the
@@ -80,17 +93,21 @@ final class ManifestGuard implements AutoCloseable {
   }
 
   private synchronized boolean isDurable() {
-    if (failure != null) {
+    if (manifest == null || failure != null) {
       return false;
     }
     try {
       var records = new LogFile(manifest);
       long end = records.read(checkedBytes, _ -> {});
       if (!records.endsAt(end)) {
-        throw new IOException(path + " was written only in part; the disk may have been full");
+        throw new IOException(
+            "the manifest of "
+                + directory
+                + " was written only in part; the disk may have been full");
       }
       if (end > checkedBytes) {
         manifest.force(false);
+        Directories.sync(Path.of(directory));
       }
       checkedBytes = end;
       return true;
@@ -110,8 +127,10 @@ final class ManifestGuard implements AutoCloseable {
 
   /// To be called after the database was closed.
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     ALL.remove(directory, this);
-    manifest.close();
+    if (manifest != null) {
+      manifest.close();
+    }
   }
 }

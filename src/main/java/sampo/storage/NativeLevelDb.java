@@ -1,8 +1,12 @@
 package sampo.storage;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.fusesource.leveldbjni.JniDBFactory;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.Options;
@@ -30,33 +34,39 @@ public final class NativeLevelDb {
 
   static DB openFiles(File directory, Options options) throws IOException {
     Path files = directory.toPath();
-    if (MetadataFiles.hasLargeManifest(files) && !ManifestGuard.isOpen(files)) {
-      var _ = Preflight.forNativeLibrary(files);
-    } else if (!Preflight.isOfNativeLibrary(files)) {
-      var _ = prepares(files);
-    }
+    var expected = Preflight.run(files, options, false);
+    DB db = openChecked(directory, options);
     try {
-      return JniDBFactory.factory.open(directory, options);
-    } catch (IOException failed) {
-      // The check takes time, and its lock would release one that this process holds.
-      IoFailure verdict = IoFailure.of(failed);
-      boolean isPrepared =
-          verdict == IoFailure.DAMAGED
-              ? prepares(files)
-              : verdict == IoFailure.OTHER && Preflight.forNativeLibrary(files);
-      if (!isPrepared) {
-        throw failed;
-      }
-      return JniDBFactory.factory.open(directory, options);
+      expected.requireIn(Manifest.current(files));
+      requireNoIgnoredFailure(files.resolve(Preflight.NATIVE_LOG));
+      return db;
+    } catch (IOException | RuntimeException failed) {
+      db.close();
+      throw failed;
     }
   }
 
-  /// Whether [Preflight] changes anything. Corruption is left to the library to report.
-  private static boolean prepares(Path files) throws IOException {
+  /// The library takes a listing that fails for a short one, and then misses files that [Preflight]
+  /// has just seen. So its verdict is not passed on.
+  private static DB openChecked(File directory, Options options) throws IOException {
     try {
-      return Preflight.forNativeLibrary(files);
-    } catch (CorruptFile _) {
-      return false;
+      return JniDBFactory.factory.open(directory, options);
+    } catch (IOException failed) {
+      if (IoFailure.of(failed) == IoFailure.DAMAGED) {
+        throw new IOException(
+            "LevelDB cannot read files that are whole: " + IoFailure.text(failed) + ".");
+      }
+      throw failed;
+    }
+  }
+
+  /// Linux reports a failed sync only once, and the library only writes that down.
+  private static void requireNoIgnoredFailure(Path log) throws IOException {
+    if (Directories.exists(log)) {
+      Optional<String> ignored = IoFailure.ignoredIn(Files.readString(log, ISO_8859_1));
+      if (ignored.isPresent()) {
+        throw new IOException(ignored.get());
+      }
     }
   }
 

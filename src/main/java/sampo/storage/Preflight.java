@@ -1,176 +1,211 @@
 package sampo.storage;
 
+import static java.nio.file.StandardOpenOption.WRITE;
+import static sampo.storage.DatabaseFiles.CURRENT;
+import static sampo.storage.DatabaseFiles.FIRST_MANIFEST;
+
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.iq80.leveldb.Options;
 import org.iq80.leveldb.impl.DbLock;
 import org.iq80.leveldb.impl.FileMetaData;
 import org.iq80.leveldb.impl.Filename;
 import org.iq80.leveldb.impl.InternalKey;
-import org.iq80.leveldb.impl.LogConstants;
 import org.iq80.leveldb.impl.ValueType;
 import org.iq80.leveldb.util.Slices;
 
-/// Checks the files of a closed database, and gives it a new manifest where a library would misread
-/// the old one. No row changes, and the new manifest replaces the old one atomically.
+/// Checks the files of a closed database before a library opens it. Both libraries take a file that
+/// is missing or unreadable for one without rows.
 ///
-/// - A power cut may tear the last record of the manifest, which both libraries call corrupt. The
-///   record is dropped only if all files of the state before it exist, so that no row is lost.
-/// - A power cut may leave a new database with an empty manifest. It has no rows, and begins anew.
-/// - The native library keeps all records of a manifest in memory, also those of deleted tables.
-/// - LevelDB in Java records each table of a compaction as four bytes longer than it is. The native
-///   library looks for the end of a table by that size.
-/// - After a crash, LevelDB in Java may number its new log below a log that it has recovered. It
-///   would recover that one again at the next startup, over newer rows.
-/// - LevelDB in Java may begin a compaction before [GuardedDb] has control, see [#widenLevel0].
+/// 1. A directory without logs and tables is a new database. No library may begin any other anew.
+/// 2. The tables and the log that the manifest names must exist. A last record of the manifest that
+///    a power cut has torn is dropped, because the files of the state before it then exist.
+/// 3. An opening deletes the previous manifest only once it has succeeded ([DbHandle]). If that one
+///    is still there, with all its files and no fewer writes, it counts.
+/// 4. The logs are cut at their first gap. So the database has all writes up to one, and no later
+///    ones.
+/// 5. The database gets a new manifest, atomically, where a library would misread the old one:
+///    - The native library keeps all records of a manifest in memory, also those of deleted tables.
+///    - LevelDB in Java records each table of a compaction as four bytes longer than it is. The
+///      native library looks for the end of a table by that size.
+///    - After a crash, LevelDB in Java may number its new log below a log that it has recovered. It
+///      would recover that one again at the next startup, over newer rows.
+///    - LevelDB in Java may begin a compaction before [GuardedDb] has control, see [#widenLevel0].
 final class Preflight {
 
-  /// Only the native library writes this file. A database that has it has the real sizes.
-  private static final String NATIVE_LOG = "LOG";
+  /// The file in which the native library describes its work. Releases up to 0.5.0 correct the
+  /// sizes of tables only in a database without it.
+  static final String NATIVE_LOG = "LOG";
 
-  private static final String CURRENT = "CURRENT";
-  private static final String FIRST_MANIFEST = "MANIFEST-000001";
-  private static final int EXCESS_BYTES = 4;
+  /// The state that a library must find.
+  ///
+  /// @param lastSequence LevelDB's number of the last changed row
+  /// @param freeNumber a number above those of all tables and logs
+  record Expected(long lastSequence, long freeNumber) {
 
-  private final Path directory;
-  private final Manifest manifest = new Manifest();
-
-  private Preflight(Path directory) {
-    this.directory = directory;
-  }
-
-  /// Reads all logs once. Both libraries skip a log that they cannot read, and then delete it.
-  static void requireReadableLogs(Path directory) throws IOException {
-    for (Path log : files(directory, "*.log")) {
-      try (InputStream in = Files.newInputStream(log)) {
-        in.transferTo(OutputStream.nullOutputStream());
-      } catch (NoSuchFileException _) {
-        // Another process uses the database, which its lock will show.
+    /// @param manifest the one that the library has written as it opened the database
+    /// @throws IOException if the library has skipped a log, or a part of it
+    void requireIn(Manifest manifest) throws IOException {
+      if (manifest.lastSequence() != lastSequence) {
+        throw new IOException(
+            "LevelDB has read the changes up to %d, and its files have those up to %d"
+                .formatted(manifest.lastSequence(), lastSequence));
       }
     }
   }
 
-  /// Whether the native library was the last to use a database, or there is none yet.
-  static boolean isOfNativeLibrary(Path directory) {
-    return Files.exists(directory.resolve(NATIVE_LOG))
-        || Files.notExists(directory.resolve(CURRENT));
-  }
+  private final Path directory;
+  private final DatabaseFiles files;
+  private final Path file;
+  private final Manifest manifest = new Manifest();
 
-  /// Prepares a database for the native library.
-  ///
-  /// @return whether anything has changed
-  /// @throws CorruptFile if the manifest is corrupt, or names a file that is missing
-  static boolean forNativeLibrary(Path directory) throws IOException {
-    return run(directory, false);
-  }
+  /// The length that each log keeps.
+  private final Map<Path, Long> logEnds = new LinkedHashMap<>();
 
-  /// Prepares a database for LevelDB in Java.
-  ///
-  /// @throws CorruptFile if the manifest is corrupt, or names a file that is missing
-  static void forJava(Path directory) throws IOException {
-    var _ = run(directory, true);
-  }
+  private long lastSequence;
+  private boolean isMisread;
 
-  private static boolean run(Path directory, boolean isForJava) throws IOException {
-    if (Files.notExists(directory.resolve(CURRENT))) {
-      return false;
+  /// Reads the state of one manifest, and changes nothing.
+  private Preflight(Path directory, DatabaseFiles files, Path file) throws IOException {
+    this.directory = directory;
+    this.files = files;
+    this.file = file;
+    boolean isWhole = manifest.read(file);
+    boolean hasLog = files.logs().containsKey(manifest.oldestLog());
+    if (isUnused()) {
+      return;
     }
+    if (manifest.oldestLog() == 0 || (!isWhole && !hasLog)) {
+      throw new CorruptFile(file, "has a record that fails its checksum, or lacks one");
+    }
+    if (!hasLog) {
+      throw CorruptFile.missing(directory.resolve(Filename.logFileName(manifest.oldestLog())));
+    }
+    isMisread = !isWhole;
+    correctSizes();
+    readLogs();
+  }
+
+  /// Prepares a database for one of the libraries.
+  ///
+  /// @param options say whether a database may be created; afterwards, whether one has to be
+  /// @throws CorruptFile if a file is corrupt or missing
+  static Expected run(Path directory, Options options, boolean isForJava) throws IOException {
     var lock = new DbLock(directory.resolve(Filename.lockFileName()).toFile());
     try {
-      return new Preflight(directory).prepare(isForJava);
+      var files = DatabaseFiles.in(directory);
+      if (files.hasLostCurrent() || (!files.hasCurrent() && !options.createIfMissing())) {
+        throw CorruptFile.missing(directory.resolve(CURRENT));
+      }
+      Preflight state = files.hasCurrent() ? choose(directory, files) : null;
+      if (state != null && (state.manifest.oldestLog() != 0 || !options.createIfMissing())) {
+        options.createIfMissing(false);
+        return state.prepare(isForJava);
+      }
+      for (Path empty : files.logs().values()) {
+        Files.delete(empty);
+      }
+      Files.deleteIfExists(directory.resolve(CURRENT));
+      return new Expected(0, 1);
     } finally {
       lock.release();
     }
   }
 
-  private boolean prepare(boolean isForJava) throws IOException {
-    Path file = currentManifest();
-    boolean isWhole = manifest.read(file);
-    if (manifest.nextNumber() == 0 && file.endsWith(FIRST_MANIFEST) && hasNoRows()) {
-      for (Path unused : files(directory, "*.log")) {
-        Files.delete(unused);
+  /// The state with the most writes, and of these the oldest.
+  private static Preflight choose(Path directory, DatabaseFiles files) throws IOException {
+    Path current = DatabaseFiles.currentManifest(directory);
+    if (!files.manifests().containsValue(current)) {
+      throw CorruptFile.missing(current);
+    }
+    Preflight best = null;
+    var faults = new ArrayList<CorruptFile>();
+    for (Path file : files.manifests().values()) {
+      try {
+        var state = new Preflight(directory, files, file);
+        state.isMisread |= !file.equals(current);
+        best = best == null || state.lastSequence > best.lastSequence ? state : best;
+      } catch (CorruptFile fault) {
+        faults.add(file.equals(current) ? 0 : faults.size(), fault);
       }
-      Files.delete(directory.resolve(CURRENT));
-      return true;
     }
-    Path oldestLog = directory.resolve(Filename.logFileName(manifest.oldestLog()));
-    if (manifest.nextNumber() == 0 || (!isWhole && Files.notExists(oldestLog))) {
-      throw new CorruptFile(file, "has a record that fails its checksum, or lacks one");
+    if (best == null) {
+      throw faults.getFirst();
     }
-    boolean hadExcess = correctSizes();
-    if (isForJava) {
-      Files.deleteIfExists(directory.resolve(NATIVE_LOG));
-      cutTornHeaders();
-      widenLevel0();
-    } else if (isWhole && !hadExcess && !MetadataFiles.hasLargeManifest(directory)) {
+    return best;
+  }
+
+  /// Whether the creation of the database was interrupted. A power cut may have emptied the
+  /// manifest then, which is not synced.
+  private boolean isUnused() throws IOException {
+    if (manifest.oldestLog() != 0 || !file.endsWith(FIRST_MANIFEST)) {
       return false;
     }
-    replaceManifest();
-    return true;
-  }
-
-  private Path currentManifest() throws IOException {
-    Path current = directory.resolve(CURRENT);
-    var name = new String(Files.readAllBytes(current), StandardCharsets.US_ASCII);
-    if (!name.matches("MANIFEST-\\d+\n") || Files.notExists(directory.resolve(name.strip()))) {
-      throw new CorruptFile(current, "names no manifest that exists");
-    }
-    return directory.resolve(name.strip());
-  }
-
-  private boolean hasNoRows() throws IOException {
-    for (Path log : files(directory, "*.log")) {
-      try (FileChannel file = FileChannel.open(log)) {
-        if (new LogFile(file).length() > 0) {
+    for (Path log : files.logs().values()) {
+      try (FileChannel channel = FileChannel.open(log)) {
+        if (new LogFile(channel).length() > 0) {
           return false;
         }
       }
     }
-    return files(directory, "*.sst").isEmpty();
+    return files.tables().isEmpty();
   }
 
-  /// Any other difference than the four bytes is corruption, which must stay visible.
-  ///
-  /// @return whether a size was wrong
-  private boolean correctSizes() throws IOException {
-    boolean corrected = false;
+  private void correctSizes() throws IOException {
     for (Manifest.Table table : List.copyOf(manifest.tables().values())) {
-      Path file = directory.resolve(Filename.tableFileName(table.file().getNumber()));
-      try {
-        long size = Files.size(file);
-        if (size + EXCESS_BYTES == table.file().getFileSize()) {
-          manifest.resize(table.file().getNumber(), size);
-          corrected = true;
-        }
-      } catch (NoSuchFileException _) {
-        throw new CorruptFile(file, "is missing");
+      long size = table.requireFile(directory);
+      if (size < table.file().getFileSize()) {
+        manifest.resize(table.file().getNumber(), size);
+        isMisread = true;
       }
     }
-    return corrected;
   }
 
-  /// LevelDB in Java fails at a log whose last block is shorter than the header of a record.
-  private void cutTornHeaders() throws IOException {
-    for (Path log : files(directory, "*.log")) {
-      long size = Files.size(log);
-      long rest = size % LogConstants.BLOCK_SIZE;
-      if (rest > 0 && rest < LogConstants.HEADER_SIZE) {
-        try (FileChannel file = FileChannel.open(log, StandardOpenOption.WRITE)) {
-          file.truncate(size - rest);
+  /// Each write has the number that follows those of the write before. The manifest may have a
+  /// number from the middle of the logs.
+  private void readLogs() throws IOException {
+    long last = -1;
+    for (Path log : files.logs().tailMap(manifest.oldestLog()).values()) {
+      try (FileChannel channel = FileChannel.open(log)) {
+        LogFile.Writes writes = new LogFile(channel).writes();
+        boolean follows =
+            last < 0 ? writes.first() <= manifest.lastSequence() + 1 : writes.first() == last + 1;
+        logEnds.put(log, follows ? writes.end() : 0);
+        last = follows && writes.end() > 0 ? writes.last() : last;
+      }
+    }
+    lastSequence = Math.max(last, manifest.lastSequence());
+  }
+
+  private Expected prepare(boolean isForJava) throws IOException {
+    for (var log : logEnds.entrySet()) {
+      if (Files.size(log.getKey()) > log.getValue()) {
+        try (FileChannel channel = FileChannel.open(log.getKey(), WRITE)) {
+          channel.truncate(log.getValue());
         }
       }
     }
+    if (isForJava) {
+      Files.deleteIfExists(directory.resolve(NATIVE_LOG));
+      widenLevel0();
+    }
+    // No new file may get the name of one that a crash has left, which is deleted later.
+    long number = Math.max(manifest.nextNumber(), files.freeNumber());
+    if (isForJava
+        || isMisread
+        || number > manifest.nextNumber()
+        || MetadataFiles.hasLargeManifest(directory)) {
+      replaceManifest(number);
+    }
+    return new Expected(lastSequence, number);
   }
 
   /// Records for the tables of level 0 that they may have any key. They then overlap all tables, so
@@ -193,11 +228,7 @@ final class Preflight {
     }
   }
 
-  private void replaceManifest() throws IOException {
-    long number = manifest.nextNumber();
-    for (Path file : files(directory, "{[0-9]*.log,[0-9]*.sst,MANIFEST-[0-9]*}")) {
-      number = Math.max(number, Filename.parseFileName(file.toFile()).getFileNumber() + 1);
-    }
+  private void replaceManifest(long number) throws IOException {
     String name = Filename.descriptorFileName(number);
     manifest.write(directory.resolve(name), number);
     Path current = Files.writeString(directory.resolve(Filename.tempFileName(number)), name + "\n");
@@ -205,13 +236,5 @@ final class Preflight {
     Directories.sync(directory);
     Files.move(current, directory.resolve(CURRENT), StandardCopyOption.ATOMIC_MOVE);
     Directories.sync(directory);
-  }
-
-  private static List<Path> files(Path directory, String glob) throws IOException {
-    var found = new ArrayList<Path>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
-      files.forEach(found::add);
-    }
-    return found;
   }
 }

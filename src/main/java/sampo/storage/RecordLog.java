@@ -1,19 +1,20 @@
 package sampo.storage;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Numbered records on disk, which are appended at the end and deleted from the beginning.
 ///
@@ -26,16 +27,17 @@ import org.jspecify.annotations.Nullable;
 /// volume are in the log file of LevelDB. LevelDB makes a table of them when the volume is opened
 /// again, which is seldom necessary.
 ///
+/// A log that has lost records does not open: each volume must reach up to the next one, and the
+/// last one up to the [LogEnd].
+///
 /// One thread at a time may append. All other methods are thread-safe. Every method raises
 /// [BackendException] if the disk or the files fail.
 public final class RecordLog implements AutoCloseable {
 
+  private static final Logger LOGGER = LoggerFactory.getLogger(RecordLog.class);
+
   /// The suffix of a volume that is being deleted.
   private static final String DELETED = ".deleted";
-
-  /// The file that LevelDB creates first and never deletes. Without it LevelDB would take all other
-  /// files for garbage, delete them, and begin anew.
-  private static final String ROOT = "CURRENT";
 
   /// A record.
   ///
@@ -60,6 +62,7 @@ public final class RecordLog implements AutoCloseable {
   private final Opener opener;
   private final long volumeBytes;
   private final boolean syncs;
+  private final LogEnd end;
 
   /// The volumes by the numbers of their first records; never empty.
   private final ConcurrentNavigableMap<Long, Volume> volumes = new ConcurrentSkipListMap<>();
@@ -95,20 +98,48 @@ public final class RecordLog implements AutoCloseable {
       var volume = new Volume(folder);
       volumes.put(volume.first, volume);
     }
-    if (volumes.isEmpty()) {
-      this.written = create(1);
-    } else {
-      this.written = volumes.lastEntry().getValue();
+    this.end = new LogEnd(directory);
+    this.written = volumes.isEmpty() ? add(1) : volumes.lastEntry().getValue();
+    try {
       this.writtenBytes = sizeOf(written.folder);
       // The process that has created this volume may have ended before it has synced the entry.
       Directories.sync(directory);
-    }
-    this.rows = written.open();
-    try {
+      this.rows = written.open();
       this.last = findLast();
-    } catch (RuntimeException damaged) {
+      requireWhole();
+    } catch (IOException | RuntimeException unusable) {
       close();
-      throw damaged;
+      throw unusable;
+    }
+    noteEnd();
+  }
+
+  private void requireWhole() throws IOException {
+    if (last < end.known()) {
+      throw new CorruptFile(
+          written.folder,
+          "ends with record %d, but %d were written: files were removed, shortened or replaced"
+              .formatted(last, end.known()));
+    }
+    for (Volume volume : volumes.headMap(written.first).values()) {
+      long next = volumes.higherKey(volume.first);
+      if (!volume.isKnownToHave(next - volume.first)) {
+        if (!has(volume, next - 1)) {
+          throw new CorruptFile(volume.folder, "lacks record " + (next - 1));
+        }
+        volume.close();
+      }
+    }
+  }
+
+  /// A lower number is still true, so a failure here loses nothing.
+  private void noteEnd() {
+    try {
+      if (syncs) {
+        end.write(last);
+      }
+    } catch (IOException e) {
+      LOGGER.debug("the end of {} was not noted", directory, e);
     }
   }
 
@@ -116,19 +147,19 @@ public final class RecordLog implements AutoCloseable {
   private long findLast() {
     long found = written.first - 1;
     long step = 1;
-    while (has(found + step)) {
+    while (has(written, found + step)) {
       found += step;
       step *= 2;
     }
     for (; step > 0; step /= 2) {
-      found += has(found + step) ? step : 0;
+      found += has(written, found + step) ? step : 0;
     }
     return found;
   }
 
-  private boolean has(long number) {
+  private static boolean has(Volume volume, long number) {
     var found = new long[1];
-    written.visit(
+    volume.visit(
         number,
         record -> {
           found[0] = record.number();
@@ -136,7 +167,7 @@ public final class RecordLog implements AutoCloseable {
         });
     if (found[0] > number) {
       throw new BackendException(
-          "record " + number + " is missing in " + written.folder, IoFailure.DAMAGED);
+          "record " + number + " is missing in " + volume.folder, IoFailure.DAMAGED);
     }
     return found[0] == number;
   }
@@ -149,12 +180,12 @@ public final class RecordLog implements AutoCloseable {
   public static RecordLog open(Path directory, Opener opener, long volumeBytes, boolean syncs) {
     try {
       Directories.create(directory);
-      if (Files.exists(directory.resolve(ROOT))) {
+      if (Directories.exists(directory.resolve(DatabaseFiles.CURRENT))) {
         throw new BackendException(
             directory + " has the layout of an earlier build of Sampo, which was not released");
       }
       return new RecordLog(directory, opener, volumeBytes, syncs);
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException e) {
       throw BackendException.of(directory, e);
     }
   }
@@ -182,28 +213,33 @@ public final class RecordLog implements AutoCloseable {
   /// Whether LevelDB would begin a volume anew although it had records. A volume whose creation was
   /// interrupted had none.
   public static boolean hasLostRoot(Path volume) throws IOException {
-    if (!Files.notExists(volume.resolve(ROOT)) || Files.notExists(volume)) {
-      return false;
-    }
-    try (Stream<Path> files = Files.list(volume)) {
-      return files
-          .map(Path::toString)
-          .anyMatch(file -> file.endsWith(".log") || file.endsWith(".sst"));
+    return DatabaseFiles.in(volume).hasLostCurrent();
+  }
+
+  /// The number of the first record of a log that is closed or open; 1 if it has none.
+  public static long first(Path directory) {
+    try {
+      List<Path> all = volumes(directory);
+      return all.isEmpty() ? 1 : Long.parseLong(all.getFirst().getFileName().toString());
+    } catch (IOException e) {
+      throw BackendException.of(directory, e);
     }
   }
 
   private static List<Path> folders(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(Files::isDirectory).toList();
+    var folders = new ArrayList<Path>();
+    for (Path entry : Directories.list(directory)) {
+      if (Directories.isDirectory(entry)) {
+        folders.add(entry);
+      }
     }
+    return folders;
   }
 
   private static long sizeOf(Path folder) throws IOException {
     long bytes = 0;
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.toList()) {
-        bytes += Files.size(file);
-      }
+    for (Path file : Directories.list(folder)) {
+      bytes += Files.size(file);
     }
     return bytes;
   }
@@ -228,26 +264,42 @@ public final class RecordLog implements AutoCloseable {
     rows.write(sink -> records.forEach(record -> sink.put(key(record), record.value())), syncs);
     records.forEach(record -> writtenBytes += record.value().length);
     last = records.getLast().number();
+    noteEnd();
   }
 
   private void beginVolume() {
     Volume full = written;
-    try {
-      written = create(last + 1);
-      rows = written.open();
-    } catch (IOException e) {
-      throw BackendException.of(directory, e);
-    }
+    var next = new Volume(folderOf(last + 1));
+    rows = next.open();
+    volumes.put(next.first, next);
+    written = next;
     writtenBytes = 0;
     full.close();
   }
 
-  /// Creates a volume, and makes its files durable before anything is written to them.
-  private Volume create(long first) throws IOException {
-    var volume = new Volume(directory.resolve(String.format(Locale.ROOT, "%019d", first)));
-    var _ = volume.open();
+  private Volume add(long first) {
+    var volume = new Volume(folderOf(first));
     volumes.put(first, volume);
     return volume;
+  }
+
+  private Path folderOf(long first) {
+    return directory.resolve(String.format(Locale.ROOT, "%019d", first));
+  }
+
+  /// Looks whether another program has removed, shortened or replaced files. Not to be called
+  /// during [#deleteUpTo].
+  ///
+  /// @throws BackendException with [IoFailure#DAMAGED] if records are lost
+  public void checkFiles() {
+    volumes.values().forEach(Volume::checkFiles);
+    try {
+      if (syncs) {
+        end.renew(last);
+      }
+    } catch (IOException e) {
+      throw BackendException.of(directory, e);
+    }
   }
 
   /// Passes the records from the number `from` on to a visitor, in order.
@@ -298,10 +350,8 @@ public final class RecordLog implements AutoCloseable {
   }
 
   private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.toList()) {
-        Files.delete(file);
-      }
+    for (Path file : Directories.list(folder)) {
+      Files.delete(file);
     }
     Files.delete(folder);
   }
@@ -310,7 +360,12 @@ public final class RecordLog implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    volumes.values().forEach(Volume::close);
+    volumes.values().forEach(Volume::remove);
+    try {
+      end.close();
+    } catch (IOException e) {
+      LOGGER.debug("the end of {} was not synced", directory, e);
+    }
   }
 
   /// The key of a record: its number in 8 bytes, big-endian, and its type.
@@ -332,6 +387,7 @@ public final class RecordLog implements AutoCloseable {
     private final long first;
     private final Path folder;
     private @Nullable Backend opened;
+    private @Nullable ClosedVolume idle;
     private boolean removed;
 
     Volume(Path folder) {
@@ -346,17 +402,30 @@ public final class RecordLog implements AutoCloseable {
     synchronized Backend open() {
       requireOpen();
       if (opened == null) {
-        requireRoot();
+        checkFiles();
+        release();
         opened = opener.open(folder, volumeBytes);
       }
       return opened;
     }
 
-    private void requireRoot() {
+    /// See [ClosedVolume#isKnownToHave].
+    synchronized boolean isKnownToHave(long records) throws IOException {
       try {
-        if (hasLostRoot(folder)) {
-          throw new BackendException(
-              folder + " is damaged: its file " + ROOT + " is missing", IoFailure.DAMAGED);
+        idle = new ClosedVolume(folder);
+        return idle.isKnownToHave(records);
+      } catch (CorruptFile unlessAnOpeningWasInterrupted) {
+        return false;
+      }
+    }
+
+    synchronized void checkFiles() {
+      try {
+        if (opened != null) {
+          opened.checkFiles();
+        } else if (idle != null && !idle.check()) {
+          release();
+          idle = new ClosedVolume(folder);
         }
       } catch (IOException e) {
         throw BackendException.of(folder, e);
@@ -379,10 +448,16 @@ public final class RecordLog implements AutoCloseable {
       return goesOn[0];
     }
 
+    /// Closes the database until the next read.
     synchronized void close() {
       if (opened != null) {
         opened.close();
         opened = null;
+        try {
+          idle = removed ? null : new ClosedVolume(folder);
+        } catch (IOException e) {
+          throw BackendException.of(folder, e);
+        }
       }
     }
 
@@ -390,6 +465,15 @@ public final class RecordLog implements AutoCloseable {
     synchronized void remove() {
       removed = true;
       close();
+      release();
+    }
+
+    private void release() {
+      try (var _ = idle) {
+        idle = null;
+      } catch (IOException e) {
+        LOGGER.debug("a file of {} was not closed", folder, e);
+      }
     }
 
     private void requireOpen() {

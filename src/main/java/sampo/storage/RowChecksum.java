@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
+import org.iq80.leveldb.WriteBatch;
 import org.jspecify.annotations.Nullable;
 
 /// The checksum that follows each value on disk: the CRC32C of key and value, in four bytes.
@@ -62,5 +63,41 @@ final class RowChecksum {
     crc.update(key, 0, key.length);
     crc.update(value, 0, length);
     return (int) crc.getValue();
+  }
+
+  /// Puts rows into a batch of LevelDB, each with its checksum.
+  static final class SealingSink implements Backend.Sink {
+    private final WriteBatch batch;
+    private long bytes;
+
+    SealingSink(WriteBatch batch) {
+      this.batch = batch;
+    }
+
+    /// The size of the keys and values so far.
+    long bytes() {
+      return bytes;
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value) {
+      putSealed(key, seal(key, value));
+    }
+
+    @Override
+    public void put(byte[] key, MessageLite value) {
+      putSealed(key, seal(key, value));
+    }
+
+    private void putSealed(byte[] key, byte[] sealed) {
+      batch.put(key, sealed);
+      bytes += key.length + sealed.length;
+    }
+
+    @Override
+    public void delete(byte[] key) {
+      batch.delete(key);
+      bytes += key.length;
+    }
   }
 }

@@ -119,7 +119,9 @@ final class BackendFaultsTest {
   @EnumSource
   void aLogIsRecoveredOnlyOnce(Kind kind) throws IOException {
     write(kind, "k", "old");
-    Files.move(last(".log"), directory.resolve("000090.log"));
+    Path log = last(".log");
+    Files.move(log, directory.resolve("000090.log"));
+    Files.createFile(log);
     try (Backend backend = kind.open(directory)) {
       backend.write(sink -> sink.delete(bytes("k")), true);
       backend.compact(bytes("a"), bytes("z"));

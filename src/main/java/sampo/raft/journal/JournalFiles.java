@@ -4,11 +4,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import sampo.storage.Directories;
 
@@ -41,15 +39,13 @@ public final class JournalFiles {
   ///
   /// @throws JournalDamaged if a log has damage that a power failure does not explain
   public static void prepare(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      Directories.create(directory);
-      return;
-    }
-    List<Path> logs;
-    try (Stream<Path> files = Files.list(directory)) {
-      // The names are numbers with leading zeros, so the last one is the newest log.
-      logs = files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
-    }
+    Directories.create(directory);
+    // The names are numbers with leading zeros, so the last one is the newest log.
+    List<Path> logs =
+        Directories.list(directory).stream()
+            .filter(file -> file.toString().endsWith(".log"))
+            .sorted()
+            .toList();
     for (Path log : logs) {
       check(log, log.equals(logs.getLast()));
     }

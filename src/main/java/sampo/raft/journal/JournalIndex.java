@@ -236,6 +236,17 @@ public final class JournalIndex {
     }
   }
 
+  /// Checks that the disk still has the first event of the journal. A replay from a checkpoint does
+  /// not read it.
+  ///
+  /// @param first the first event on the disk
+  /// @throws JournalDamaged if that is a later one
+  public void requireEventsFrom(long first) {
+    if (first > neededFrom) {
+      throw missing(neededFrom, first);
+    }
+  }
+
   /// Notes the start that an event names. During a replay it may be one of an earlier compaction,
   /// whose events are gone already. The points may lie elsewhere than before the restart, because
   /// they depend on the first event that was found.

@@ -1,0 +1,73 @@
+package sampo.health;
+
+import actors.JournalPlugin;
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.components.MemberComponents;
+import sampo.datadir.DataDirectory;
+import sampo.storage.BackendException;
+import sampo.util.threads.Worker;
+
+/// Looks periodically whether another program has removed, shortened or replaced files of a running
+/// member, which would otherwise acknowledge writes that no startup finds.
+///
+/// The journal and the store report a loss themselves, as they report corruption. A look-up that
+/// fails is no evidence, and has no effect.
+public final class FileChecks implements AutoCloseable {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
+  private final MemberComponents parts;
+  private final DataDirectory folder;
+  private final ActorSystem<?> actors;
+  private final Worker worker;
+  private Optional<String> reported = Optional.empty();
+
+  /// Checks nothing before [#start].
+  public FileChecks(MemberComponents parts, DataDirectory folder, ActorSystem<?> actors) {
+    this.parts = parts;
+    this.folder = folder;
+    this.actors = actors;
+    this.worker = Worker.start("file-checks", parts.time());
+  }
+
+  /// To be called once the journal is recovered and the directory confirmed.
+  public void start() {
+    var interval = parts.config().file().getDuration("sampo.integrity.file-check-interval");
+    if (interval.isPositive()) {
+      var _ = worker.every("the check of the files", interval, this::check);
+    }
+  }
+
+  private void check() {
+    if (parts.status().hasFailed()) {
+      return;
+    }
+    JournalPlugin.checkFiles(actors);
+    try {
+      parts.state().files().backend().checkFiles();
+      report(folder.lostRecord());
+    } catch (BackendException | IOException failed) {
+      LOGGER.debug("the check of the files has failed", failed);
+    }
+  }
+
+  /// The data are whole, so a stop would only take from the operator the chance to save them.
+  private void report(Optional<String> fault) {
+    if (fault.isPresent() && !fault.equals(reported)) {
+      LOGGER.error(
+          "{}. This member still has all data, but will not start again with this directory: save"
+              + " a backup now, with \"sampo snapshot save\"",
+          fault.get());
+    }
+    reported = fault;
+  }
+
+  @Override
+  public void close() {
+    worker.close();
+  }
+}
