@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,24 +19,29 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.fairness.Flow;
+import sampo.monitoring.insight.KeyPrefix;
 import sampo.monitoring.insight.LimitedPrefix;
 import sampo.raft.proposal.wire.ProposalOrBuilder;
 import sampo.state.mvcc.View;
 import sampo.state.mvcc.read.Resource;
 import sampo.util.time.Time;
 
-/// The prefixes that get no new keys: those at their `--prefix-quota`, and the [Runaways]. History
-/// does not count, so a deletion makes room at once. Thread-safe.
+/// The prefixes that get no new keys: those at their `--prefix-quota`, and those of [Runaways] that
+/// have grown ([GrownPrefixes]). History does not count, so a deletion makes room at once.
+/// Thread-safe.
 final class PrefixLimits {
 
   /// The level from which keys are sampled, so that there is a sample from before the reserve.
   private static final double SAMPLED = 0.7;
 
   private static final int SAMPLE_KEYS = 1000;
-  private static final int SAMPLE_KEY_BYTES = 256;
 
   /// The change of the level after which a sample is outdated.
   private static final double RESAMPLE = 0.002;
+
+  /// The change of the level after which prefixes are measured again. A runaway is compared with
+  /// the last but one measurement, so that the growth of others before it does not count.
+  private static final double REMEASURE = 0.015;
 
   /// For so long after a rejection, a prefix is reported however far it is from its quota.
   private static final Duration RECENT = Duration.ofMinutes(1);
@@ -78,7 +85,10 @@ final class PrefixLimits {
     private final Resource resource;
     private Runaways.@Nullable Sample before;
     private double sampledAt;
-    private Set<ByteString> found = Set.of();
+    private Map<ByteString, Long> older = Map.of();
+    private Map<ByteString, Long> newer = Map.of();
+    private double measuredAt;
+    private final Map<ByteString, GrownPrefixes> found = new LinkedHashMap<>();
 
     Reserve(Resource resource) {
       this.resource = resource;
@@ -88,34 +98,105 @@ final class PrefixLimits {
       double fill = space.fill(view, resource).current();
       if (fill < SAMPLED) {
         before = null;
-        found = Set.of();
+        found.clear();
       } else if (before == null || Math.abs(fill - sampledAt) >= RESAMPLE) {
         sampledAt = fill;
-        var keys = view.current().sample(resource, SAMPLE_KEYS, SAMPLE_KEY_BYTES);
+        var keys = view.current().sample(resource, SAMPLE_KEYS, Runaways.KEY_BYTES);
         double step = space.fraction(resource, view.current().bytes(resource)) / SAMPLE_KEYS;
         var now = new Runaways.Sample(keys, step, fill);
+        if (before == null || Math.abs(fill - measuredAt) >= REMEASURE) {
+          measuredAt = fill;
+          var sizes = measure(keys, view);
+          older = before == null ? sizes : newer;
+          newer = sizes;
+        }
         if (before == null || fill < Math.max(Runaways.RESERVE, before.fill())) {
           before = now;
         }
-        found = Set.copyOf(new Runaways(before, now, found).find());
+        var runaways = new Runaways(before, now, Set.copyOf(found.keySet()));
+        var roots = runaways.find();
+        found.keySet().retainAll(roots);
+        Set<ByteString> withGrownKeys = roots.isEmpty() ? Set.of() : runaways.withGrownKeys();
+        for (var root : roots) {
+          found
+              .computeIfAbsent(root, _ -> new GrownPrefixes(root, older))
+              .review(withGrownKeys, sizes(view));
+        }
       }
+    }
+
+    private Map<ByteString, Long> measure(List<ByteString> keys, View view) {
+      var sizes = new LinkedHashMap<ByteString, Long>();
+      var below = sizes(view).below();
+      for (var key : keys) {
+        Runaways.prefixesOf(key)
+            .forEach(prefix -> sizes.computeIfAbsent(prefix, below::applyAsLong));
+      }
+      return sizes;
+    }
+
+    /// The index has no sums of its memory by prefix, so its keys count alike.
+    GrownPrefixes.Sizes sizes(View view) {
+      var keys = view.current();
+      return switch (resource) {
+        case QUOTA -> new GrownPrefixes.Sizes(keys::bytesBelow, space.fraction(resource, 1));
+        case INDEX ->
+            new GrownPrefixes.Sizes(
+                keys::countBelow,
+                space.fraction(resource, keys.bytes(resource)) / Math.max(1, view.keys()));
+      };
     }
   }
 
   /// The runaways now. None if they have all keys, because then there is nobody to protect.
   synchronized List<ByteString> runaways(View view) {
+    var named = named(view);
+    return haveAllKeys(named, view) ? List.of() : named;
+  }
+
+  private List<ByteString> named(View view) {
     var all = new ArrayList<ByteString>();
     for (var reserve : reserves) {
       reserve.update(view);
-      all.addAll(reserve.found);
+      reserve.found.values().forEach(grown -> all.addAll(grown.names()));
     }
     writers.keySet().removeIf(prefix -> !all.contains(prefix) && !quotas.containsKey(prefix));
-    if (all.isEmpty()) {
-      return List.of();
+    return all.isEmpty()
+        ? List.of()
+        : all.stream().distinct().filter(prefix -> !hasParent(prefix, all)).toList();
+  }
+
+  private static boolean haveAllKeys(List<ByteString> prefixes, View view) {
+    return !prefixes.isEmpty()
+        && prefixes.stream().mapToLong(view.current()::countBelow).sum() >= view.keys();
+  }
+
+  /// The runaway because of which a request is rejected; null if there is none.
+  private synchronized @Nullable ByteString runawayOf(ProposalOrBuilder request, View view) {
+    var named = named(view);
+    if (reserves.stream().allMatch(reserve -> reserve.found.isEmpty())
+        || haveAllKeys(named, view)) {
+      return null;
     }
-    var outermost = all.stream().distinct().filter(prefix -> !hasParent(prefix, all)).toList();
-    long keys = outermost.stream().mapToLong(view.current()::countBelow).sum();
-    return keys < view.keys() ? outermost : List.of();
+    var rejected = new ArrayList<ByteString>();
+    if (new NewKeys(ByteString.EMPTY, key -> rejects(key, view) && rejected.add(key), view)
+            .of(request)
+        == 0) {
+      return null;
+    }
+    var key = rejected.getFirst();
+    return named.stream().filter(key::startsWith).findFirst().orElseGet(() -> KeyPrefix.of(key));
+  }
+
+  private boolean rejects(ByteString key, View view) {
+    for (var reserve : reserves) {
+      for (var grown : reserve.found.values()) {
+        if (grown.rejects(key, reserve.sizes(view))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /// Logs the changes of the runaways since the last call.
@@ -143,13 +224,12 @@ final class PrefixLimits {
 
   /// A prefix that has no room for the keys that a request may create; null if there is none.
   @Nullable ByteString exceededBy(ProposalOrBuilder request, View view) {
-    for (var prefix : runaways(view)) {
-      if (new NewKeys(prefix, view).of(request) > 0) {
-        return prefix;
-      }
+    var runaway = runawayOf(request, view);
+    if (runaway != null) {
+      return runaway;
     }
     for (var quota : quotas.entrySet()) {
-      long added = new NewKeys(quota.getKey(), view).of(request);
+      long added = new NewKeys(quota.getKey(), _ -> true, view).of(request);
       if (added > 0 && view.current().bytesBelow(quota.getKey()) + added > quota.getValue()) {
         return quota.getKey();
       }
@@ -158,7 +238,9 @@ final class PrefixLimits {
   }
 
   /// The bytes of the keys with a prefix that requests may create.
-  private record NewKeys(ByteString prefix, View view) {
+  ///
+  /// @param counts is asked only about such keys
+  private record NewKeys(ByteString prefix, Predicate<ByteString> counts, View view) {
 
     long of(ProposalOrBuilder request) {
       return request.hasPut() ? of(request.getPut(), List.of()) : of(request.getTxn());
@@ -183,7 +265,8 @@ final class PrefixLimits {
       boolean isNew =
           key.startsWith(prefix)
               && !view.current().contains(key)
-              && holding.stream().noneMatch(compare -> requires(compare, key));
+              && holding.stream().noneMatch(compare -> requires(compare, key))
+              && counts.test(key);
       return isNew ? (long) key.size() + put.getValue().size() : 0;
     }
 

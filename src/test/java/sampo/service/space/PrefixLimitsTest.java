@@ -71,8 +71,13 @@ final class PrefixLimitsTest {
   void aRunawayThatCreatesPrefixesIsNamedByTheirParent(int keys) {
     store.put(LEASE, 100);
 
-    assertThat(store.puts(MANY, i -> "/jobs/" + i / keys + "/" + i, VALUE / 10)).isEqualTo(FULL);
+    // The writer goes on with the next job, until a job gets no key at all.
+    for (int job = 0; store.put("/jobs/" + job + "/first", VALUE / 10).equals(OK); job++) {
+      String prefix = "/jobs/" + job + "/";
+      assertThat(store.puts(keys - 1, i -> prefix + i, VALUE / 10)).isIn(OK, FULL);
+    }
 
+    assertThat(store.put("/jobs/next/1", 1)).isEqualTo(FULL);
     assertThat(store.runaways()).containsExactly("/jobs/");
     assertThat(store.fill(Resource.QUOTA)).isLessThan(0.95);
   }
@@ -86,6 +91,25 @@ final class PrefixLimitsTest {
 
     assertThat(store.runaways()).isSubsetOf("/registry/0.io/", "/registry/1.io/");
     assertThat(store.put(LEASE, 100)).isEqualTo(OK);
+  }
+
+  @Test
+  void threeRunawaysCloseNoOtherResourceOrNamespace() {
+    store.put(LEASE, 100);
+    store.put("/registry/pods/prod/web", 100);
+    store.put("compact_rev_key", 1);
+    store.puts(170, i -> "/registry/secrets/prod/" + i, VALUE);
+
+    for (int i = 0; i < 300; i++) {
+      String kind = List.of("jobs", "pods", "events").get(i % 3);
+      assertThat(store.put("/registry/" + kind + "/ci/" + i, VALUE / 5)).isIn(OK, FULL);
+    }
+
+    assertThat(store.runaways())
+        .containsExactly("/registry/events/ci/", "/registry/jobs/ci/", "/registry/pods/ci/");
+    assertThat(store.fill(Resource.QUOTA)).isLessThan(0.94);
+    assertThat(List.of("masterleases/a", "secrets/prod/a", "pods/prod/a", "pods/dev/a", "health"))
+        .allSatisfy(key -> assertThat(store.put("/registry/" + key, 300)).as(key).isEqualTo(OK));
   }
 
   @ParameterizedTest
