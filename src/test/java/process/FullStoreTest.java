@@ -65,6 +65,35 @@ final class FullStoreTest {
     }
   }
 
+  /// The archive has a position before it has a backup, and restores nothing until then.
+  @Test
+  void historyFromBeforeTheArchiveStaysUntilTheFirstBackupHasIt(@TempDir Path directory) {
+    var flags = MemberFlags.alone(directory, "m1");
+    long first;
+    try (var member = new Member(flags)) {
+      member.start();
+      member.awaitServing();
+      first = put(member, "/app/setting", "1");
+      member.sampo("del", "/app/setting");
+    }
+    var archived =
+        flags.with(
+            "--auto-compaction-retention=1ms",
+            "--backup-dir=" + directory.resolve("saved"),
+            "--backup-continuous");
+    try (var member = new Member(archived)) {
+      member.start();
+      member.awaitServing();
+      await("the first backup").until(() -> !member.logLines("saved the backup").isEmpty());
+      await("the compaction")
+          .until(() -> member.sampo("get", "/app/setting", "--rev=" + first).contains("compacted"));
+
+      String undo = member.sampo("undo", "/app/", "--to=" + first, "--yes");
+
+      assertThat(member.sampo("get", "/app/setting")).as(undo).contains("1111");
+    }
+  }
+
   /// Only the upgraded member compacts in Kubernetes' place, whoever leads or raises the alarm.
   @Nested
   final class BesideAnOlderRelease {

@@ -17,8 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 import sampo.config.AutoCompaction;
 import sampo.datadir.StoredAges;
 import sampo.fixture.JvmMember;
+import sampo.history.ClockReading;
 import sampo.raft.MemberId;
 import sampo.service.space.Compactor.Disk;
+import sampo.state.mvcc.Store;
+import sampo.state.mvcc.StoreLimits;
+import sampo.storage.MemoryBackend;
 
 /// Which revisions the retention compacts, and when, in virtual time.
 final class AutoCompactionTest {
@@ -129,6 +133,28 @@ final class AutoCompactionTest {
       }
     }
     assertThat(compacted).hasSizeGreaterThan(5);
+  }
+
+  @Test
+  void theWallClockOfAWriteMakesNothingOld() {
+    try (var store = Store.open(new MemoryBackend(), StoreLimits.defaults())) {
+      long right = 1_800_000_000_000L;
+      long days = Duration.ofDays(2).toMillis();
+      for (long millis : List.of(right, right + 1000, right - days, right + days, right + 2000)) {
+        var batch = store.begin();
+        var _ = batch.put(GuardedMember.request("k", 0));
+        batch.recordTime(batch.revision() - 1, ClockReading.of(millis), "");
+        batch.commit(store.appliedIndex() + 1, 1);
+      }
+      var setting = new AutoCompaction.Periodic(Duration.ofMinutes(3));
+      var retention =
+          new Retention(setting, new StoredAges(directory), Runnable::run, store.view(), 0);
+
+      retention.tick(store.view(), Duration.ofSeconds(160).toNanos());
+      assertThat(retention.due()).isZero();
+      retention.tick(store.view(), Duration.ofSeconds(180).toNanos());
+      assertThat(retention.due()).isEqualTo(6);
+    }
   }
 
   @Test
