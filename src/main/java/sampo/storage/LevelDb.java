@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -87,7 +88,9 @@ final class LevelDb implements Backend {
 
   private final AtomicInteger runningCompactions = new AtomicInteger();
   private final AtomicLong endedCompactions = new AtomicLong();
-  private volatile boolean hasObsoleteFiles;
+
+  /// Set when a compaction ends, and again when a reader ends that began before that.
+  private final AtomicBoolean hasObsoleteFiles = new AtomicBoolean();
 
   /// The value of [#writtenBytes] at the last check of the [MetadataFiles].
   private long checkedBytes;
@@ -350,15 +353,8 @@ final class LevelDb implements Backend {
     } catch (IOException e) {
       throw failed(e);
     } finally {
-      readerEnded(compactions);
+      hasObsoleteFiles.compareAndSet(false, compactions != endedCompactions.get());
       closing.unlockRead(stamp);
-    }
-  }
-
-  /// @param compactions the value of [#endedCompactions] before the reader began
-  private void readerEnded(long compactions) {
-    if (compactions != endedCompactions.get()) {
-      hasObsoleteFiles = true;
     }
   }
 
@@ -423,7 +419,7 @@ final class LevelDb implements Backend {
       runningCompactions.decrementAndGet();
       endedCompactions.incrementAndGet();
       // Even the read of one row keeps files, if it runs as they are replaced.
-      hasObsoleteFiles = true;
+      hasObsoleteFiles.set(true);
       closing.unlockRead(stamp);
     }
     reopenIfDue();
@@ -436,12 +432,12 @@ final class LevelDb implements Backend {
 
   @Override
   public boolean hasObsoleteFiles() {
-    return hasObsoleteFiles;
+    return hasObsoleteFiles.get();
   }
 
   @Override
   public void deleteObsoleteFiles() {
-    hasObsoleteFiles = false;
+    hasObsoleteFiles.set(false);
     long stamp = enter();
     try {
       handle.flush();
@@ -505,7 +501,7 @@ final class LevelDb implements Backend {
       if (cursors.remove(this)) {
         try {
           rows.close();
-          readerEnded(compactions);
+          hasObsoleteFiles.compareAndSet(false, compactions != endedCompactions.get());
         } catch (IOException e) {
           throw failed(e);
         }
