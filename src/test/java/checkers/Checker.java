@@ -1,5 +1,7 @@
 package checkers;
 
+import actors.Raft;
+import actors.RaftStatus;
 import actors.RoleName;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -13,6 +15,15 @@ public interface Checker {
 
   /// A member entered a role.
   default void entered(MemberId member, RoleName role, long term, Logs logs) {}
+
+  /// The Raft actor of a member publishes its status.
+  default void reports(RaftStatus status) {}
+
+  /// An actor of a member is about to handle a message.
+  default void handles(MemberId member, Object message) {}
+
+  /// A member sends a message of Raft.
+  default void sends(Raft.Rpc message) {}
 
   /// A member sends its vote.
   default void votes(MemberId member, long term, MemberId candidate) {}

@@ -100,6 +100,11 @@ public final class Logs {
     lostMemory(member);
   }
 
+  /// Whether a member has ever lost its journal.
+  public boolean hasLostJournal(MemberId member) {
+    return onLostDisks.containsKey(member);
+  }
+
   public boolean isLeader(MemberId member) {
     return roles.get(member) == RoleName.LEADER;
   }

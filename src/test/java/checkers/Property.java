@@ -24,6 +24,14 @@ public enum Property {
   ONE_CHANGE_AT_A_TIME,
   /// A committed entry is on the disks of a quorum ([CommittedOnQuorum]).
   COMMITTED_ON_QUORUM,
+  /// A member acknowledges only entries that are on its disk ([DiskFirst]).
+  ACKNOWLEDGED_FROM_DISK,
+  /// A member applies only entries that are on its disk ([DiskFirst]).
+  APPLIED_FROM_DISK,
+  /// A member whose disk is intact keeps its term and its entries ([DiskFirst]).
+  RESTART_KEEPS_JOURNAL,
+  /// No member handles a message of a stranger, or one for another member.
+  STRANGERS_IGNORED,
   /// A log keeps the entries after a snapshot that a peer installs ([SnapshotsKept]).
   SNAPSHOTS_KEPT,
   /// Stores that have applied the same log are equal ([StatesAgree]).
@@ -40,6 +48,8 @@ public enum Property {
   LINEARIZABILITY,
   /// A lease lasts as long as its responses have promised ([LeaseNotEndedEarly]).
   LEASE_NOT_ENDED_EARLY,
+  /// No checkpoint shortens an acknowledged renewal ([RenewalsSurviveTheLeader]).
+  RENEWALS_SURVIVE_THE_LEADER,
   /// The keys of a lease are deleted with it, in one revision ([LeaseTakesItsKeys]).
   LEASE_TAKES_ITS_KEYS,
   /// A leader's decision about a lease takes effect only in its term ([OnlyTheLeaderEndsLeases]).
@@ -107,6 +117,8 @@ public enum Property {
   NEWEST_STATE,
   /// An acknowledged revision is above all earlier ones, unless the cluster has begun empty.
   FRESH_REVISIONS,
+  /// A watcher receives no event of another history than that of its last one.
+  WATCHER_KEEPS_HISTORY,
   /// No installation restores the state of another one automatically.
   OWN_BACKUPS,
   /// All members serve one history after the operator has followed their advice.

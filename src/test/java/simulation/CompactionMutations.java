@@ -22,7 +22,7 @@ final class CompactionMutations {
     return List.of(
         Mutation.of(
             "a compaction forgets the term and the vote",
-            Property.ONE_VOTE,
+            Property.RESTART_KEEPS_JOURNAL,
             "sampo.raft.journal.JournalIndex",
             "new JournalEvent(number + 1, hardState, previous, List.of(), newStart)",
             "new JournalEvent(number + 1, null, previous, List.of(), newStart)"),
@@ -34,7 +34,7 @@ final class CompactionMutations {
             "return number;"),
         Mutation.of(
             "a snapshot replaces a log that contains its last entry",
-            Property.COMMITTED_ON_QUORUM,
+            Property.RESTART_KEEPS_JOURNAL,
             "sampo.raft.journal.JournalIndex",
             "|| (id.index() <= last.index() && idAt(id.index()).equals(id));",
             "|| id.equals(base());"));
@@ -44,7 +44,7 @@ final class CompactionMutations {
     return List.of(
         Mutation.of(
             "the log is compacted before the store is durable",
-            Property.NO_EXCEPTION,
+            Property.CLIENTS_SERVED,
             "actors.RaftState",
             "    feed.noteApplied(index);\n",
             "    feed.noteApplied(index);\n    noteSynced(index);\n"),
@@ -63,7 +63,7 @@ final class CompactionMutations {
         Mutation.of(
             "a message of compacted entries is acknowledged up to the commit index of the"
                 + " leader",
-            Property.COMMITTED_ON_QUORUM,
+            Property.ACKNOWLEDGED_FROM_DISK,
             "actors.Follower",
             "return accept(rpc, List.of(), base.index());",
             "return accept(rpc, List.of(), rpc.leaderCommit());"),
@@ -79,25 +79,25 @@ final class CompactionMutations {
     return List.of(
         Mutation.of(
             "a snapshot is acknowledged before it is there",
-            Property.COMMITTED_ON_QUORUM,
+            Property.ACKNOWLEDGED_FROM_DISK,
             "actors.Follower",
             "base.index() >= rpc.base().index() || state.log().contains(rpc.base())",
             "rpc.base().index() >= 0"),
         Mutation.of(
             "an offer of a snapshot is acknowledged one entry too far",
-            Property.COMMITTED_ON_QUORUM,
+            Property.ACKNOWLEDGED_FROM_DISK,
             "actors.Follower",
             "Math.max(base.index(), rpc.base().index())",
             "rpc.base().index() + 1"),
         Mutation.of(
             "the offer of a snapshot is not repeated",
-            Property.MEMBERS_CONVERGE,
+            Property.CLIENTS_SERVED,
             "actors.Replicator",
             "      offerSnapshot(peer);\n      return;\n",
             "      return;\n"),
         Mutation.of(
             "a peer waits for entries that were compacted before they were read",
-            Property.MEMBERS_CONVERGE,
+            Property.NO_EXCEPTION,
             "actors.Leader",
             "    replicator.noteCompacted();\n",
             ""),
@@ -109,7 +109,7 @@ final class CompactionMutations {
             "mayVote()"),
         Mutation.of(
             "a member without its store fetches no snapshot",
-            Property.MEMBERS_CONVERGE,
+            Property.CLIENTS_SERVED,
             "actors.Follower",
             "    if (state.lacksSnapshot()) {\n      state.fetchSnapshot(rpc.from());\n    }\n",
             ""),

@@ -2,14 +2,19 @@ package simulation;
 
 import actors.Raft;
 import actors.peers.PeerMessage;
+import checkers.Checker;
+import checkers.Property;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import sampo.raft.EntryId;
 import sampo.raft.MemberId;
 
 /// A process that sends messages of Raft to the members, but is none of them: a member of another
 /// cluster that has the same ids, or one that this cluster does not know, or one that takes a
-/// member for another one. Its messages must have no effect, so it changes no run.
-final class ForeignMember {
+/// member for another one. No actor may handle its messages, so it changes no run.
+final class ForeignMember implements Checker {
 
   private static final MemberId UNKNOWN = new MemberId(99);
 
@@ -19,11 +24,13 @@ final class ForeignMember {
   private final SimulatedCluster cluster;
   private final RandomGenerator random;
   private final long interval;
+  private final Set<Object> sent = Collections.newSetFromMap(new IdentityHashMap<>());
 
   ForeignMember(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.random = cluster.chance().strangers();
     this.interval = cluster.weather().settings().electionTimeout().toNanos() / 4;
+    cluster.addChecker(this);
   }
 
   /// Sends a message now and then, as long as the run lasts.
@@ -49,7 +56,15 @@ final class ForeignMember {
           case 1 -> new PeerMessage(SimulatedCluster.CLUSTER_ID, at, body(UNKNOWN, term));
           default -> new PeerMessage(SimulatedCluster.CLUSTER_ID, UNKNOWN, body(any(), term));
         };
+    sent.add(message.body());
     cluster.arrives(at, message);
+  }
+
+  @Override
+  public void handles(MemberId member, Object message) {
+    if (sent.contains(message)) {
+      throw Property.STRANGERS_IGNORED.violation(member + " handles " + message);
+    }
   }
 
   private MemberId any() {

@@ -32,6 +32,12 @@ final class LeaseMutations {
             "    if (timer.expiring) {\n      return LeaseAnswer.Busy.BUSY;\n    }\n",
             ""),
         Mutation.of(
+            "a renewed lease keeps its checkpoint in the log",
+            Property.RENEWALS_SURVIVE_THE_LEADER,
+            "sampo.state.lease.Deadlines",
+            "if (mustReset(timer, lease)) {",
+            "if (lease.ttl() < 0) {"),
+        Mutation.of(
             "an expired lease is renewed instead of revoked",
             Property.LEASES_END,
             "sampo.state.lease.Deadlines",
@@ -71,10 +77,15 @@ final class LeaseMutations {
                 "      case Raft.Read read -> onRead(read);",
                 "      case Raft.ProposeAsLeader late ->\n"
                     + "          onPropose(Raft.Propose.again(late::proposals));\n"
-                    + "      case Raft.Read read -> onRead(read);")),
+                    + "      case Raft.Read read -> onRead(read);"),
+            new Edit(
+                "sampo.raft.proposal.ProposalGate",
+                "case LEASE_CHECKPOINT -> throw EtcdError.PERMISSION_DENIED.exception();"
+                    + " case LEASE_END -> { if (proposal.hasLeaseExpiries()) {",
+                "case LEASE_CHECKPOINT -> {} case LEASE_END -> { if (false) {")),
         Mutation.of(
             "a leader renews and expires leases without a quorum",
-            Property.LEASE_NOT_ENDED_EARLY,
+            Property.LEASE_ANSWERS_FIT_THE_LOG,
             new Edit(
                 "actors.LessorState",
                 "        .confirm()\n        .get()\n        .whenComplete(",

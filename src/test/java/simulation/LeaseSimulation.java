@@ -7,6 +7,7 @@ import checkers.LeaseNotEndedEarly;
 import checkers.LeaseTakesItsKeys;
 import checkers.OnlyTheLeaderEndsLeases;
 import checkers.Property;
+import checkers.RenewalsSurviveTheLeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ final class LeaseSimulation extends Simulation {
 
   private final LeaseHistory leases;
   private final LeaseNotEndedEarly time;
+  private final RenewalsSurviveTheLeader renewals;
   private final LeaseAnswersFitTheLog answers;
   private final LeaseTakesItsKeys keys;
   private final List<LeaseClient> leaseClients = new ArrayList<>();
@@ -40,9 +42,10 @@ final class LeaseSimulation extends Simulation {
     var fastest = cluster.members().stream().mapToDouble(SimulatedMember::clockRate).min();
     leases = new LeaseHistory(cluster.eventQueue()::now);
     time = new LeaseNotEndedEarly(leases, fastest.orElse(1));
+    renewals = new RenewalsSurviveTheLeader(leases, fastest.orElse(1));
     answers = new LeaseAnswersFitTheLog(leases);
     keys = new LeaseTakesItsKeys(leases);
-    cluster.keepLeases(limits(), List.of(leases, keys, new OnlyTheLeaderEndsLeases()));
+    cluster.keepLeases(limits(), List.of(leases, keys, renewals, new OnlyTheLeaderEndsLeases()));
   }
 
   /// The limits often allow constant checkpoints, and the revocation of only a few leases at once.
@@ -113,6 +116,7 @@ final class LeaseSimulation extends Simulation {
       case LeaseKeepAliveRequest renewal -> {
         var left = ((LeaseKeepAliveResponse) exchange.response()).getTTL();
         existsOrNot(exchange, renewal.getID(), left == 0 ? -1 : left);
+        renewals.renewed(renewal.getID(), left, exchange.sent(), exchange.received());
       }
       case LeaseTimeToLiveRequest question ->
           existsOrNot(

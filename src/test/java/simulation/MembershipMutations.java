@@ -18,7 +18,7 @@ final class MembershipMutations {
                 "false"),
             Mutation.of(
                 "the members stay when the entry that names them is replaced",
-                Property.ELECTED_BY_VOTERS,
+                Property.NO_EXCEPTION,
                 "sampo.raft.RaftLog",
                 "    memberships.truncateFrom(index);\n",
                 ""),

@@ -79,19 +79,19 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "messages of another cluster are handled",
-            Property.COMMITTED_ON_QUORUM,
+            Property.STRANGERS_IGNORED,
             "actors.peers.PeerAddresses",
             "message.clusterId() == clusterId",
             "message.clusterId() != 0"),
         Mutation.of(
             "messages for another member are handled",
-            Property.COMMITTED_ON_QUORUM,
+            Property.STRANGERS_IGNORED,
             "actors.peers.PeerAddresses",
             "message.to().equals(self)",
             "message.to() != null"),
         Mutation.of(
             "messages of unknown members are handled",
-            Property.COMMITTED_ON_QUORUM,
+            Property.STRANGERS_IGNORED,
             "actors.peers.PeerAddresses",
             "members.containsKey(member)",
             "member != null"));
@@ -101,7 +101,7 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "messages are sent before the journal is durable",
-            Property.COMMITTED_ON_QUORUM,
+            Property.ACKNOWLEDGED_FROM_DISK,
             "actors.Journal",
             "    store.tell(new JournalStore.Persist(",
             "    next.whenDurable().forEach(d -> peers.tell(d.to(), d.message()));\n"
@@ -114,7 +114,7 @@ final class Mutations {
             "replication.quorumIndex(state.log().lastIndex())"),
         Mutation.of(
             "entries are applied before they are durable locally",
-            Property.STATE_MACHINE_SAFETY,
+            Property.APPLIED_FROM_DISK,
             "actors.RaftState",
             "return Math.min(commitIndex, durableIndex());",
             "return commitIndex;"),
@@ -165,7 +165,7 @@ final class Mutations {
             "voters / 2"),
         Mutation.of(
             "messages of earlier terms are handled",
-            Property.LEADER_COMPLETENESS,
+            Property.NO_EXCEPTION,
             "actors.Role",
             "      answerStale(rpc);\n      return this;",
             "      answerStale(rpc);\n      return handle(message);"),
@@ -194,14 +194,14 @@ final class Mutations {
             .in(Climate.RESTLESS),
         Mutation.of(
             "a matching prefix is truncated",
-            Property.LEADER_COMPLETENESS,
+            Property.ACKNOWLEDGED_FROM_DISK,
             "sampo.raft.RaftLog",
             "if (known == entries.size()) {\n      return List.of();",
             "if (entries.isEmpty()) {\n      return List.of();\n    } else if (known > 0) {\n"
                 + "      known--;"),
         Mutation.of(
             "conflicting entries stay in the log",
-            Property.LEADER_COMPLETENESS,
+            Property.STATE_MACHINE_SAFETY,
             "sampo.raft.RaftLog",
             "contains(entries.get(known).id())",
             "entries.get(known).index() <= lastIndex()"),
@@ -343,7 +343,7 @@ final class Mutations {
     return List.of(
         Mutation.of(
             "lost messages are not sent again",
-            Property.MEMBERS_CONVERGE,
+            Property.CLIENTS_SERVED,
             "actors.Leader",
             "replicator.repeatWhatMayBeLost(peer);",
             "peer.value();"),

@@ -12,6 +12,7 @@ import actors.peers.PeerAddresses;
 import actors.peers.PeerMessage;
 import checkers.Checker;
 import checkers.CommittedOnQuorum;
+import checkers.DiskFirst;
 import checkers.ElectionSafety;
 import checkers.LeaderAppendOnly;
 import checkers.LeaderCompleteness;
@@ -93,6 +94,7 @@ final class SimulatedCluster {
     var ids = LongStream.rangeClosed(1, weather.members()).mapToObj(MemberId::new).toList();
     this.membership = Membership.of(ids);
     this.logs = new Logs(membership);
+    checkers.add(new DiskFirst(logs));
     this.peers =
         new PeerAddresses(
             CLUSTER_ID,
@@ -370,6 +372,7 @@ final class SimulatedCluster {
   // -- events of the members
 
   void send(MemberId to, Raft.Rpc message) {
+    checkers.forEach(checker -> checker.sends(message));
     if (message instanceof Raft.RequestVoteReply reply && reply.voteGranted()) {
       grantsVote(reply, to);
     }
@@ -418,6 +421,7 @@ final class SimulatedCluster {
   }
 
   void handles(MemberId member, String receiver, Object message) {
+    checkers.forEach(checker -> checker.handles(member, message));
     fences.requireOneHistory(member);
     tally.add("handled");
     tally.add("pair " + receiver + " " + Trace.kind(message));
@@ -445,6 +449,7 @@ final class SimulatedCluster {
   }
 
   void commits(MemberId member, long term, long commitIndex) {
+    checkers.forEach(checker -> checker.reports(member(member).status()));
     checkers.forEach(checker -> checker.committed(member, term, commitIndex, logs));
     if (logs.isLeader(member) && commitIndex > lastCommit) {
       lastCommit = commitIndex;
