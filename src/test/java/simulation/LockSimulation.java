@@ -9,17 +9,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import sampo.etcd.LockRecipe;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
-import sampo.service.request.MemberContext;
+import sampo.etcd.mvccpb.KeyValue;
 
 /// A run with [LockClient]s, beside one client that writes other keys and compacts. After the
 /// faults have ended, each client must get the lock, and abandoned calls must leave no key.
 final class LockSimulation extends Simulation {
 
   private static final int LOCK_CLIENTS = 3;
+
+  /// The counter of the keys that abandoned calls have left with an excuse.
+  static final String EXCUSED = "excused keys of members that restarted";
+
+  /// A call for a lock, with the process that has received it.
+  private record Call(long lease, LockServices at) {}
 
   private final boolean campaigns;
   private final Map<SimulatedMember, LockServices> services = new HashMap<>();
@@ -88,18 +93,21 @@ final class LockSimulation extends Simulation {
   @Override
   void check() {
     var name = copyFromUtf8("gate");
-    var queue = LockRecipe.first(name);
+    var queue = LockRecipe.first(name).toBuilder().clearLimit().build();
     var owner = PutRequest.newBuilder().setKey(LockRecipe.keyOf(name, 0)).build();
     awaitLiveness(
         Property.CLIENTS_SERVED,
         "a put is not applied",
         () -> {
           atAny(at -> at.kv().put(owner, at.caller()));
-          return keys(queue) == 1;
+          return leases(queue).size() == 1;
         });
-    var processes = processes();
-    for (var lease = 1; lease <= LOCK_CLIENTS; lease++) {
-      new LockClient(cluster, this::atAny, name, lease, campaigns).callTwice();
+    var calls = new ArrayList<Call>();
+    for (var number = 1; number <= LOCK_CLIENTS; number++) {
+      long lease = number;
+      LockClient.Members noted =
+          request -> atAny(request.andThen(at -> calls.add(new Call(lease, at))));
+      new LockClient(cluster, noted, name, lease, campaigns).callTwice();
     }
     cluster.runFor(cluster.weather().settings().electionTimeout().toNanos());
     awaitLiveness(
@@ -107,18 +115,25 @@ final class LockSimulation extends Simulation {
         "an abandoned call stays in the queue",
         () -> {
           cluster.members().forEach(SimulatedMember::timeOutRequests);
-          return keys(queue) == 1 || !processes.equals(processes());
+          var left = leases(queue);
+          return left.contains(0L)
+              && left.stream().allMatch(lease -> lease == 0 || isExcused(lease, calls));
         });
+    cluster.tally().add(EXCUSED, leases(queue).size() - 1);
   }
 
   /// A member that restarts to install a snapshot leaves the keys of its calls to their leases.
-  private List<@Nullable MemberContext> processes() {
-    return cluster.members().stream().map(SimulatedMember::context).toList();
+  private static boolean isExcused(long lease, List<Call> calls) {
+    return calls.stream()
+        .anyMatch(call -> call.lease == lease && call.at.member().store() != call.at.store());
   }
 
-  private long keys(RangeRequest range) {
+  /// The leases of some keys at the leader; 0 for a key without one.
+  private List<Long> leases(RangeRequest range) {
     var leader = cluster.leader();
     var store = leader == null ? null : leader.store();
-    return store == null ? 0 : store.view().range(range).getCount();
+    return store == null
+        ? List.of()
+        : store.view().range(range).getKvsList().stream().map(KeyValue::getLease).toList();
   }
 }

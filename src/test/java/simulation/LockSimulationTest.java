@@ -11,7 +11,10 @@ final class LockSimulationTest {
 
   @Test
   void noAbandonedCallTakesAnythingFromAnother() {
-    assertThat(SimulationTest.run(Focus.LOCKS, 20).tally().counts())
+    var result = SimulationTest.run(Focus.LOCKS, 20);
+    assertThat(result.tally().counts().get(LockSimulation.EXCUSED))
+        .isLessThanOrEqualTo(result.runs() / 20);
+    assertThat(result.tally().counts())
         .containsKeys("lock calls of the owner", "lock calls abandoned", "locks released");
   }
 
