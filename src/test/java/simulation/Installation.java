@@ -32,6 +32,7 @@ final class Installation {
 
   final Life life;
   final LifeChecker checker;
+  final LifeClient client;
   final Locations locations;
   final LifeLocation bucket;
   final String domain;
@@ -63,7 +64,7 @@ final class Installation {
     this.token = token;
     this.isFirst = isFirst;
     this.checker = new LifeChecker(this);
-    writeRepeatedly();
+    this.client = new LifeClient(this);
   }
 
   static Installation first(Life life) {
@@ -125,17 +126,5 @@ final class Installation {
     if (to != null && to != from && cutOff.contains(from) == cutOff.contains(to)) {
       to.after(from.latency + to.latency, () -> arrival.accept(to));
     }
-  }
-
-  private void writeRepeatedly() {
-    life.queue.after(
-        life.random.nextLong(2 * Life.SECOND),
-        () -> {
-          var led = those(each -> each.member != null && each.member.status.leader() != null);
-          if (!led.isEmpty()) {
-            life.pick(led).member.write(_ -> {});
-          }
-          writeRepeatedly();
-        });
   }
 }

@@ -2,7 +2,11 @@ package simulation;
 
 import checkers.Property;
 import checkers.Violation;
+import com.google.protobuf.ByteString;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -15,7 +19,8 @@ import org.slf4j.MDC;
 /// 1. up to three [LifeEvent]s happen, each before the cluster has recovered from the last one;
 /// 2. pauses and partitions end, and [LifeOperator] follows the advice until all members serve.
 ///
-/// A client writes all the time, and [LifeChecker] observes every write and every decision.
+/// A [LifeClient] writes, reads and watches all the time, and [LifeChecker] observes every response
+/// and every decision.
 final class Life implements Run {
 
   static final long SECOND = 1_000_000_000;
@@ -36,6 +41,7 @@ final class Life implements Run {
   private final long seed;
   private final boolean messages;
   private final Trace trace = new Trace(false);
+  private final Map<ByteString, LifeWrite> writes = new HashMap<>();
   private @Nullable Violation violation;
   private long numbers;
 
@@ -125,6 +131,17 @@ final class Life implements Run {
   /// The wall clock of all machines.
   long millis() {
     return 1_000_000 + queue.now() / 1_000_000;
+  }
+
+  /// The write of a value. The first store that applies it gives it its place.
+  LifeWrite applied(ByteString value, LifeWrite last) {
+    return writes.computeIfAbsent(
+        value, _ -> new LifeWrite(last, Long.parseLong(value.toStringUtf8())));
+  }
+
+  /// The write of a value that some store has applied.
+  LifeWrite writeOf(ByteString value) {
+    return Objects.requireNonNull(writes.get(value));
   }
 
   long nextNumber() {

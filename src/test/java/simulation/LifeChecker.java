@@ -1,10 +1,10 @@
 package simulation;
 
 import checkers.Property;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,67 +19,45 @@ import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
 import sampo.startup.MemberRecord;
 import sampo.startup.StartupFlags;
+import simulation.LifeExcuses.Beginning;
+import simulation.LifeExcuses.Excuse;
+import simulation.LifeExcuses.Position;
 
-/// Checks the rules of an [Installation] against the contents of its disks, never against the
-/// evidence of a member.
+/// Checks the properties of an [Installation] against the contents of its disks, never against the
+/// evidence of a member. It grants [LifeExcuses] when a history begins.
 ///
-/// - `OneHistory`: all stores apply a write after the same writes, and none loses one to a peer.
-///   This rule has no excuse.
-/// - `NewestState`: an acknowledged write follows each earlier one that a directory still has, or a
-///   location if the cluster was to be recovered. So nobody has begun a cluster beside the data.
-/// - `FreshRevisions`: its revision is above all earlier ones, unless the cluster has begun empty.
-/// - `OwnBackups`: no installation restores the state of another one automatically.
+/// - [Property#ONE_HISTORY] has no excuse.
+/// - [Property#NEWEST_STATE] for writes and [Property#LINEARIZABILITY] for reads: a response lacks
+///   no write that an earlier one has shown, as long as that write is kept anywhere.
+/// - [Property#FRESH_REVISIONS] and [Property#OWN_BACKUPS].
 final class LifeChecker {
 
-  /// The situations that no member can know of. Each suspends rules until the end of its episode.
-  enum Excuse {
-    /// A quorum of an `--initial-cluster` has no data, the state `new`, and no readable record.
-    TOLD_NEW,
-    /// A member begins a cluster, and neither its flags, its data nor its newest record name some
-    /// other member, directly or through those of others.
-    UNKNOWN_MEMBER,
-    /// A leader is elected while a voter has an older copy of its disk and has not caught up, or a
-    /// recovery is made from such a copy.
-    OLDER_COPY,
-    /// Members that have given way to a survivor restart without that `--continue-from` before they
-    /// have joined it, and elect a leader.
-    FLAG_REMOVED,
-    /// A declaration stays in the settings of members, none of which has the note of its restore.
-    LOST_NOTE,
-    /// Another installation with the same addresses and token has used the location.
-    TWIN,
-    /// Only revisions: no directory or readable location has a trace of the last recovery.
-    NO_TRACE,
-    /// Only revisions: a manual restore or a forced member adds its bump to a state from before the
-    /// last recovery.
-    MANUAL_BUMP
-  }
+  /// The `--continue-from` to which a member has given way, and the state of that survivor.
+  private record GivenWay(Survivor order, LifeWrite state) {}
 
-  /// The newest acknowledged write and revision when a request is sent.
-  record Before(LifeWrite write, long revision) {}
-
+  final LifeExcuses excuses;
   private final Installation cluster;
   private final Life life;
-  private final Map<String, LifeWrite> writes = new HashMap<>();
-  private final Set<Excuse> excuses = EnumSet.noneOf(Excuse.class);
-  private final Set<Excuse> used = EnumSet.noneOf(Excuse.class);
   private final Map<RestoreSettings, Integer> declaredIn = new HashMap<>();
-  private final Map<LifeDirectory, Survivor> givenWay = new HashMap<>();
+  private final Map<LifeDirectory, GivenWay> givenWay = new HashMap<>();
   private final Set<LifeHost> toldNew = new HashSet<>();
   private final List<LifeWrite> aside = new ArrayList<>();
 
+  /// The states of the directories that the operator has thrown away.
+  private final List<LifeWrite> discarded = new ArrayList<>();
+
   /// The directories that were rolled back, each with the write that it must get again.
   private final Map<LifeDirectory, LifeWrite> olderCopies = new HashMap<>();
-
-  /// The operator has given up the writes below this number.
-  private long givenUp;
 
   /// The revisions with which recoveries have begun.
   private final TreeSet<Long> firstRevisions = new TreeSet<>(Set.of(0L));
 
   private @Nullable Installation original;
-  private LifeWrite newest = LifeWrite.NONE;
-  private long revision;
+  private Position newest = new Position(LifeWrite.NONE, 0);
+
+  /// The [Life#nextNumber] of the last bootstrap by a quorum with the state `new`; 0 for none.
+  private long quorumToldNewAt;
+
   private int episode;
   private boolean countsBackups;
   private boolean hadOwnRecord;
@@ -87,22 +65,23 @@ final class LifeChecker {
   LifeChecker(Installation cluster) {
     this.cluster = cluster;
     this.life = cluster.life;
+    this.excuses = new LifeExcuses(life);
   }
 
-  LifeWrite newest() {
+  /// The newest state that a response has shown.
+  Position newest() {
     return newest;
   }
 
-  // -- writes
+  // -- stores and responses
 
-  LifeWrite applied(LifeHost host, LifeWrite last, String key) {
-    LifeWrite write =
-        writes.computeIfAbsent(key, _ -> new LifeWrite(last, Long.parseLong(key.substring(1))));
+  LifeWrite applied(LifeHost host, LifeWrite last, ByteString value) {
+    LifeWrite write = life.applied(value, last);
     if (write.parent != last) {
       life.fail(
           Property.ONE_HISTORY,
           "%s applies %s after %s, and another member after %s"
-              .formatted(host, key, last, write.parent));
+              .formatted(host, write, last, write.parent));
     }
     return write;
   }
@@ -115,42 +94,45 @@ final class LifeChecker {
     }
   }
 
-  Before before() {
-    return new Before(newest, revision);
+  /// @param before the result of [#newest] when the request was sent
+  void acknowledged(LifeHost host, Position now, Position before) {
+    life.tally.add("operations");
+    life.detail(() -> "%s acknowledges %s after %s".formatted(host, now, now.write().parent));
+    requireNothingLost(Property.NEWEST_STATE, host, now, before);
+    if (now.revision() <= before.revision() && !excuses.coverRevision(now, before)) {
+      life.fail(
+          Property.FRESH_REVISIONS, "%s acknowledges %s after %s".formatted(host, now, before));
+    }
   }
 
-  LifeWrite acknowledged(LifeHost host, String key, long at, Before before) {
-    LifeWrite write = writes.get(key);
-    write.acknowledgedAs = at;
-    life.tally.add("operations");
-    life.detail(() -> "%s acknowledges %s after %s at %d".formatted(host, key, write.parent, at));
-    for (var lost = before.write; !write.contains(lost); lost = lost.parent) {
-      if (lost.acknowledgedAs > 0 && lost.number > givenUp && isKept(lost)) {
-        broken(
-            Property.NEWEST_STATE,
-            Excuse.TWIN,
-            "%s acknowledges %s without %s".formatted(host, key, lost));
+  /// @param before the result of [#newest] when the request was sent
+  void read(LifeHost host, Position now, Position before) {
+    life.tally.add("reads");
+    life.detail(() -> "%s reads %s".formatted(host, now));
+    requireNothingLost(Property.LINEARIZABILITY, host, now, before);
+  }
+
+  private void requireNothingLost(Property property, LifeHost host, Position now, Position before) {
+    LifeWrite state = now.write();
+    for (var lost = before.write(); !state.contains(lost); lost = lost.parent) {
+      if (lost.isAcknowledged && !mayLack(state, lost)) {
+        life.fail(property, "%s responds with %s, without %s".formatted(host, now, lost));
       }
     }
-    if (at <= before.revision && !hasBegunEmpty(write, before.write)) {
-      broken(
-          Property.FRESH_REVISIONS,
-          Excuse.MANUAL_BUMP,
-          "%s acknowledges revision %d after %d".formatted(host, at, before.revision));
+    state.isAcknowledged |= state != LifeWrite.NONE;
+    if (!newest.write().contains(state)) {
+      newest = now;
     }
-    if (!newest.contains(write)) {
-      newest = write;
-      revision = at;
-    }
-    return write;
   }
 
-  private static boolean hasBegunEmpty(LifeWrite write, LifeWrite earlier) {
-    var first = write;
-    while (first.depth > 1) {
-      first = first.parent;
+  private boolean mayLack(LifeWrite state, LifeWrite lost) {
+    if (isKept(lost)) {
+      return excuses.coverLoss(state, lost);
     }
-    return write.acknowledgedAs == write.depth + 1 && !earlier.contains(first);
+    if (discarded.stream().anyMatch(each -> each.contains(lost))) {
+      excuses.use(Excuse.GIVEN_UP);
+    }
+    return true;
   }
 
   private boolean isKept(LifeWrite write) {
@@ -172,38 +154,36 @@ final class LifeChecker {
         .filter(each -> each != null && !each.isRemoved);
   }
 
-  /// @param last the excuses up to this one apply to the rule
-  private void broken(Property rule, Excuse last, String what) {
-    excuses.stream()
-        .filter(each -> each.compareTo(last) <= 0)
-        .findFirst()
-        .ifPresentOrElse(this::use, () -> life.fail(rule, what));
-  }
-
-  private void use(Excuse excuse) {
-    if (used.add(excuse)) {
-      life.count("checker", "excused " + excuse);
-    }
-  }
-
   // -- decisions
 
+  /// A history that begins now with a restored store.
+  Beginning fromBackup(LifeWrite state, long firstRevision) {
+    return new Beginning(state, false, firstRevision, life.nextNumber());
+  }
+
+  /// A history that begins now with the store and the log of a member.
+  Beginning fromDirectory(LifeDirectory directory, long firstRevision) {
+    return new Beginning(directory.last, true, firstRevision, life.nextNumber());
+  }
+
   void bootstraps(LifeHost host, StartupFlags flags) {
+    var beginning = fromBackup(LifeWrite.NONE, 0);
     countsBackups =
         cluster.members().stream().allMatch(each -> each.restore.automatic())
             && flags.restore().isOn();
     if (flags.state() == ClusterState.NEW && recorded(host, flags).isEmpty()) {
       toldNew.add(host);
       if (2 * toldNew.size() > flags.cluster().members().size()) {
-        excuses.add(Excuse.TOLD_NEW);
+        excuses.grant(Excuse.TOLD_NEW, beginning);
+        quorumToldNewAt = beginning.number();
       }
     }
     if (flags.state() != ClusterState.EXISTING) {
-      noteUnknown(host, flags);
+      noteUnknown(host, flags, beginning);
     }
   }
 
-  void recovers(LifeHost host, StartupFlags flags, boolean isDeclared, long firstRevision) {
+  void recovers(LifeHost host, StartupFlags flags, boolean isDeclared, Beginning beginning) {
     countsBackups = true;
     cluster
         .those(
@@ -212,20 +192,27 @@ final class LifeChecker {
                     && each.member == null
                     && each.directory != null
                     && each.survivor != null)
-        .forEach(each -> givenWay.put(each.directory, each.survivor));
-    noteUnknown(host, flags);
+        .forEach(
+            each -> givenWay.put(each.directory, new GivenWay(each.survivor, beginning.state())));
+    noteUnknown(host, flags, beginning);
     if (olderCopies.containsKey(host.directory)) {
-      excuses.add(Excuse.OLDER_COPY);
+      grantOlderCopy(beginning);
     }
     if (original != null && !original.checker.isTwin(cluster)) {
       requireOwnBackups(host);
     } else if (original != null) {
-      use(Excuse.TWIN);
+      excuses.use(Excuse.TWIN);
     }
-    if ((isDeclared && isFirstUse(flags.restore()))
+    if ((isDeclared && isFirstUse(flags.restore(), beginning))
         || (host.directory != null && flags.survivor() != null && flags.survivor().acceptsLoss())) {
-      givenUp = life.nextNumber();
+      excuses.grant(Excuse.GIVEN_UP, beginning);
     }
+    noteRevisions(host, beginning);
+  }
+
+  private void noteRevisions(LifeHost host, Beginning beginning) {
+    long firstRevision = beginning.firstRevision();
+    long seen = Math.max(newest.revision(), cluster.client.watcher.revision());
     long trace =
         LongStream.concat(
                 directories().mapToLong(each -> each.revision),
@@ -235,8 +222,8 @@ final class LifeChecker {
                     .mapToLong(
                         each -> Math.max(each.owedRevision, each.highestRevision(life.millis()))))
             .reduce(0, Math::max);
-    if (trace < firstRevisions.floor(revision)) {
-      excuses.add(Excuse.NO_TRACE);
+    if (trace < firstRevisions.floor(seen)) {
+      excuses.grant(Excuse.NO_TRACE, beginning);
     }
     firstRevisions.add(firstRevision);
     if (host.location != null && host.location.isWritable) {
@@ -245,13 +232,13 @@ final class LifeChecker {
   }
 
   /// A declaration gives writes up only in the episode in which it is first restored.
-  private boolean isFirstUse(RestoreSettings declaration) {
+  private boolean isFirstUse(RestoreSettings declaration, Beginning beginning) {
     if (declaredIn.computeIfAbsent(declaration, _ -> episode) == episode) {
       return true;
     }
     if (cluster.those(each -> each.restore.equals(declaration)).stream()
         .noneMatch(each -> each.location != null && each.location.hasUsed(declaration))) {
-      excuses.add(Excuse.LOST_NOTE);
+      excuses.grant(Excuse.LOST_NOTE, beginning);
     }
     return false;
   }
@@ -262,7 +249,7 @@ final class LifeChecker {
     }
   }
 
-  private void noteUnknown(LifeHost host, StartupFlags flags) {
+  private void noteUnknown(LifeHost host, StartupFlags flags, Beginning beginning) {
     var known = new ArrayList<>(List.of(host));
     for (int next = 0; next < known.size(); next++) {
       LifeHost each = known.get(next);
@@ -274,7 +261,14 @@ final class LifeChecker {
       known.addAll(cluster.those(other -> named.contains(other.address) && !known.contains(other)));
     }
     if (known.size() < cluster.members().size()) {
-      excuses.add(Excuse.UNKNOWN_MEMBER);
+      var ofNamed =
+          known.stream()
+              .filter(each -> each.directory != null && !each.directory.isRemoved)
+              .map(each -> each.directory.last);
+      excuses.grant(
+          Excuse.UNKNOWN_MEMBER,
+          beginning,
+          Stream.concat(ofNamed, Stream.of(beginning.state())).toList());
     }
   }
 
@@ -294,8 +288,10 @@ final class LifeChecker {
 
   void elected(LifeHost host) {
     LifeDirectory leader = host.directory;
-    if (givenWay.containsKey(leader) && !givenWay.get(leader).equals(host.survivor)) {
-      excuses.add(Excuse.FLAG_REMOVED);
+    var given = givenWay.get(leader);
+    if (given != null && !given.order.equals(host.survivor)) {
+      var common = leader.last.lastCommon(given.state);
+      excuses.grant(Excuse.FLAG_REMOVED, new Beginning(common, true, 0, life.nextNumber()));
     }
     olderCopies
         .entrySet()
@@ -305,8 +301,24 @@ final class LifeChecker {
                     && each.getKey().last != each.getValue());
     if (directories()
         .anyMatch(each -> olderCopies.containsKey(each) && each.clusterId == leader.clusterId)) {
-      excuses.add(Excuse.OLDER_COPY);
+      grantOlderCopy(fromDirectory(leader, 0));
     }
+    if (quorumToldNewAt > 0
+        && !toldNew.contains(host)
+        && toldNew.stream().anyMatch(each -> isEmptyPeer(each, leader))) {
+      excuses.grant(Excuse.TOLD_NEW, new Beginning(leader.last, true, 0, quorumToldNewAt));
+    }
+  }
+
+  private static boolean isEmptyPeer(LifeHost host, LifeDirectory of) {
+    var directory = host.directory;
+    return directory != null && directory.clusterId == of.clusterId && directory.revision == 1;
+  }
+
+  /// A copy may bring writes back that were given up, and the operator may give them up again.
+  private void grantOlderCopy(Beginning beginning) {
+    var shared = beginning.state().lastCommon(newest.write());
+    excuses.grant(Excuse.OLDER_COPY, beginning, List.of(shared));
   }
 
   // -- events
@@ -323,7 +335,10 @@ final class LifeChecker {
   }
 
   void rolledBack(LifeDirectory directory) {
-    olderCopies.put(directory, newest);
+    olderCopies.put(directory, newest.write());
+    if (!directory.last.sharesHistory(newest.write())) {
+      excuses.grant(Excuse.COPY_OF_OTHER_HISTORY, new Beginning(directory.last, false, 0, 0));
+    }
   }
 
   void runsBeside(Installation first) {
@@ -340,26 +355,27 @@ final class LifeChecker {
     return other.token.equals(cluster.token) && other.domain.equals(cluster.domain);
   }
 
-  /// The operator gives all writes so far up, unless the state that is chosen has them.
-  void declared() {
-    givenUp = life.nextNumber();
+  /// The operator has moved all directories aside, and does not want their data any more.
+  void discarded() {
+    discarded.addAll(aside);
+    aside.clear();
   }
 
   /// The operator begins a cluster without the decision of a member.
-  void overrules(long firstRevision) {
-    declared();
-    firstRevisions.add(firstRevision);
-    if (firstRevision < revision) {
-      excuses.add(Excuse.MANUAL_BUMP);
-    }
+  void overrules(Beginning beginning) {
+    excuses.grant(Excuse.GIVEN_UP, beginning);
+    excuses.grant(Excuse.MANUAL_BUMP, beginning);
+    firstRevisions.add(beginning.firstRevision());
   }
 
   /// Ends an episode: all members serve one history.
   void settled() {
-    Stream.of(excuses, used, toldNew, aside, olderCopies.keySet(), givenWay.keySet())
+    excuses.clear();
+    Stream.of(toldNew, aside, discarded, olderCopies.keySet(), givenWay.keySet())
         .forEach(Collection::clear);
     countsBackups = false;
-    givenUp = 0;
+
+    quorumToldNewAt = 0;
     episode++;
   }
 }

@@ -1,10 +1,12 @@
 package simulation;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import sampo.config.InitialCluster;
+import sampo.etcd.mvccpb.KeyValue;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.raft.journal.JournalEvent;
@@ -44,12 +46,25 @@ final class LifeDirectory {
     this.members = first;
   }
 
-  /// The result of a restore. Its store has no keys, because only [#last] is compared.
+  /// The result of a restore. Its store has the key of the client, and no history.
   static LifeDirectory restored(
       LifeLocation.Backup backup, long revision, InitialCluster cluster, String name) {
     var made = new LifeDirectory(cluster.clusterId(), cluster.memberId(name), cluster.membership());
     var rows = new RestoredRows(made.rows);
     rows.lineage(backup.lineage().child(backup.end().clusterId(), backup.end().revision()));
+    if (backup.last() != LifeWrite.NONE) {
+      long written = backup.last().depth + 1;
+      var row =
+          KeyValue.newBuilder()
+              .setKey(LifeClient.KEY)
+              .setValue(LifeWrite.value(backup.last().number))
+              .setCreateRevision(2)
+              .setModRevision(written)
+              .setVersion(backup.last().depth);
+      rows.revision(
+          ByteBuffer.allocate(2 * Long.BYTES + 1).putLong(written).put((byte) '_').array(),
+          row.build().toByteArray());
+    }
     rows.finish(revision, revision);
     made.last = backup.last();
     made.revision = revision;

@@ -196,8 +196,8 @@ final class LifeEvents {
 
   private void wipeTwice() {
     wipe(cluster.members());
-    LifeWrite before = cluster.checker.newest();
-    life.await(12, () -> cluster.checker.newest() != before);
+    LifeWrite before = cluster.checker.newest().write();
+    life.await(12, () -> cluster.checker.newest().write() != before);
     wipe(cluster.members());
   }
 
@@ -271,8 +271,9 @@ final class LifeEvents {
     life.count(host, "clusters forced");
     allBut(host).forEach(LifeOperator::startEmpty);
     host.restart();
-    cluster.checker.overrules(host.directory.revision + LifeStartup.BUMP);
-    LifeMember.force(host, host.directory.revision + LifeStartup.BUMP, () -> {});
+    long firstRevision = host.directory.revision + LifeStartup.BUMP;
+    cluster.checker.overrules(cluster.checker.fromDirectory(host.directory, firstRevision));
+    LifeMember.force(host, firstRevision, () -> {});
   }
 
   private void declare() {
@@ -284,11 +285,12 @@ final class LifeEvents {
         life.oneIn(2)
             ? new RestoreSettings(true, life.pick(List.copyOf(cluster.files.keySet())), "", "", "")
             : LifeOperator.declaration(life.pick(timelines));
-    cluster.checker.declared();
+
     for (LifeHost host : cluster.members()) {
       host.restore = declared;
       LifeOperator.startEmpty(host);
     }
+    cluster.checker.discarded();
   }
 
   private void restoreManually() {

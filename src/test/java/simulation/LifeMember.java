@@ -19,7 +19,6 @@ import actors.peers.RemovedFromCluster;
 import actors.peers.SecondCluster;
 import checkers.Property;
 import com.google.common.collect.Maps;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -37,8 +36,6 @@ import sampo.api.ask.AskProtocol;
 import sampo.config.ApplicationConf;
 import sampo.config.Identity;
 import sampo.etcd.etcdserverpb.MemberRemoveRequest;
-import sampo.etcd.etcdserverpb.PutRequest;
-import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.history.ClockReading;
 import sampo.memory.ClientMemory;
 import sampo.monitoring.insight.Insight;
@@ -60,6 +57,7 @@ import sampo.raft.proposal.RequestIds;
 import sampo.raft.proposal.TimeoutCause;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.raft.proposal.wire.PublishMember;
+import sampo.service.Kv;
 import sampo.service.Members;
 import sampo.service.request.BulkReads;
 import sampo.service.request.Caller;
@@ -79,10 +77,13 @@ import sampo.state.apply.WriterTable;
 import sampo.state.auth.AuthStore;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
+import sampo.state.mvcc.EventHistory;
 import sampo.state.mvcc.RestoredRows;
 import sampo.state.mvcc.RevisionBump;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
+import sampo.state.watch.Hub;
+import sampo.state.watch.WatchLimits;
 
 /// A running member in a [Life]: the shipped actors, store, peer filter and member service, wired
 /// as in `MemberActors`. Unlike a [SimulatedMember], it is reached by its address, and has its ids
@@ -100,6 +101,8 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
           100,
           Duration.ofSeconds(5),
           Duration.ofSeconds(1));
+  private static final WatchLimits WATCH_LIMITS =
+      new WatchLimits(new EventHistory.Bounds(100, 1 << 16), 1 << 20, 2, 100);
   private static final PromotionMetrics PROMOTIONS = new PromotionMetrics(new Metrics());
   private static final String PEKKO = "pekko://sampo@";
 
@@ -117,6 +120,8 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
 
   final LifeDirectory directory;
   final Members members;
+  final Kv kv;
+  final Hub hub;
   RaftStatus status;
 
   private final LifeHost host;
@@ -180,6 +185,8 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
         new PendingReplies(ids, 64, LIMITS.requestTimeout(), TimeoutCause.UNKNOWN, life.queue::now);
     var context = context();
     requests = new RaftRequests(context, replies, raft::deliver);
+    kv = new Kv(context, requests, () -> CompletableFuture.completedFuture(null));
+    hub = new Hub(store, WATCH_LIMITS, this::nextTurn);
     var rules =
         new Members.Rules(
             true, 1, each -> status.voters().contains(each), this::runs, life::millis, PROMOTIONS);
@@ -368,21 +375,6 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
   }
 
   // -- requests and tasks
-
-  void write(Consumer<LifeWrite> acknowledged) {
-    String key = "w" + life.nextNumber();
-    var checker = host.cluster.checker;
-    var before = checker.before();
-    var put =
-        Proposal.newBuilder().setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)));
-    var _ =
-        requests
-            .propose(put, response -> ((PutResponse) response).getHeader().getRevision())
-            .thenAccept(
-                at ->
-                    nextTurn(
-                        () -> acknowledged.accept(checker.acknowledged(host, key, at, before))));
-  }
 
   CompletableFuture<?> remove(MemberId member) {
     return members.remove(
@@ -643,8 +635,8 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
   @Override
   public void applied(Proposal proposal, @Nullable MessageLite response, long nanos) {
     if (proposal.hasPut()) {
-      String key = proposal.getPut().getKey().toStringUtf8();
-      directory.last = host.cluster.checker.applied(host, directory.last, key);
+      var value = proposal.getPut().getValue();
+      directory.last = host.cluster.checker.applied(host, directory.last, value);
     }
   }
 

@@ -15,7 +15,7 @@ final class LifeMutations {
   private LifeMutations() {}
 
   static List<Mutation> all() {
-    return Stream.of(ofSecondClusters(), ofLostWrites(), ofRevisionsAndWaits())
+    return Stream.of(ofSecondClusters(), ofLostWrites(), ofRevisionsAndWaits(), ofReadsAndWatches())
         .flatMap(List::stream)
         .toList();
   }
@@ -125,5 +125,40 @@ final class LifeMutations {
             "actors.peers.Handshake",
             "member.hasLeader().getAsBoolean()",
             "true"));
+  }
+
+  private static List<Mutation> ofReadsAndWatches() {
+    return List.of(
+        of(
+            "a leader that is cut off answers reads",
+            Property.LINEARIZABILITY,
+            "actors.LeaderReads",
+            "confirm(state.self(), rounds.round(), peers); }",
+            "confirm(state.self(), rounds.round(), peers);"
+                + " List.copyOf(peers).forEach(p -> confirm(p, rounds.round(), peers)); }"),
+        of(
+            "a member answers reads before it has caught up",
+            Property.LINEARIZABILITY,
+            "actors.Applier",
+            "if (read.index() <= lastApplied) {",
+            "if (true) {"),
+        of(
+            "a survivor does not compact the revisions that it skips",
+            Property.WATCHER_KEEPS_HISTORY,
+            "sampo.state.mvcc.RevisionBump",
+            "new StoreHead(revision, revision,",
+            "new StoreHead(revision, head.compactRevision(),"),
+        of(
+            "a restore does not compact the events that it lacks",
+            Property.WATCH_GUARANTEES,
+            "sampo.state.mvcc.RestoredRows",
+            "new StoreHead(revision, compactRevision,",
+            "new StoreHead(revision, -1,"),
+        of(
+            "a watcher from before a recovery is not told of the compaction",
+            Property.WATCHERS_CATCH_UP,
+            "sampo.state.watch.WatchStream",
+            "watchers.addCompacted(id, view.compactRevision());",
+            ""));
   }
 }

@@ -19,6 +19,7 @@ import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
 import sampo.raft.MemberId;
 import sampo.startup.Decision;
+import simulation.LifeExcuses.Position;
 
 /// Follows the advice of the members of a [Life] until all serve again, which is
 /// [Property#ADVICE_HELPS]. It acts only on a symptom that lasts: a [Decision.Cause], an exit, a
@@ -36,7 +37,7 @@ final class LifeOperator {
   private final Installation cluster;
   private final Life life;
   private final Map<LifeHost, Decision.@Nullable Cause> lastCauses = new HashMap<>();
-  private @Nullable LifeWrite probe;
+  private @Nullable Position probe;
   private long nextProbe;
   private int roundsSinceRemedy;
 
@@ -63,6 +64,7 @@ final class LifeOperator {
           .members()
           .forEach(each -> lastCauses.put(each, each.advice == null ? null : each.advice.cause()));
     }
+    cluster.client.watcher.catchUp(probe);
     life.count("--", "episodes");
     cluster.checker.settled();
   }
@@ -89,9 +91,10 @@ final class LifeOperator {
     }
     if (life.queue.now() >= nextProbe) {
       nextProbe = life.queue.now() + Life.SECOND;
-      all.getFirst().member.write(write -> probe = write);
+      cluster.client.write(all.getFirst(), write -> probe = write);
     }
-    return probe != null && all.stream().allMatch(each -> each.directory.last.contains(probe));
+    return probe != null
+        && all.stream().allMatch(each -> each.directory.last.contains(probe.write()));
   }
 
   private void remedy(Object subject, String what) {
@@ -337,7 +340,8 @@ final class LifeOperator {
     return backups.max(
         Comparator.comparing(
                 (LifeLocation.Backup each) ->
-                    each.last().depth > 0 && each.last().sharesHistory(cluster.checker.newest()))
+                    each.last().depth > 0
+                        && each.last().sharesHistory(cluster.checker.newest().write()))
             .thenComparingLong(each -> each.end().revision()));
   }
 
@@ -385,7 +389,7 @@ final class LifeOperator {
   /// Runs `snapshot restore` with one file on each machine.
   static void restore(Installation cluster, LifeLocation.Backup file, long revision) {
     cluster.life.count(file.last(), "manual restores");
-    cluster.checker.overrules(revision);
+    cluster.checker.overrules(cluster.checker.fromBackup(file.last(), revision));
     var members =
         new InitialCluster(
             cluster.listOfAll(), cluster.token, (file.end().hashCode() + revision) | 1);

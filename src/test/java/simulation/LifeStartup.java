@@ -240,7 +240,9 @@ final class LifeStartup implements Machine {
   @Override
   public void acceptStaged() {
     life.count(host, isStagedDeclared ? "decision Restore, declared" : "decision Restore");
-    host.cluster.checker.recovers(host, flags, isStagedDeclared, staged.revision);
+    var checker = host.cluster.checker;
+    checker.recovers(
+        host, flags, isStagedDeclared, checker.fromBackup(staged.last, staged.revision));
     host.moveAside();
     mayCrash();
     host.directory = staged;
@@ -251,7 +253,8 @@ final class LifeStartup implements Machine {
   public void continueAlone(long firstRevision) {
     if (host.directory.continuesAt == 0) {
       life.count(host, "decision Continue");
-      host.cluster.checker.recovers(host, flags, false, firstRevision);
+      var checker = host.cluster.checker;
+      checker.recovers(host, flags, false, checker.fromDirectory(host.directory, firstRevision));
     }
     host.directory.continuesAt = firstRevision;
     mayCrash();

@@ -2,10 +2,12 @@ package simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sampo.startup.Decision;
+import simulation.LifeExcuses.Excuse;
 
 /// Many lives of a cluster. Only this class finds a startup decision that is wrong after a rare
 /// sequence of losses and recoveries.
@@ -16,6 +18,7 @@ final class LifeTest {
   void everyLifeKeepsAllRules() {
     var result = SimulationTest.run(Focus.LIVES, 1500);
     if (result.runs() >= 300) {
+      assertExcusesAreRare(result.tally().counts());
       assertThat(result.tally().counts())
           .containsKeys(each("event ", LifeEvent.values()))
           .containsKeys(each("locations ", Installation.Locations.values()))
@@ -41,12 +44,37 @@ final class LifeTest {
               "members removed",
               "disks rolled back",
               "crashes during a recovery",
+              "reads",
+              "events",
+              "watchers told of a compaction",
               "pauses",
               "partitions",
               "refusal OTHER_CLUSTER",
               "startups after a rejection",
               "reports of diverged peers");
     }
+  }
+
+  /// An excuse that is used more often may hide a fault.
+  private static void assertExcusesAreRare(Map<String, Long> counts) {
+    for (var excuse : Excuse.values()) {
+      assertThat(1000.0 * counts.getOrDefault(excuse.counter(), 0L) / counts.get("episodes"))
+          .as("uses of %s in 1,000 episodes", excuse)
+          .isLessThanOrEqualTo(limit(excuse));
+    }
+  }
+
+  /// The most uses in 1,000 episodes. The events of a life aim at these cases.
+  private static int limit(Excuse excuse) {
+    return switch (excuse) {
+      case BEGUN_EMPTY -> 125;
+      case GIVEN_UP -> 75;
+      case OLDER_COPY -> 32;
+      case MANUAL_BUMP -> 25;
+      case TOLD_NEW, UNKNOWN_MEMBER, TWIN -> 10;
+      case NO_TRACE, COPY_OF_OTHER_HISTORY -> 4;
+      case FLAG_REMOVED, LOST_NOTE -> 2;
+    };
   }
 
   private static String[] each(String prefix, Enum<?>[] values) {

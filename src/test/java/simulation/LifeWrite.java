@@ -1,5 +1,6 @@
 package simulation;
 
+import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /// A write with all that a store has applied before it. These form a tree, in which each path is a
@@ -12,11 +13,11 @@ final class LifeWrite {
   final LifeWrite parent;
   final int depth;
 
-  /// The [Life#nextNumber] of its request, which is also its key.
+  /// The [Life#nextNumber] of its request, which its value names.
   final long number;
 
-  /// The revision that the client was told; 0 if it has got no response.
-  long acknowledgedAs;
+  /// Whether a response has told the client of it.
+  boolean isAcknowledged;
 
   LifeWrite(@Nullable LifeWrite parent, long number) {
     this.parent = parent == null ? this : parent;
@@ -30,6 +31,25 @@ final class LifeWrite {
       each = each.parent;
     }
     return each == other;
+  }
+
+  /// The last write that the histories of both have.
+  LifeWrite lastCommon(LifeWrite other) {
+    var one = this;
+    var two = other;
+    while (one != two) {
+      if (one.depth > two.depth) {
+        one = one.parent;
+      } else {
+        two = two.parent;
+      }
+    }
+    return one;
+  }
+
+  /// The value of the write with a number.
+  static ByteString value(long number) {
+    return ByteString.copyFromUtf8(Long.toString(number));
   }
 
   boolean sharesHistory(LifeWrite other) {
