@@ -1,4 +1,4 @@
-# The second tier of tests, which takes too long for every change.
+# The second tier of tests, which takes too long for every change, and the simulator with new seeds.
 name: nightly
 
 on:
@@ -35,3 +35,18 @@ jobs:
           name: test-logs
           path: target/test-logs
           retention-days: 14
+
+  # The tests run fixed seeds, so only this job can find a fault of old code. Its log has the command that
+  # reproduces each failure.
+  new-seeds:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+      - run: ops/simulate --new-seeds --every-focus --minutes 5

@@ -1,9 +1,12 @@
 package simulation;
 
 import java.io.PrintStream;
+import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -16,13 +19,21 @@ import picocli.CommandLine.Option;
     description = "Runs a simulated cluster under one seed after another and checks each run.")
 final class Simulate implements Callable<Integer> {
 
+  /// Above all seeds that tests run.
+  private static final long FIRST_NEW_SEED = 1_000_000;
+
   @Option(names = "--seeds", description = "how many seeds to run; default: ${DEFAULT-VALUE}")
   private long seeds = Long.MAX_VALUE / 2;
 
   @Option(names = "--from", description = "the first seed; default: ${DEFAULT-VALUE}")
   private long from = 1;
 
-  @Option(names = "--minutes", description = "stop after this time; default: ${DEFAULT-VALUE}")
+  @Option(names = "--new-seeds", description = "begin at a random seed instead, and print it")
+  private boolean newSeeds;
+
+  @Option(
+      names = "--minutes",
+      description = "stop each focus after this time; default: ${DEFAULT-VALUE}")
   private double minutes = 1;
 
   @Option(names = "--threads", description = "how many threads; default: one for each processor")
@@ -38,27 +49,47 @@ final class Simulate implements Callable<Integer> {
       description = "what the clients use: ${COMPLETION-CANDIDATES}; default: ${DEFAULT-VALUE}")
   private Focus focus = Focus.KEYS;
 
+  @Option(names = "--every-focus", description = "run one focus after the other instead")
+  private boolean everyFocus;
+
   @Option(names = "--trace", description = "run one seed and show every message of it")
   private boolean trace;
 
-  private final PrintStream out = System.out;
+  private final PrintStream out;
+  private final RandomGenerator random;
+
+  /// @param random draws the first seed for `--new-seeds`
+  Simulate(PrintStream out, RandomGenerator random) {
+    this.out = out;
+    this.random = random;
+  }
 
   static void main(String[] arguments) {
-    System.exit(new CommandLine(new Simulate()).execute(arguments));
+    System.exit(new CommandLine(new Simulate(System.out, new SecureRandom())).execute(arguments));
   }
 
+  /// A violation does not keep the next focus from running.
   @Override
   public Integer call() {
-    return trace ? replay() : runAll();
+    if (newSeeds) {
+      from = random.nextLong(FIRST_NEW_SEED, FIRST_NEW_SEED * FIRST_NEW_SEED);
+    }
+    int status = 0;
+    for (var each : everyFocus ? List.of(Focus.values()) : List.of(focus)) {
+      status |= trace ? replay(each) : runAll(each);
+    }
+    return status;
   }
 
-  private int replay() {
+  private int replay(Focus focus) {
     var report = focus.simulation(new BehaviorPool(), climate, from, true).run();
-    out.println(report.text());
+    out.printf("seed %d%n%s%n", from, report.text());
     return report.isGood() ? 0 : 1;
   }
 
-  private int runAll() {
+  private int runAll(Focus focus) {
+    // Before the runs, so that a run that hangs can be reproduced too.
+    out.printf("== ops/simulate --focus %s --climate %s --from %d%n", focus, climate, from);
     var began = System.nanoTime();
     var end = began + (long) (minutes * 60e9);
     var result = Seeds.run(focus, climate, from, seeds, threads, () -> System.nanoTime() > end);
