@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.file.BackupFile;
 import sampo.backup.file.BackupFile.Digest;
@@ -49,15 +50,24 @@ import sampo.wire.JournalSerializer;
 public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
     implements Closeable {
 
+  private static final String REMEDY = "Use another copy, another member's directory or a backup";
+
   /// The store in a data directory, in its `member`, or the directory itself if it is a store.
+  ///
+  /// @throws IOException if it is a member's directory without a store
   public static Optional<Path> findStore(Path given) throws IOException {
-    Path ofMember = DataDirectory.store(given);
-    for (Path store : List.of(DataDirectory.store(DataDirectory.of(given)), ofMember, given)) {
+    for (Path member :
+        Stream.of(DataDirectory.of(given), given).filter(Files::isDirectory).toList()) {
+      Path store = DataDirectory.store(member);
       if (LevelDbCopy.hasFiles(store)) {
         return Optional.of(store);
       }
+      if (Files.isRegularFile(member.resolve(DirectoryManifest.FILE))) {
+        throw new IOException("%s is missing or empty. %s".formatted(store, REMEDY));
+      }
     }
-    return Optional.empty();
+    boolean isStore = Files.isDirectory(given) && LevelDbCopy.hasFiles(given);
+    return isStore ? Optional.of(given) : Optional.empty();
   }
 
   /// Makes the backup.
@@ -117,18 +127,17 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
     private void requireWhole(Store store, @Nullable Loss loss, OptionalLong wanted)
         throws IOException {
       long revision = store.view().revision();
-      String remedy = "Use another copy, another member's directory or a backup";
       if (store.appliedIndex() == 0) {
         throw new IOException(
             loss == null
-                ? "%s has no data of a store. %s".formatted(source, remedy)
-                : "%s has no whole revision: %s. %s".formatted(source, loss.cause(), remedy));
+                ? "%s has no data of a store. %s".formatted(source, REMEDY)
+                : "%s has no whole revision: %s. %s".formatted(source, loss.cause(), REMEDY));
       }
       if (loss != null && loss.laterFile() != null && wanted.isEmpty()) {
         throw new IOException(
             ("%s has a hole: %s, and %s has later writes. %s. To restore the state before the"
                     + " hole, without those writes, give --to=%d")
-                .formatted(source, loss.cause(), loss.laterFile(), remedy, revision));
+                .formatted(source, loss.cause(), loss.laterFile(), REMEDY, revision));
       }
       if (wanted.orElse(revision) != revision) {
         throw new IOException(

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,9 +47,16 @@ public final class LevelDbCopy {
     this.source = source;
   }
 
-  /// Whether a directory has any file of LevelDB.
+  /// Whether a path is a directory with any file of LevelDB.
+  ///
+  /// @throws IOException if that is unknown, as without the permission to read it
   public static boolean hasFiles(Path directory) throws IOException {
-    return Files.isDirectory(directory) && !list(directory).isEmpty();
+    try {
+      return Files.readAttributes(directory, BasicFileAttributes.class).isDirectory()
+          && !list(directory).isEmpty();
+    } catch (NoSuchFileException _) {
+      return false;
+    }
   }
 
   /// The size of the files that [#assemble] would copy now.

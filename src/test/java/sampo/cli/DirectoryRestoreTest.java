@@ -180,7 +180,20 @@ final class DirectoryRestoreTest {
     assertThat(target).doesNotExist();
   }
 
-  /// The writes and the flushes go on until the last restore has ended.
+  @Test
+  void aMissingStoreIsNamed() throws IOException {
+    Files.createFile(Files.createDirectories(store.getParent()).resolve("manifest"));
+    assertThat(restore(data, target).err()).contains(store + " is missing or empty");
+  }
+
+  @Test
+  void corruptionThatTheMemberHasFoundIsReported() throws IOException {
+    writeStore(true);
+    Files.writeString(store.resolve("damaged"), "a row is corrupt");
+    assertThat(restore(data, target).err()).containsPattern("warning: .* a row is corrupt");
+  }
+
+  /// Up to ten flushes, and the compactions that they cause, run beside each restore.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aStoreInUseIsRestoredWithEveryEarlierWrite(boolean isNative) {
