@@ -281,6 +281,13 @@ final class LevelDbCopyTest {
     assertThat(Objects.requireNonNull(result.loss).cause()).matches("\\d+\\.sst is missing");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDeletionThatACompactionHasDroppedIsNoHole(boolean isNative) throws IOException {
+    run("wfdcw", isNative, new Random(1));
+    assertThat(assemble(Map.of(4, ".*"))).isEqualTo(new Result(3, null));
+  }
+
   /// `rsync` without `--delete` keeps the files of a store that was replaced since.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
