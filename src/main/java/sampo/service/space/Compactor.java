@@ -40,7 +40,8 @@ import sampo.util.threads.Failures;
 /// 3. It proposes an ordinary compaction. Members that do so at the same time choose about the same
 ///    revision, so their effects do not add up.
 /// 4. Each member keeps the compacted rows while one of its watchers that keeps up needs them: one
-///    that is less than a request timeout behind, or a third of that while writes wait for room.
+///    that is less than a request timeout behind, or a third of that once writes have waited as
+///    long.
 public final class Compactor {
 
   /// The key that Kubernetes writes before each compaction.
@@ -130,6 +131,12 @@ public final class Compactor {
 
   private long askedAt;
 
+  /// The last tick at which no write waited for room.
+  private long unawaitedAt;
+
+  /// Only the first of a series of failures is logged.
+  private volatile boolean hasFailed;
+
   /// The first of the decisions in a row that have found a limit reached.
   private volatile long fullSince;
 
@@ -152,6 +159,7 @@ public final class Compactor {
     this.timeout = member.limits().requestTimeout();
     this.recent = new RevisionAges(timeout);
     this.askedAt = member.time().nanoTime();
+    this.unawaitedAt = askedAt;
     View view = sources.store.view();
     this.firstRevision = view.revision();
     var background = member.bulkReads().background();
@@ -181,9 +189,9 @@ public final class Compactor {
     recent.record(now, view.revision());
     retention.tick(view, now);
     boolean isStopped = isStopped();
+    unawaitedAt = protects && isStopped && !quota.isAlarmed() ? unawaitedAt : now;
     // A write waits for half of the timeout, so a stalled watcher fails none.
-    boolean isAwaited = protects && isStopped && !quota.isAlarmed();
-    var lag = isAwaited ? timeout.dividedBy(3) : timeout;
+    var lag = now - unawaitedAt >= timeout.toNanos() / 3 ? timeout.dividedBy(3) : timeout;
     sources.store.events().spareWatchersAfter(recent.olderThan(lag, now));
     if (sources.store.removableRevision() < view.compactRevision()) {
       var _ = sources.swept.get();
@@ -214,9 +222,10 @@ public final class Compactor {
             .whenComplete(
                 (_, failure) -> {
                   boolean isAskedAgain = calls.getAndSet(0) > 1;
-                  if (failure != null && !isHarmless(Failures.cause(failure))) {
+                  if (failure != null && !hasFailed && !isHarmless(Failures.cause(failure))) {
                     LOGGER.warn("no automatic compaction: {}", Failures.cause(failure).toString());
                   }
+                  hasFailed = failure != null;
                   freed.run();
                   boolean hasMoved = sources.store.view().compactRevision() > compacted;
                   if ((isAskedAgain && failure == null) || (hasMoved && isStopped())) {

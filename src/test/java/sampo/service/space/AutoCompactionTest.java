@@ -16,9 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.config.AutoCompaction;
 import sampo.datadir.StoredAges;
+import sampo.etcd.etcdserverpb.AlarmRequest;
+import sampo.etcd.etcdserverpb.AlarmRequest.AlarmAction;
+import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.fixture.JvmMember;
 import sampo.history.ClockReading;
 import sampo.raft.MemberId;
+import sampo.service.request.Caller;
 import sampo.service.space.Compactor.Disk;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
@@ -214,6 +218,22 @@ final class AutoCompactionTest {
     running.pass(1);
 
     assertThat(running.view().compactRevision()).isBetween(20L, 30L);
+  }
+
+  @Test
+  void aCompactionThatHasFailedIsRetried() {
+    var running = keepingMinutes(10);
+    writeEachMinute(running, 19);
+    var corrupt = AlarmRequest.newBuilder().setAlarm(AlarmType.CORRUPT);
+    var operator = Caller.inside(Runnable::run);
+    member.maintenance().alarm(corrupt.setAction(AlarmAction.ACTIVATE).build(), operator).join();
+    pass(running, 1, MINUTE);
+    assertThat(compacted).containsExactly(1L);
+
+    member.maintenance().alarm(corrupt.setAction(AlarmAction.DEACTIVATE).build(), operator).join();
+    pass(running, 1, MINUTE);
+
+    assertThat(compacted).containsExactly(1L, 11L);
   }
 
   @Test

@@ -102,6 +102,7 @@ final class SparedWatchersTest {
     var at = isAtLeader ? member : member.cluster().add(new MemberId(7));
     var guard = isAtLeader ? leader : new GuardedMember(at, false);
     var watcher = watchDeletion(at, guard);
+    leader.pass(4);
     var write = leader.kv.put(request("/large", QUOTA / 10));
     leader.pass(1);
     guard.pass(1);
