@@ -27,6 +27,7 @@ final class CutTimes {
   CutTimes(Random random) {
     this.random = random;
     spans.put(Phase.ARCHIVING, 10.0);
+    spans.put(Phase.REOPENING, 5.0);
     spans.put(Phase.COMPACTION, 50.0);
     spans.put(Phase.SPACE_RETURN, 50.0);
   }
@@ -44,12 +45,17 @@ final class CutTimes {
   /// Notes a cut.
   void note(Phase aim, Phase hit, Fault.Scope scope) {
     if (aim != Phase.SERVING) {
-      double span = spans.getOrDefault(aim, FIRST_SPAN_MS) * (hit == aim ? 1.3 : 0.5);
-      spans.put(aim, Math.min(LONGEST_SPAN_MS, span));
+      adapt(aim, hit == aim);
     }
     counts.computeIfAbsent(hit, _ -> new TreeMap<>()).merge(scope, 1, Integer::sum);
     count++;
     System.out.printf("          cut %d: %s, %s%n", count, scope, hit);
+  }
+
+  /// Adapts the span of a phase to the result of a cut or a kill that has aimed at it.
+  void adapt(Phase aim, boolean isHit) {
+    double span = spans.getOrDefault(aim, FIRST_SPAN_MS) * (isHit ? 1.3 : 0.5);
+    spans.put(aim, Math.min(LONGEST_SPAN_MS, span));
   }
 
   int count() {

@@ -95,6 +95,10 @@ final class DiskFaults {
     member.start();
   }
 
+  Reopenings reopenings() {
+    return cuts.reopenings();
+  }
+
   /// The lines for the summary of a run.
   List<String> summary() {
     String line =

@@ -37,6 +37,10 @@ sealed interface Fault {
   /// Kills all members with SIGKILL at the same time.
   record KillAll(Duration lasts) implements Fault {}
 
+  /// Lets a member reopen its store twice, and kills it with SIGKILL during the second time or just
+  /// after it ([Reopenings]).
+  record KillAtReopening(Target target, Duration lasts) implements Fault {}
+
   /// Pauses a member with SIGSTOP, and continues it with SIGCONT.
   record Pause(Target target, Duration lasts) implements Fault {}
 

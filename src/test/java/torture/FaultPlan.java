@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /// Chooses the faults and their order by a seed. Each round has every kind of fault once, in random
 /// order. The first faults are always the same, so that a short run kills, replaces and moves a
-/// member, and slows the network.
+/// member, slows the network, and reaches a reopening.
 final class FaultPlan {
 
   private static final int SHORTEST_MS = 1000;
@@ -31,6 +31,7 @@ final class FaultPlan {
     KILL_LEADER,
     KILL_TWICE,
     KILL_ALL,
+    KILL_AT_REOPENING,
     PAUSE,
     PAUSE_LEADER,
     TERMINATE,
@@ -52,6 +53,7 @@ final class FaultPlan {
     MOVE,
     POWER_CUT,
     POWER_CUT_OF_ALL,
+    POWER_CUT_AT_REOPENING,
     SLOW_SYNCS,
     HUNG_SYNCS,
     FAIL_WRITES
@@ -64,34 +66,34 @@ final class FaultPlan {
   private final Deque<Kind> round = new ArrayDeque<>();
   private boolean hasShuffled;
 
-  /// @param repairsItself whether a member replaces lost and damaged data
+  /// @param isSampo whether members replace lost and corrupt data, and reopen their stores
   /// @param length that of the run, of which no fault takes more than a quarter
   FaultPlan(
       long seed,
       int members,
       Set<Network.Ability> abilities,
       Set<Disks.Ability> ofDisks,
-      boolean repairsItself,
+      boolean isSampo,
       Duration length) {
     this.random = new Random(seed);
     this.members = members;
     this.longest = Collections.min(List.of(LONG_PARTITION, length.dividedBy(4)));
     this.kinds = new ArrayList<>();
     for (Kind kind : Kind.values()) {
-      if (isPossible(kind, members, abilities, ofDisks)
-          && (!damagesData(kind) || (repairsItself && members > 2))) {
+      if (isPossible(kind, members, abilities, ofDisks) && suits(kind, isSampo, members)) {
         kinds.add(kind);
       }
     }
-    Stream.of(Kind.KILL, Kind.REPLACE, Kind.MOVE, Kind.SLOW)
+    Stream.of(Kind.KILL, Kind.REPLACE, Kind.MOVE, Kind.SLOW, Kind.KILL_AT_REOPENING)
         .filter(kinds::contains)
         .forEach(round::add);
   }
 
-  private static boolean damagesData(Kind kind) {
+  private static boolean suits(Kind kind, boolean isSampo, int members) {
     return switch (kind) {
-      case LOSE_DATA, DAMAGE_DATA, DAMAGE_DATA_OF_LEADER -> true;
-      default -> false;
+      case LOSE_DATA, DAMAGE_DATA, DAMAGE_DATA_OF_LEADER -> isSampo && members > 2;
+      case KILL_AT_REOPENING, POWER_CUT_AT_REOPENING -> isSampo;
+      default -> true;
     };
   }
 
@@ -100,13 +102,15 @@ final class FaultPlan {
     return switch (kind) {
       case KILL, KILL_LEADER, KILL_TWICE, KILL_ALL, PAUSE, PAUSE_LEADER, TERMINATE -> true;
       case TERMINATE_LEADER, LOSE_DATA, DAMAGE_DATA, DAMAGE_DATA_OF_LEADER, REPLACE -> true;
+      case KILL_AT_REOPENING -> true;
       case ISOLATE, ISOLATE_LEADER, MUTE, MUTE_LEADER, DEAFEN, DEAFEN_LEADER, LONG_PARTITION ->
           members > 1 && abilities.contains(Network.Ability.CUT);
       case PART -> members > 2 && abilities.contains(Network.Ability.CUT);
       case LOSE -> members > 1 && abilities.contains(Network.Ability.LOSE);
       case SLOW -> members > 1 && abilities.contains(Network.Ability.DELAY);
       case MOVE -> members > 1 && abilities.contains(Network.Ability.MOVE);
-      case POWER_CUT, POWER_CUT_OF_ALL, FAIL_WRITES -> ofDisks.contains(Disks.Ability.FAIL);
+      case POWER_CUT, POWER_CUT_OF_ALL, POWER_CUT_AT_REOPENING, FAIL_WRITES ->
+          ofDisks.contains(Disks.Ability.FAIL);
       case SLOW_SYNCS, HUNG_SYNCS -> ofDisks.contains(Disks.Ability.DELAY_SYNCS);
     };
   }
@@ -136,6 +140,7 @@ final class FaultPlan {
       case KILL_LEADER -> new Fault.Kill(leader, lasts);
       case KILL_TWICE -> new Fault.KillTwice(any, lasts);
       case KILL_ALL -> new Fault.KillAll(lasts);
+      case KILL_AT_REOPENING -> new Fault.KillAtReopening(any, lasts);
       case PAUSE -> new Fault.Pause(any, lasts);
       case PAUSE_LEADER -> new Fault.Pause(leader, lasts);
       case TERMINATE -> new Fault.Terminate(any, lasts);
@@ -157,6 +162,7 @@ final class FaultPlan {
       case MOVE -> new Fault.Move(random.nextBoolean() ? leader : any, lasts);
       case POWER_CUT -> new Fault.PowerCut(leader, scope(), Phase.SERVING, lasts);
       case POWER_CUT_OF_ALL -> new Fault.PowerCut(any, Fault.Scope.ALL, Phase.STARTUP, lasts);
+      case POWER_CUT_AT_REOPENING -> new Fault.PowerCut(any, scope(), Phase.REOPENING, lasts);
       case SLOW_SYNCS ->
           new Fault.SlowSyncs(
               random.nextBoolean() ? leader : any,

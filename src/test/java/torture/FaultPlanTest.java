@@ -24,7 +24,7 @@ final class FaultPlanTest {
   @Test
   void aRoundAfterTheFirstFaultsHasEveryKind() {
     Set<Class<?>> kinds =
-        faults(5, 3, ALL, 32).stream().skip(4).map(Fault::getClass).collect(Collectors.toSet());
+        faults(5, 3, ALL, 35).stream().skip(5).map(Fault::getClass).collect(Collectors.toSet());
     assertThat(kinds)
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(Fault.class, Fault.OfDisks.class)
@@ -34,15 +34,19 @@ final class FaultPlanTest {
   }
 
   @Test
-  void theFirstFaultsKillReplaceAndMoveAMemberAndSlowTheNetwork() {
-    assertThat(faults(5, 3, ALL, 4))
+  void theFirstFaultsKillReplaceAndMoveAMemberSlowTheNetworkAndReachAReopening() {
+    assertThat(faults(5, 3, ALL, 5))
         .hasExactlyElementsOfTypes(
-            Fault.Kill.class, Fault.Replace.class, Fault.Move.class, Fault.Slow.class);
+            Fault.Kill.class,
+            Fault.Replace.class,
+            Fault.Move.class,
+            Fault.Slow.class,
+            Fault.KillAtReopening.class);
   }
 
   @Test
   void aLongRunHasPartitionsOfMinutes() {
-    assertThat(faults(5, 3, ALL, 32))
+    assertThat(faults(5, 3, ALL, 35))
         .filteredOn(fault -> fault.lasts().toMinutes() > 1)
         .hasExactlyElementsOfTypes(Fault.Isolate.class);
   }
@@ -54,6 +58,7 @@ final class FaultPlanTest {
             Fault.Kill.class,
             Fault.KillTwice.class,
             Fault.KillAll.class,
+            Fault.KillAtReopening.class,
             Fault.Pause.class,
             Fault.Terminate.class,
             Fault.LoseData.class,
@@ -62,10 +67,11 @@ final class FaultPlanTest {
   }
 
   @Test
-  void onlyAClusterThatRepairsItselfLosesData() {
+  void etcdNeitherLosesDataNorReopensItsStore() {
     FaultPlan plan = new FaultPlan(5, 3, ALL, Set.of(), false, Duration.ofHours(1));
     assertThat(IntStream.range(0, 50).mapToObj(_ -> plan.next()))
-        .doesNotHaveAnyElementsOfTypes(Fault.LoseData.class, Fault.DamageData.class);
+        .doesNotHaveAnyElementsOfTypes(
+            Fault.LoseData.class, Fault.DamageData.class, Fault.KillAtReopening.class);
   }
 
   @Test

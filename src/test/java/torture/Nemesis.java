@@ -67,7 +67,9 @@ final class Nemesis {
   /// Returns the errors of the run: members that ended by themselves, faults from which the cluster
   /// did not recover, and the violations that clients have found.
   List<String> errors() {
-    return Stream.concat(errors.stream(), clients.violations().stream()).toList();
+    return Stream.of(errors, disks.reopenings().violations(), clients.violations())
+        .flatMap(List::stream)
+        .toList();
   }
 
   /// Returns whether there is no error, and the run is shorter than a length.
@@ -97,6 +99,7 @@ final class Nemesis {
       case Fault.Kill(var target, var lasts) -> killFor(List.of(indexOf(target)), lasts);
       case Fault.KillTwice(var target, var lasts) -> killTwice(indexOf(target), lasts);
       case Fault.KillAll(var lasts) -> killFor(all(), lasts);
+      case Fault.KillAtReopening(var target, var lasts) -> killAtReopening(indexOf(target), lasts);
       case Fault.Pause(var target, var lasts) -> pause(indexOf(target), lasts);
       case Fault.Terminate(var target, var lasts) -> terminate(indexOf(target), lasts);
       case Fault.LoseData(var target, var lasts) -> {
@@ -134,6 +137,15 @@ final class Nemesis {
     processes.members().get(member).kill();
     processes.startMissing();
     killFor(List.of(member), lasts);
+  }
+
+  private void killAtReopening(int index, Duration lasts) throws InterruptedException {
+    Member member = processes.members().get(index);
+    disks.reopenings().complete(member);
+    waitFor(lasts.dividedBy(2));
+    var _ = disks.reopenings().interrupt(member);
+    waitFor(lasts.dividedBy(2));
+    member.start();
   }
 
   private static void killFor(Member member, Duration lasts, Runnable meanwhile)

@@ -12,6 +12,8 @@ enum Phase {
   COMPACTION("compaction"),
   /// A member compacts its files automatically.
   SPACE_RETURN("return of space"),
+  /// A running member opens its store again ([Reopenings]).
+  REOPENING("reopening"),
   /// A member has an unfinished backup or segment in its `--backup-dir`.
   ARCHIVING("archiving"),
   /// The startup of a single member with an empty or a restored data directory.

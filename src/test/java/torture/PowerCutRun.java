@@ -23,6 +23,7 @@ final class PowerCutRun {
   private static final List<Phase> ROUND =
       List.of(
           Phase.SERVING,
+          Phase.REOPENING,
           Phase.TRANSFER,
           Phase.COMPACTION,
           Phase.ARCHIVING,
@@ -33,6 +34,7 @@ final class PowerCutRun {
           Phase.SPACE_RETURN,
           Phase.STARTUP,
           Phase.COMPACTION,
+          Phase.REOPENING,
           Phase.TRANSFER,
           Phase.SERVING);
 
@@ -60,6 +62,7 @@ final class PowerCutRun {
       return RunVerdict.violation("the run cannot start without loop devices");
     }
     int made;
+    boolean hasReopened;
     try (var processes =
         new MemberProcesses(
             network,
@@ -93,9 +96,12 @@ final class PowerCutRun {
       faults.summary().forEach(System.out::println);
       errors.addAll(nemesis.errors());
       made = cuts.times().count();
+      hasReopened = cuts.reopenings().areReached();
     }
     errors.forEach(error -> System.out.println("NO: " + error));
-    return RunVerdict.of(errors).needs(made >= options.cuts, "some of its power cuts");
+    return RunVerdict.of(errors)
+        .needs(made >= options.cuts, "some of its power cuts")
+        .needs(hasReopened, Reopenings.WORK);
   }
 
   private List<String> flags(int host) {

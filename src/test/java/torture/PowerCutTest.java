@@ -46,10 +46,10 @@ final class PowerCutTest {
         .forEach(line -> DataFaults.delete(Path.of(line.substring(KEPT.length()))));
   }
 
-  /// The first startup is cut, and then one member, a majority and all.
+  /// The first startup is cut, and then one member, a majority and all; once at a reopening.
   @Test
   void aClusterLosesNothing() {
-    attempts.requirePass(() -> torture("--cuts=5", "--seed=1"));
+    attempts.requirePass(() -> torture("--cuts=6", "--seed=1"));
     assertThat(String.join("\n", output)).contains("ONE=", "MAJORITY=", "ALL=");
   }
 
@@ -58,15 +58,15 @@ final class PowerCutTest {
   @Test
   @Tag("long")
   void aClusterLosesNothingInAnyPhase() {
-    attempts.requirePass(() -> torture("--cuts=9", "--seed=1"));
+    attempts.requirePass(() -> torture("--cuts=10", "--seed=1"));
     assertThat(String.join("\n", output)).contains("ONE=", "MAJORITY=", "ALL=", "verified 1 times");
   }
 
-  /// A single member has no other copy that could hide a loss.
+  /// A single member has no other copy that could hide a loss. No other run reaches a reopening
+  /// with this backend.
   @Test
-  @Tag("long")
   void aSingleMemberWithLevelDbInJavaLosesNothing() {
-    attempts.requirePass(() -> torture("--cuts=3", "--seed=1", "--members=1", "--java-leveldb"));
+    attempts.requirePass(() -> torture("--cuts=4", "--seed=1", "--members=1", "--java-leveldb"));
   }
 
   /// This run passes if it finds the planted violation.

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import process.fixture.FaultyDisk;
 import process.fixture.Member;
 
@@ -37,6 +38,10 @@ final class PowerCuts {
   private final Random random;
   private final CutTimes times;
   private final SavedFiles saved;
+  private final Reopenings reopenings;
+
+  /// The member that the next cut finds killed during a reopening; else null.
+  private @Nullable Member reopening;
 
   PowerCuts(MemberProcesses processes, Disks disks, Ledger ledger, long seed) {
     this.processes = processes;
@@ -45,6 +50,7 @@ final class PowerCuts {
     this.random = new Random(seed);
     this.times = new CutTimes(random);
     this.saved = new SavedFiles(SavedFiles.directory(disks));
+    this.reopenings = new Reopenings(ledger.spaceReturns(), random);
   }
 
   /// Cuts the power once, or for a startup or a transfer several times. The members run again
@@ -109,6 +115,12 @@ final class PowerCuts {
         times.await(aim, Duration.ZERO, hasBegun);
       }
       case ARCHIVING -> times.await(aim, TIMEOUT, hasBegun);
+      case REOPENING -> {
+        // The writers do not hurry: their compactions would keep a cursor of the archive open.
+        reopenings.complete(target);
+        // The phase is shorter than the steps before the kill of a cut, so that comes first.
+        reopening = reopenings.interrupt(target) ? target : null;
+      }
       case FIRST_STARTUP, RESTORE, AFTER_COMMAND ->
           throw new IllegalArgumentException(aim + " is a phase of the spare disk");
     }
@@ -127,6 +139,7 @@ final class PowerCuts {
     List<FaultyDisk> theirs = hosts.stream().map(disks::of).toList();
     writeBackSometimes(theirs);
     Phase hit = phase(members, aim);
+    reopening = null;
     members.forEach(Member::beginKill);
     for (FaultyDisk disk : theirs) {
       disk.cutPower();
@@ -173,6 +186,7 @@ final class PowerCuts {
           ledger.spaceReturns().observe(member).equals(Optional.of(phase));
       case ARCHIVING ->
           member.equals(processes.members().get(SavedFiles.HOST)) && saved.isWriting(member);
+      case REOPENING -> member.equals(reopening);
       case SERVING, FIRST_STARTUP, RESTORE, AFTER_COMMAND -> false;
     };
   }
@@ -201,8 +215,14 @@ final class PowerCuts {
     return times;
   }
 
+  Reopenings reopenings() {
+    return reopenings;
+  }
+
   /// The lines for the summary of a run.
   List<String> summary() {
-    return Stream.concat(times.summary().stream(), saved.summary().stream()).toList();
+    return Stream.of(times.summary(), saved.summary(), List.of(reopenings.summary()))
+        .flatMap(List::stream)
+        .toList();
   }
 }

@@ -29,6 +29,7 @@ enum Situation {
       "MemberDown",
       Fault.Kill.class,
       Fault.KillTwice.class,
+      Fault.KillAtReopening.class,
       Fault.Move.class,
       Fault.Terminate.class,
       Fault.PowerCut.class),

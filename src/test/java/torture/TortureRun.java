@@ -189,6 +189,9 @@ record TortureRun(Path folder, TortureOptions options, Network network, Disks di
             .and(verdict(findings))
             .needs(askClients.areAllServed(), "a put, a lock or an event of the Java client")
             .needs(lockCallers == null || lockCallers.hasHadTurn(), "a turn at the lock service")
+            .needs(
+                options.program() != Program.SAMPO || diskFaults.reopenings().areReached(),
+                Reopenings.WORK)
             .needs(heavy.hasListed(), "a list of the heavy client")
             .needs(extension.hasCompactedAndRead(), "a compaction with reads on both sides of it");
     return new Result(verdict, findings.holds() && errors.isEmpty());

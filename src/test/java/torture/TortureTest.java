@@ -25,8 +25,8 @@ final class TortureTest {
   private static final List<String> OUTPUT = new CopyOnWriteArrayList<>();
 
   private static final String FIGURES =
-      "(\\d+ clients|durable|linearizable|watches|leases|past|promises|ask|faults|snapshots|no"
-          + " writes).*";
+      "(\\d+ clients|durable|linearizable|watches|leases|past|promises|ask|faults|snapshots"
+          + "|reopenings|no writes).*";
 
   /// The timeout is longer than the run, because starts and recoveries take long on a busy machine.
   @BeforeAll
