@@ -1,5 +1,6 @@
 package torture;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -7,10 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/// Faults of the data of a stopped member.
+/// Faults of the data of a member, which is stopped unless a method allows otherwise.
 final class DataFaults {
 
   private static final int DAMAGED_BYTES = 64;
@@ -26,6 +28,17 @@ final class DataFaults {
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
+  }
+
+  /// Deletes the files `*.log` below a directory, in which a member may be running.
+  ///
+  /// @return their number
+  static int deleteLogs(File directory) {
+    int count = 0;
+    for (File each : Objects.requireNonNullElse(directory.listFiles(), new File[0])) {
+      count += each.getName().endsWith(".log") && each.delete() ? 1 : deleteLogs(each);
+    }
+    return count;
   }
 
   /// Overwrites bytes of one file of the journal or of the store.

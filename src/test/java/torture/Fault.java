@@ -55,6 +55,12 @@ sealed interface Fault {
   /// @param seed chooses the file and the bytes
   record DamageData(Target target, long seed, Duration lasts) implements Fault {}
 
+  /// Deletes all files `*.log` of a member, as a cleanup script does, and starts it again after a
+  /// kill.
+  ///
+  /// @param whileRunning whether the kill follows the deletion; the member may then end before it
+  record DeleteLogs(Target target, boolean whileRunning, Duration lasts) implements Fault {}
+
   /// Adds a new member, removes an old one once the new one votes, and deletes the data of the old
   /// one.
   ///

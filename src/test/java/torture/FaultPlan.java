@@ -39,6 +39,8 @@ final class FaultPlan {
     LOSE_DATA,
     DAMAGE_DATA,
     DAMAGE_DATA_OF_LEADER,
+    DELETE_LOGS,
+    DELETE_LOGS_WHILE_RUNNING,
     REPLACE,
     ISOLATE,
     ISOLATE_LEADER,
@@ -92,6 +94,7 @@ final class FaultPlan {
   private static boolean suits(Kind kind, boolean isSampo, int members) {
     return switch (kind) {
       case LOSE_DATA, DAMAGE_DATA, DAMAGE_DATA_OF_LEADER -> isSampo && members > 2;
+      case DELETE_LOGS, DELETE_LOGS_WHILE_RUNNING -> isSampo && members > 2;
       case KILL_AT_REOPENING, POWER_CUT_AT_REOPENING -> isSampo;
       default -> true;
     };
@@ -102,7 +105,7 @@ final class FaultPlan {
     return switch (kind) {
       case KILL, KILL_LEADER, KILL_TWICE, KILL_ALL, PAUSE, PAUSE_LEADER, TERMINATE -> true;
       case TERMINATE_LEADER, LOSE_DATA, DAMAGE_DATA, DAMAGE_DATA_OF_LEADER, REPLACE -> true;
-      case KILL_AT_REOPENING -> true;
+      case KILL_AT_REOPENING, DELETE_LOGS, DELETE_LOGS_WHILE_RUNNING -> true;
       case ISOLATE, ISOLATE_LEADER, MUTE, MUTE_LEADER, DEAFEN, DEAFEN_LEADER, LONG_PARTITION ->
           members > 1 && abilities.contains(Network.Ability.CUT);
       case PART -> members > 2 && abilities.contains(Network.Ability.CUT);
@@ -148,6 +151,9 @@ final class FaultPlan {
       case LOSE_DATA -> new Fault.LoseData(any, lasts);
       case DAMAGE_DATA -> new Fault.DamageData(any, random.nextLong(), lasts);
       case DAMAGE_DATA_OF_LEADER -> new Fault.DamageData(leader, random.nextLong(), lasts);
+      case DELETE_LOGS -> new Fault.DeleteLogs(random.nextBoolean() ? leader : any, false, lasts);
+      case DELETE_LOGS_WHILE_RUNNING ->
+          new Fault.DeleteLogs(random.nextBoolean() ? leader : any, true, lasts);
       case REPLACE -> new Fault.Replace(random.nextBoolean() ? leader : any, lasts);
       case ISOLATE -> new Fault.Isolate(any, lasts);
       case ISOLATE_LEADER -> new Fault.Isolate(leader, lasts);

@@ -24,7 +24,7 @@ final class FaultPlanTest {
   @Test
   void aRoundAfterTheFirstFaultsHasEveryKind() {
     Set<Class<?>> kinds =
-        faults(5, 3, ALL, 35).stream().skip(5).map(Fault::getClass).collect(Collectors.toSet());
+        faults(5, 3, ALL, 37).stream().skip(5).map(Fault::getClass).collect(Collectors.toSet());
     assertThat(kinds)
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(Fault.class, Fault.OfDisks.class)
@@ -46,7 +46,7 @@ final class FaultPlanTest {
 
   @Test
   void aLongRunHasPartitionsOfMinutes() {
-    assertThat(faults(5, 3, ALL, 35))
+    assertThat(faults(5, 3, ALL, 37))
         .filteredOn(fault -> fault.lasts().toMinutes() > 1)
         .hasExactlyElementsOfTypes(Fault.Isolate.class);
   }
@@ -63,6 +63,7 @@ final class FaultPlanTest {
             Fault.Terminate.class,
             Fault.LoseData.class,
             Fault.DamageData.class,
+            Fault.DeleteLogs.class,
             Fault.Replace.class);
   }
 
@@ -71,7 +72,10 @@ final class FaultPlanTest {
     FaultPlan plan = new FaultPlan(5, 3, ALL, Set.of(), false, Duration.ofHours(1));
     assertThat(IntStream.range(0, 50).mapToObj(_ -> plan.next()))
         .doesNotHaveAnyElementsOfTypes(
-            Fault.LoseData.class, Fault.DamageData.class, Fault.KillAtReopening.class);
+            Fault.LoseData.class,
+            Fault.DamageData.class,
+            Fault.DeleteLogs.class,
+            Fault.KillAtReopening.class);
   }
 
   @Test

@@ -110,6 +110,7 @@ final class Nemesis {
         Member member = processes.members().get(indexOf(target));
         killFor(member, lasts, () -> log.accept(DataFaults.damage(member.flags().dataDir(), seed)));
       }
+      case Fault.DeleteLogs deletion -> deleteLogs(deletion, log);
       case Fault.Replace(var target, var lasts) -> replace(indexOf(target), lasts);
       case Fault.Isolate(var target, var lasts) ->
           forAllOthers(indexOf(target), lasts, this::disconnect);
@@ -145,6 +146,28 @@ final class Nemesis {
     waitFor(lasts.dividedBy(2));
     var _ = disks.reopenings().interrupt(member);
     waitFor(lasts.dividedBy(2));
+    member.start();
+  }
+
+  /// A running member saves its logs again, or ends and names one. A stopped one is repaired.
+  private void deleteLogs(Fault.DeleteLogs fault, Consumer<String> log)
+      throws InterruptedException {
+    Member member = processes.members().get(indexOf(fault.target()));
+    if (!fault.whileRunning()) {
+      member.kill();
+    }
+    int known = member.log().size();
+    int deleted = DataFaults.deleteLogs(member.flags().dataDir().toFile());
+    log.accept("          %d logs of %s are deleted".formatted(deleted, member));
+    waitFor(fault.lasts());
+    if (deleted == 0) {
+      errors.add(member + " has no file *.log, so this fault tests nothing");
+    } else if (fault.whileRunning()
+        && !member.isRunning()
+        && member.log().stream().skip(known).noneMatch(line -> line.matches(".*\\d\\.log\\b.*"))) {
+      errors.add(member + " ended without naming a deleted log: " + member.lastLogLines());
+    }
+    member.kill();
     member.start();
   }
 

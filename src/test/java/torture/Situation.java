@@ -56,7 +56,7 @@ enum Situation {
   PACKET_DELAY(Run.LONG, "", "", Fault.Slow.class),
   SLOW_SYNCS(Run.LONG, "slow-disk m3", "DiskSlow", Fault.SlowSyncs.class),
   IO_ERRORS(Run.LONG, "member-down m3", "MemberDown", Fault.FailWrites.class),
-  CORRUPT_FILE_REPAIRED(Run.LONG, "", "", Fault.DamageData.class),
+  CORRUPT_FILE_REPAIRED(Run.LONG, "", "", Fault.DamageData.class, Fault.DeleteLogs.class),
   BACKUPS_FAIL(Run.LONG, "archive-lag m3", "ArchiveLags"),
   ALL_KILLED(Run.LONG, "no member responds", "MemberDown", Fault.KillAll.class),
   ALL_PODS_PENDING(Run.CONTINUES, "no member responds", "NoMembers"),

@@ -39,7 +39,7 @@ final class Withdrawals {
   private static int impairedBy(Fault fault) {
     return switch (fault) {
       case Fault.Kill _, Fault.KillTwice _, Fault.KillAll _, Fault.Terminate _ -> 0;
-      case Fault.KillAtReopening _ -> 0;
+      case Fault.KillAtReopening _, Fault.DeleteLogs _ -> 0;
       case Fault.LoseData _, Fault.DamageData _, Fault.Replace _, Fault.Slow _ -> 0;
       case Fault.Isolate _, Fault.Mute _, Fault.Deafen _, Fault.Part _, Fault.Move _ -> 1;
       case Fault.Pause _, Fault.Lose _, Fault.OfDisks _ -> 1;
