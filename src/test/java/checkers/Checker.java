@@ -23,7 +23,7 @@ public interface Checker {
   default void handles(MemberId member, Object message) {}
 
   /// A member sends a message of Raft.
-  default void sends(Raft.Rpc message) {}
+  default void sends(MemberId to, Raft.Rpc message) {}
 
   /// A member sends its vote.
   default void votes(MemberId member, long term, MemberId candidate) {}

@@ -31,7 +31,7 @@ public final class DiskFirst implements Checker {
 
   /// An acknowledgement of an earlier term may leave after its entries were replaced.
   @Override
-  public void sends(Raft.Rpc message) {
+  public void sends(MemberId to, Raft.Rpc message) {
     if (message instanceof Raft.AppendEntriesAccepted(var from, long term, long matchIndex)) {
       promised.merge(from, term, Math::max);
       var last = logs.lastOnDisk(from);

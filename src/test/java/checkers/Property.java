@@ -109,6 +109,26 @@ public enum Property {
   KEYS_KEPT,
   /// Each member accepts writes after the keys of the runaway are deleted.
   WRITES_RESUME,
+  /// A member compacts no revision within the retention, unless writes are about to need the room.
+  RETENTION_KEPT,
+  /// The same after a wall clock has jumped.
+  AGE_IGNORES_WALL_CLOCK,
+  /// A member compacts nothing that its archive cannot restore, with the same exception.
+  ARCHIVED_FIRST,
+  /// A compaction for room takes no more history than restores the margin.
+  LEAST_HISTORY_TAKEN,
+  /// A watcher that keeps up loses no event and no previous value by an automatic compaction.
+  WATCHERS_SPARED,
+  /// With `--protect-quota`, history never leaves a modest writer without space.
+  MODEST_WRITES_FIT,
+  /// [#MODEST_WRITES_FIT] and [#WRITES_RESUME] on a disk that is smaller than the quota.
+  DISK_IS_A_LIMIT,
+  /// A leader appends or rejects each proposal that it receives, unless its term ends.
+  NO_FORWARD_DROPPED,
+  /// A write that was rejected is never applied.
+  REJECTION_IS_FINAL,
+  /// A full leader rejects no compaction and no change of an alarm.
+  ROOM_TO_END_ALARM,
 
   // -- lives
 

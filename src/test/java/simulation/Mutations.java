@@ -29,7 +29,7 @@ final class Mutations {
     all.addAll(WriterMutations.all());
     all.addAll(SitesMutations.all());
     all.addAll(LinksMutations.all());
-    all.addAll(SpaceSimulation.mutations());
+    all.addAll(SpaceMutations.all());
     all.addAll(LifeMutations.all());
     all.add(
         Mutation.of(

@@ -234,6 +234,11 @@ final class SimulatedCluster {
     return chance;
   }
 
+  /// The randomness of a Raft actor.
+  CoarseRandom electionDice() {
+    return new CoarseRandom(chance.members(), weather.processes().electionTimeouts());
+  }
+
   Tally tally() {
     return tally;
   }
@@ -372,7 +377,7 @@ final class SimulatedCluster {
   // -- events of the members
 
   void send(MemberId to, Raft.Rpc message) {
-    checkers.forEach(checker -> checker.sends(message));
+    checkers.forEach(checker -> checker.sends(to, message));
     if (message instanceof Raft.RequestVoteReply reply && reply.voteGranted()) {
       grantsVote(reply, to);
     }

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
 import sampo.memory.ClientMemory;
@@ -71,6 +70,7 @@ final class SimulatedMember implements SimulatedActor.Pace {
   private final SimulatedDisk<JournalEvent> disk;
   private MemoryBackend rows = new MemoryBackend();
   private final double clockRate;
+  final SimulatedWallClock wallClock = new SimulatedWallClock(this::ownTime);
   private final List<Runnable> missedTurns = new ArrayList<>();
   private @Nullable Process process;
   private int generation;
@@ -462,7 +462,9 @@ final class SimulatedMember implements SimulatedActor.Pace {
     }
 
     private MemberContext context(RequestLimits limits) {
-      var time = new SimulatedTime(SimulatedMember.this::ownTime, SimulatedMember.this);
+      var time =
+          new SimulatedTime(
+              SimulatedMember.this::ownTime, wallClock::instant, SimulatedMember.this);
       return new MemberContext(
           1,
           id.value(),
@@ -525,8 +527,8 @@ final class SimulatedMember implements SimulatedActor.Pace {
                       journal.ref(),
                       applier.ref(),
                       this::fetchSnapshot,
-                      random(),
-                      proposal -> proposal,
+                      cluster.electionDice(),
+                      wallClock.stamps((int) id.value() * 1000 + generation),
                       this,
                       new RaftContext.Bootstrap(lostDisk, true, false, false, _ -> true),
                       cluster.fences().open(id, store))));
@@ -560,11 +562,6 @@ final class SimulatedMember implements SimulatedActor.Pace {
             source.afterSomeTime(() -> source.tellRaft(new Raft.SnapshotSent(id)));
             afterSomeTime(() -> install(snapshot, log));
           });
-    }
-
-    private RandomGenerator random() {
-      return new CoarseRandom(
-          cluster.chance().members(), cluster.weather().processes().electionTimeouts());
     }
 
     /// Delivers the messages that the actors have sent to each other.

@@ -2,13 +2,20 @@ package simulation;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import sampo.util.time.Time;
 
 /// The [Time] of a simulated member: its own clock, and timers that end with its process.
-record SimulatedTime(LongSupplier clock, SimulatedActor.Pace pace) implements Time {
+record SimulatedTime(LongSupplier clock, InstantSource wall, SimulatedActor.Pace pace)
+    implements Time {
+
+  /// With a wall clock that shows the monotonic one.
+  SimulatedTime(LongSupplier clock, SimulatedActor.Pace pace) {
+    this(clock, () -> Instant.EPOCH.plusNanos(clock.getAsLong()), pace);
+  }
 
   @Override
   public long nanoTime() {
@@ -17,7 +24,7 @@ record SimulatedTime(LongSupplier clock, SimulatedActor.Pace pace) implements Ti
 
   @Override
   public Instant instant() {
-    return Instant.EPOCH.plusNanos(nanoTime());
+    return wall.instant();
   }
 
   @Override

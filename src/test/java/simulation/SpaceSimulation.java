@@ -1,57 +1,90 @@
 package simulation;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static java.util.Objects.requireNonNull;
+import static simulation.SpaceSetup.VALUE;
 
+import checkers.Checker;
 import checkers.Property;
-import com.google.protobuf.ByteString;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import sampo.config.AutoCompaction;
-import sampo.config.SpaceSettings;
-import sampo.etcd.EtcdError;
-import sampo.etcd.EtcdException;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.raft.MemberId;
-import sampo.service.Kv;
-import sampo.service.request.MemberContext;
-import sampo.service.request.Quota;
-import sampo.service.request.RaftRequests;
 import sampo.service.request.RequestLimits;
-import sampo.service.space.Compactor;
-import sampo.service.space.Space;
-import sampo.service.space.SpaceGuard;
-import sampo.util.threads.Failures;
+import sampo.state.mvcc.EventHistory;
+import sampo.state.mvcc.Store;
+import sampo.state.mvcc.StoreLimits;
+import sampo.state.mvcc.read.Resource;
 
-/// A run in which one client creates keys without end, and another rewrites a large one. By the
-/// seed, all members protect the quota, or only some or none in a store of Kubernetes.
+/// A run in which keys and history fill the quota or the disk, with the flags of a [SpaceSetup].
 ///
-/// Besides all other guarantees, a modest prefix is never taken for a runaway, no key is lost, and
-/// every member accepts writes after the runaway's keys are deleted.
+/// 1. During the faults, runaways create keys without end, one client rewrites a large key, and a
+///    modest one replaces a small key. Wall clocks jump, and the archive has outages.
+/// 2. The faults end, and the runaways' keys are deleted. Every member must accept writes again.
+/// 3. The other two clients go on, so that history alone fills the store. Writes must resume again.
+///
+/// [SpaceCompactions], [SpaceWatcher], [SpaceWrites] and [SpaceForwards] check the rules.
 final class SpaceSimulation extends Simulation {
 
-  private static final int QUOTA = 60_000;
+  /// The prefix of the runaways and of the steady keys before them. It is beside the modest one.
+  private static final String FILLERS = "/registry/r";
 
-  private record Guarded(MemberContext process, SpaceGuard guard, RaftRequests requests, Kv kv) {}
+  private static final long TWO_DAYS = Duration.ofDays(2).toMillis();
 
-  private final Map<MemberId, Guarded> guards = new HashMap<>();
-  private final List<ByteString> acknowledged = new ArrayList<>();
-  private final Map<Kv, Integer> inFlight = new HashMap<>();
+  private enum Phase {
+    RUNAWAYS,
+    QUIET,
+    HISTORY
+  }
+
+  private record Process(SpaceMember member, SpaceWatcher watcher) {}
+
+  private final Map<MemberId, SpaceMember.Machine> machines = new TreeMap<>();
+  private final Map<MemberId, Process> processes = new TreeMap<>();
+  private final SplittableRandom random;
+  private final SpaceSetup setup;
+  private final SpaceCompactions compactions;
+  private final SpaceWrites writes;
   private final long election;
-  private final long kind;
-  private boolean writes = true;
-  private int next;
+  private Phase phase = Phase.RUNAWAYS;
+  private boolean hasFaults = true;
+  private long newest = 1;
+  private int ticks;
 
   SpaceSimulation(BehaviorPool behaviors, Climate climate, long seed, boolean messages) {
     super(behaviors, Focus.SPACE, climate, seed, messages);
-    election = cluster.weather().settings().electionTimeout().toNanos();
-    var usual = cluster.limits();
+    var timeout = cluster.weather().settings().electionTimeout();
+    election = timeout.toNanos();
+    random = new SplittableRandom(cluster.chance().clients().nextLong());
+    setup = SpaceSetup.of(seed, timeout, random);
+    cluster.note(setup.toString());
+    limit(cluster.limits());
+    compactions = new SpaceCompactions(cluster, setup);
+    writes = new SpaceWrites(cluster, setup);
+    cluster.addChecker(new SpaceForwards(cluster));
+    cluster.addChecker(
+        new Checker() {
+          @Override
+          public void applied(MemberId member, Store store) {
+            noteApplied(member, store);
+          }
+        });
+    for (var member : cluster.members()) {
+      member.wallClock.setError(0);
+      var bucket = setup.bucket() == SpaceSetup.Bucket.NONE ? null : new SpaceBucket(this::isDown);
+      var disk = new SpaceDisk(setup.disk(), timeout.dividedBy(5));
+      machines.put(member.id(), new SpaceMember.Machine(member, disk, bucket));
+    }
+  }
+
+  private void limit(RequestLimits usual) {
+    cluster.limitStores(new StoreLimits(1 << 20, random.nextBoolean() ? 1 << 20 : 2000));
     cluster.limit(
         new RequestLimits(
             usual.maxRequestBytes(),
@@ -62,7 +95,6 @@ final class SpaceSimulation extends Simulation {
             usual.inlineReadKeys(),
             usual.electionTimeout().multipliedBy(7),
             usual.electionTimeout()));
-    kind = Math.floorMod(seed, 3);
   }
 
   /// Some seeds send entries in chunks of a few bytes.
@@ -73,156 +105,174 @@ final class SpaceSimulation extends Simulation {
 
   @Override
   void startClients() {
-    step();
+    tick();
   }
 
-  private Guarded guarded(SimulatedMember member) {
-    var context = requireNonNull(member.context());
-    return guards.compute(
-        member.id(),
-        (_, old) -> old != null && old.process.equals(context) ? old : guard(member, context));
+  @Override
+  void stopChanges() {
+    hasFaults = false;
   }
 
-  private Guarded guard(SimulatedMember member, MemberContext context) {
-    var alarms = member.alarms();
-    var quota =
-        new Quota(
-            context,
-            new Quota.Bounds(QUOTA, QUOTA * 9 / 10, context.limits().electionTimeout()),
-            () -> context.views().get().liveBytes(),
-            new Quota.IndexMemory(() -> 0, Long.MAX_VALUE, _ -> true),
-            _ -> true,
-            new Quota.Alarms(alarms::raised, alarms::foundByMembers),
-            id -> cluster.member(new MemberId(id)).isUp(),
-            context.time()::nanoTime);
-    boolean protects = kind == 0 || (kind == 1 && member.id().value() % 2 == 0);
-    var settings = SpaceSettings.of(QUOTA, new AutoCompaction.Off(), protects, "");
-    var space = new Space(QUOTA, Long.MAX_VALUE, () -> 0);
-    var sources =
-        new Compactor.Sources(
-            requireNonNull(member.store()),
-            member::swept,
-            Compactor.Archive.NONE,
-            Compactor.Disk.UNLIMITED,
-            Compactor.AgesFile.NONE);
-    var guard = new SpaceGuard(context, quota, space, settings, sources);
-    var requests = member.requests(guard);
-    return new Guarded(context, guard, requests, new Kv(context, requests, member::swept));
+  private boolean isDown(String file) {
+    return switch (setup.bucket()) {
+      case NONE, RELIABLE -> false;
+      case LATE_BACKUP -> hasFaults && !file.contains("/");
+      case OUTAGES -> cluster.eventQueue().now() / (10 * election) % 3 == 1;
+    };
   }
 
-  private List<SimulatedMember> running() {
-    return cluster.members().stream().filter(one -> one.isUp() && !one.isPaused()).toList();
-  }
-
-  private void step() {
-    var running = running();
-    for (var member : running) {
-      var one = guarded(member);
-      one.requests.sweep();
-      one.guard.tick(one.requests);
+  /// Tells the checkers the events of the revisions that no member has applied before.
+  private void noteApplied(MemberId member, Store store) {
+    var process = processes.get(member);
+    if (process != null && process.member.store == store) {
+      process.watcher.noteApplied();
     }
-    if (writes && !running.isEmpty()) {
-      var kv = guarded(running.get(cluster.chance().clients().nextInt(running.size()))).kv;
-      if (inFlight.getOrDefault(kv, 0) < 4) {
-        write(kv, "/runaway/" + next, QUOTA / 100);
-        write(kv, "/large", QUOTA / 100);
-        // A stalled disk shows only in writes, and a full store takes no others.
-        var _ = kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(copyFromUtf8("-")).build());
-        if (next++ % 10 == 0 && next < 300) {
-          write(kv, "/modest/" + next, 1);
-        }
-        compactAsKubernetes(kv);
+    long revision = store.view().revision();
+    if (revision > newest) {
+      var all = new EventHistory.Bounds(1 << 20, 1 << 30);
+      var window = (EventHistory.Window) store.readEvents(newest + 1, revision, all);
+      for (var each : window.revisions()) {
+        each.events().forEach(compactions::add);
+        each.events().forEach(writes::add);
+      }
+      newest = revision;
+    }
+  }
+
+  private Process process(SimulatedMember member) {
+    var process = processes.get(member.id());
+    if (process == null || !process.member.isRunning()) {
+      var started =
+          new SpaceMember(
+              cluster,
+              setup,
+              machines.get(member.id()),
+              (at, revision) -> {
+                writes.noteCompaction(at, revision);
+                compactions.check(at, revision);
+              });
+      process = new Process(started, new SpaceWatcher(cluster, started, random.split()));
+      processes.put(member.id(), process);
+    }
+    return process;
+  }
+
+  private List<SpaceMember> running() {
+    return cluster.members().stream()
+        .filter(one -> one.isUp() && !one.isPaused())
+        .map(one -> process(one).member)
+        .toList();
+  }
+
+  /// Runs ten times in an election timeout.
+  private void tick() {
+    ticks++;
+    var running = running();
+    writes.observe(running);
+    for (var at : running) {
+      at.tick(cluster.eventQueue().now());
+      process(at.machine.member()).watcher.tick();
+      if (ticks % 4 == 0) {
+        at.archive();
+      }
+      if (ticks % 5 == 0 && phase != Phase.QUIET) {
+        writes.probe(at);
       }
     }
-    cluster.eventQueue().after(election / 10, this::step);
+    if (phase != Phase.QUIET && !running.isEmpty()) {
+      var at = running.get(random.nextInt(running.size()));
+      write(at);
+      if (setup.hasWrongClocks() && random.nextInt(30) == 0) {
+        at.machine.member().wallClock.setError(random.nextInt(-1, 2) * TWO_DAYS);
+        compactions.noteWrongClock();
+      }
+    }
+    cluster.eventQueue().after(election / 10, this::tick);
+  }
+
+  private void write(SpaceMember at) {
+    if (at.writes >= 4) {
+      return;
+    }
+    if (phase == Phase.RUNAWAYS) {
+      fill(at);
+    }
+    if (ticks % setup.pace() == 0) {
+      writes.put(at, "/large", VALUE);
+    }
+    if (ticks % 5 == 0) {
+      deleteBelow(at, SpaceWrites.MODEST);
+      writes.put(at, SpaceWrites.MODEST + ticks % 2, 1);
+      compactAsKubernetes(at);
+    }
+  }
+
+  /// Several runaways begin when steady keys have filled most of the store, so that only their
+  /// parent shows their growth.
+  private void fill(SpaceMember at) {
+    var keys = at.store.view().current();
+    if (setup.runaways() > 1 && keys.bytes(Resource.QUOTA) < 0.86 * SpaceSetup.QUOTA) {
+      writes.put(at, FILLERS + "/" + keys.countBelow(copyFromUtf8(FILLERS + "/")), 2 * VALUE);
+    } else {
+      writes.put(at, FILLERS + ticks % setup.runaways() + "/" + ticks, VALUE);
+    }
+  }
+
+  private static void deleteBelow(SpaceMember at, String prefix) {
+    var key = copyFromUtf8(prefix);
+    var range = DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(KeyRange.endOfPrefix(key));
+    var _ = at.kv.deleteRange(range.build());
   }
 
   /// Only the write of the compactor, as if its interval were long.
-  private void compactAsKubernetes(Kv kv) {
-    if (kind != 0) {
-      var put = RequestOp.newBuilder().setRequestPut(put("compact_rev_key", 1));
-      var _ = kv.txn(TxnRequest.newBuilder().addSuccess(put).build());
+  private void compactAsKubernetes(SpaceMember at) {
+    if (setup.isKubernetes()) {
+      var put = PutRequest.newBuilder().setKey(copyFromUtf8("compact_rev_key"));
+      var txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put));
+      at.writes++;
+      var _ = at.kv.txn(txn.build()).whenComplete((_, _) -> at.noteEnd(cluster.eventQueue().now()));
     }
-  }
-
-  private static PutRequest put(String key, int bytes) {
-    return PutRequest.newBuilder()
-        .setKey(copyFromUtf8(key))
-        .setValue(ByteString.copyFrom(new byte[bytes]))
-        .build();
-  }
-
-  private void write(Kv kv, String key, int bytes) {
-    inFlight.merge(kv, 1, Integer::sum);
-    var _ =
-        kv.put(put(key, bytes))
-            .whenComplete(
-                (_, failure) -> {
-                  inFlight.merge(kv, -1, Integer::sum);
-                  if (failure == null) {
-                    acknowledged.add(copyFromUtf8(key));
-                  } else if (Failures.cause(failure) instanceof EtcdException rejected
-                      && (rejected.error() != EtcdError.PREFIX_FULL
-                          || key.startsWith("/runaway/"))) {
-                    cluster.tally().add("writes that failed with " + rejected.error());
-                  } else {
-                    cluster.fail(
-                        Property.ONLY_RUNAWAYS_LIMITED.violation(key + " has failed: " + failure));
-                  }
-                });
   }
 
   @Override
   void stopClients() {
-    cluster.runFor(10 * election);
-    writes = false;
+    cluster.runFor(5 * election);
+    phase = Phase.QUIET;
     cluster.runFor(cluster.limits().requestTimeout().toNanos());
     awaitConvergence();
-    var cleanup =
-        DeleteRangeRequest.newBuilder()
-            .setKey(copyFromUtf8("/runaway/"))
-            .setRangeEnd(copyFromUtf8("/runaway0"))
-            .build();
-    for (var member : running()) {
-      if (!acknowledged.stream()
-          .allMatch(requireNonNull(member.store()).view().current()::contains)) {
-        throw Property.KEYS_KEPT.violation(member + " has lost a key");
+    for (var at : running()) {
+      var keys = at.store.view().current();
+      if (!writes.acknowledged().stream()
+          .allMatch(
+              key -> key.startsWith(SpaceWrites.MODEST) || keys.contains(copyFromUtf8(key)))) {
+        throw Property.KEYS_KEPT.violation(at + " has lost a key");
       }
     }
-    for (var member : running()) {
-      String key = "/runaway/last-" + member;
-      awaitLiveness(
-          Property.WRITES_RESUME,
-          member + " accepts no write after the cleanup",
-          () -> {
-            var kv = guarded(member).kv;
-            if (inFlight.getOrDefault(kv, 0) == 0) {
-              var _ = kv.deleteRange(cleanup);
-              compactAsKubernetes(kv);
-              write(kv, key, QUOTA / 100);
-            }
-            return acknowledged.contains(copyFromUtf8(key));
-          });
-    }
+    awaitWrites("/registry/r0/after-cleanup-");
+    phase = Phase.HISTORY;
+    cluster.runFor(25 * election);
+    phase = Phase.QUIET;
+    awaitWrites("/registry/r0/after-history-");
     super.stopClients();
   }
 
-  static List<Mutation> mutations() {
-    return Stream.of(
-            Mutation.of(
-                "NOSPACE never ends under Kubernetes",
-                Property.WRITES_RESUME,
-                "sampo.service.space.Compactor",
-                "? Mandate.KUBERNETES",
-                "? Mandate.NONE"),
-            Mutation.of(
-                "a runaway costs other prefixes their new keys",
-                Property.ONLY_RUNAWAYS_LIMITED,
-                "sampo.service.space.PrefixLimits",
-                "key.startsWith(prefix)",
-                "true"))
-        .map(one -> one.in(Focus.SPACE))
-        .toList();
+  /// A client retries at each tick, which can keep a leader with a small limit full.
+  private void awaitWrites(String prefix) {
+    for (var member : cluster.members()) {
+      String key = prefix + member;
+      awaitLiveness(
+          setup.hasSmallDisk() ? Property.DISK_IS_A_LIMIT : Property.WRITES_RESUME,
+          member + " does not accept " + key,
+          () -> {
+            if (member.isUp() && process(member).member.writes == 0) {
+              var at = process(member).member;
+              deleteBelow(at, FILLERS);
+              compactAsKubernetes(at);
+              writes.put(at, key, VALUE);
+            }
+            return writes.acknowledged().contains(key);
+          });
+    }
   }
 
   /// These clients are not in the history.
