@@ -126,7 +126,7 @@ final class Mutations {
             "batch.commit(entries.getFirst().index(), last.term());"),
         Mutation.of(
                 "merged writes keep the first term and vote",
-                Property.ONE_VOTE,
+                Property.RESTART_KEEPS_JOURNAL,
                 "actors.Journal",
                 "next.hardState() != null ? next.hardState() : hardState;",
                 "hardState != null ? hardState : next.hardState();")
