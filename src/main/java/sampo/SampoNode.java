@@ -2,6 +2,7 @@ package sampo;
 
 import actors.RaftStatus;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,8 @@ import sampo.node.StoppedServices;
 import sampo.node.tasks.RootUser;
 import sampo.service.Kv;
 import sampo.service.Leases;
+import sampo.storage.BackendException;
+import sampo.storage.IoFailure;
 import sampo.util.threads.Threads;
 
 /// One member of a Sampo cluster, running in this process.
@@ -144,6 +147,11 @@ public final class SampoNode implements AutoCloseable {
       }
       throw givenUp;
     } catch (ExecutionException failed) {
+      if (failed.getCause() instanceof UncheckedIOException disk) {
+        throw new InvalidSettings(IoFailure.explain(settings.dataDir(), disk));
+      } else if (failed.getCause() instanceof BackendException store) {
+        throw new InvalidSettings(String.valueOf(store.getMessage()));
+      }
       throw Libraries.explain(Objects.requireNonNullElse(failed.getCause(), failed));
     }
   }

@@ -397,6 +397,21 @@ final class ImportRulesTest {
         .check(OURS);
   }
 
+  /// These methods say no if the disk fails. `Directories` has look-ups that fail instead.
+  @Test
+  void theDataDirectoryNeverTakesAFailedLookUpForAnAbsentFile() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("sampo.storage", "sampo.datadir", "sampo.raft.journal")
+        .should()
+        .accessTargetWhere(
+            target(
+                fullNameMatching(
+                    "java\\.(nio\\.file\\.Files|io\\.File)"
+                        + "\\.(exists|notExists|isDirectory|isRegularFile|isFile)\\(.*")))
+        .check(OURS);
+  }
+
   @Test
   void rolesUseNoConcurrency() {
     noClasses()

@@ -16,7 +16,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.file.BackupFile;
 import sampo.backup.file.BackupFile.Digest;
@@ -28,6 +27,7 @@ import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
+import sampo.storage.Directories;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.LevelDbCopy;
 import sampo.storage.LevelDbCopy.Loss;
@@ -56,18 +56,22 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
   ///
   /// @throws IOException if it is a member's directory without a store
   public static Optional<Path> findStore(Path given) throws IOException {
-    for (Path member :
-        Stream.of(DataDirectory.of(given), given).filter(Files::isDirectory).toList()) {
+    if (!Directories.isDirectory(given)) {
+      return Optional.empty();
+    }
+    for (Path member : List.of(DataDirectory.of(given), given)) {
+      if (!Directories.isDirectory(member)) {
+        continue;
+      }
       Path store = DataDirectory.store(member);
       if (LevelDbCopy.hasFiles(store)) {
         return Optional.of(store);
       }
-      if (Files.isRegularFile(member.resolve(DirectoryManifest.FILE))) {
+      if (Directories.exists(member.resolve(DirectoryManifest.FILE))) {
         throw new IOException("%s is missing or empty. %s".formatted(store, REMEDY));
       }
     }
-    boolean isStore = Files.isDirectory(given) && LevelDbCopy.hasFiles(given);
-    return isStore ? Optional.of(given) : Optional.empty();
+    return LevelDbCopy.hasFiles(given) ? Optional.of(given) : Optional.empty();
   }
 
   /// Makes the backup.

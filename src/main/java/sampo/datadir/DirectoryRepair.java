@@ -19,7 +19,8 @@ import sampo.storage.Directories;
 ///   `journal.damaged`, because it may have the only copy of an acknowledged write. The member
 ///   begins a new one, and takes part in elections again as `actors.Bootstrapping` says.
 /// - A damaged **store** is kept as `store.damaged`. It is made again from the log, or taken from
-///   another member.
+///   another member. A restored one is not replaced before its first startup: no log shows yet that
+///   it had data, so members that all lack it would begin an empty cluster.
 /// - The indexes only save time, and are deleted.
 ///
 /// A journal or a store of another member, or an older copy of this one's, is never replaced:
@@ -102,14 +103,14 @@ final class DirectoryRepair {
   /// Whether a damaged store is replaced without an operator. Without other members the log may not
   /// contain everything.
   boolean repairsStore() {
-    return hasPeers && file().getBoolean("sampo.store.self-repair");
+    return hasPeers && !manifest.isAsRestored() && file().getBoolean("sampo.store.self-repair");
   }
 
   /// An operator moves a store away to get a new one, so a missing one needs no permission.
   private boolean mayReplaceStore(String fault) {
     return switch (fault) {
       case FOREIGN -> false;
-      case MISSING -> true;
+      case MISSING -> !manifest.isAsRestored();
       default -> repairsStore();
     };
   }
@@ -156,6 +157,11 @@ final class DirectoryRepair {
 
   /// Tells an operator how to get a sound store. The old one may be the only copy of the data.
   String advice() {
+    if (manifest.isAsRestored()) {
+      return ("No log has the restored data yet: move %s to another place, and run"
+              + " \"sampo snapshot restore\" again")
+          .formatted(folder);
+    }
     return "Move %s and %s to another place and keep them, never the journal: the next start makes"
             .formatted(DataDirectory.store(folder), DataDirectory.storeIndex(folder))
         + " the store again from the log, or takes it from another member. If the log was compacted"

@@ -8,12 +8,14 @@ import com.google.protobuf.UnknownFieldSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.file.BackupFile;
+import sampo.storage.Directories;
 import sampo.storage.IoFailure;
 
 /// Compares the database of an etcd member, `snap/db`, with the WAL beside it. etcd acknowledges a
@@ -85,7 +87,8 @@ public final class EtcdWalCheck {
   }
 
   private static List<Path> logsBeside(Path database) throws IOException {
-    if (Files.isRegularFile(database)) {
+    if (Directories.exists(database)
+        && Files.readAttributes(database, BasicFileAttributes.class).isRegularFile()) {
       for (Path path : List.of(database.toAbsolutePath().normalize(), database.toRealPath())) {
         Path parent = path.getParent();
         if (parent != null && parent.endsWith("snap")) {

@@ -33,6 +33,7 @@ import sampo.node.tasks.Checkpoints;
 import sampo.peerport.PeerContacts;
 import sampo.raft.Membership;
 import sampo.service.request.LeaderHistory;
+import sampo.state.mvcc.Store;
 import sampo.storage.BackendException;
 import sampo.storage.IoFailure;
 import sampo.util.threads.Threads;
@@ -346,6 +347,17 @@ public final class Core {
             });
   }
 
+  /// The log has all that the store may lack, so a failure here must not keep the directory locked.
+  private void closeStore(Store store) {
+    try (store) {
+      store.sync();
+    } catch (BackendException failed) {
+      if (!status().hasFailed()) {
+        LOGGER.warn("the store was not closed cleanly: {}", failed.getMessage());
+      }
+    }
+  }
+
   private void closeOnThisThread(Duration timeout) {
     background.close();
     actors.system().tell(Guardian.Message.STOP);
@@ -356,8 +368,7 @@ public final class Core {
           .toCompletableFuture()
           .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       var store = parts.state().store();
-      store.sync();
-      store.close();
+      closeStore(store);
       if (wasRemoved()) {
         folder.noteRemoval();
       } else if (status().isSecondCluster()) {

@@ -56,7 +56,7 @@ public final class DiskReserve implements AutoCloseable {
   /// The bytes that the reserve holds now.
   public long held() {
     try {
-      return Files.exists(file) ? Files.size(file) : 0;
+      return Directories.exists(file) ? Files.size(file) : 0;
     } catch (IOException released) {
       return 0;
     }

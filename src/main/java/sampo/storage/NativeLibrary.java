@@ -76,7 +76,7 @@ public final class NativeLibrary {
         System.getProperty("os.arch", "").equals("aarch64")
             ? forArm64(Library.getOperatingSystem())
             : resource(JniDBFactory.class, library.getPlatformSpecifcResourcePath());
-    if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
+    if (!Directories.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
       Files.createDirectories(file.toAbsolutePath().getParent());
       Files.deleteIfExists(file);
       Files.write(file, content);

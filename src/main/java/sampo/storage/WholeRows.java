@@ -108,7 +108,7 @@ final class WholeRows {
   /// @param files the logs and the intact tables in the directory, by their names
   static WholeRows of(Path directory, Map<String, RowFile> files) throws IOException {
     Path root = directory.resolve(Filename.currentFileName());
-    byte[] current = Files.exists(root) ? Files.readAllBytes(root) : new byte[0];
+    byte[] current = Directories.exists(root) ? Files.readAllBytes(root) : new byte[0];
     WholeRows best = null;
     try (DirectoryStream<Path> manifests = Files.newDirectoryStream(directory, "MANIFEST-*")) {
       for (Path manifest : manifests) {
@@ -201,7 +201,7 @@ final class WholeRows {
   }
 
   /// The loss of the state; null if no file shows that the database had later writes.
-  @Nullable Loss loss() {
+  @Nullable Loss loss() throws IOException {
     String later = laterFile().map(RowFile::name).orElse(null);
     String cause = cause(later != null);
     return cause == null ? null : new Loss(cause, later);
@@ -218,13 +218,15 @@ final class WholeRows {
         .or(() -> Optional.<RowFile>ofNullable(named).filter(log -> !following.contains(log)));
   }
 
-  private @Nullable String cause(boolean hasHole) {
+  private @Nullable String cause(boolean hasHole) throws IOException {
     boolean isBehind = hasHole || end < newest.sequence;
     if (!newest.missing.isEmpty() && (isBehind || !logs.containsKey(newest.log))) {
       String name = Filename.tableFileName(newest.missing.first());
       int others = newest.missing.size() - 1;
       return name
-          + (Files.exists(directory.resolve(name)) ? " is incomplete or corrupt" : " is missing")
+          + (Directories.exists(directory.resolve(name))
+              ? " is incomplete or corrupt"
+              : " is missing")
           + (others > 0 ? " (and %d more)".formatted(others) : "");
     }
     if (newest.log == 0) {

@@ -23,6 +23,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import sampo.storage.Directories;
 
 /// A directory as a [Destination]. Only the user of the process can read what it creates.
 ///
@@ -69,7 +70,7 @@ final class DirectoryDestination implements Destination {
     if (known == null || !known.point().startsWith(found.point())) {
       mount = found;
     }
-    boolean exists = Files.exists(root);
+    boolean exists = Directories.exists(root);
     if (hasExisted.getAndSet(exists) && !exists) {
       LoggerFactory.getLogger(DirectoryDestination.class)
           .warn("{} has vanished, with the backups in it", root);
@@ -98,7 +99,7 @@ final class DirectoryDestination implements Destination {
     try (var files = Files.newDirectoryStream(path)) {
       for (Path file : files) {
         String name = directory + file.getFileName();
-        if (descends && name.startsWith(prefix) && Files.isDirectory(file)) {
+        if (descends && name.startsWith(prefix) && Directories.isDirectory(file)) {
           entries.addAll(all(name + "/", true));
         } else if (name.startsWith(prefix)) {
           entry(name, file).ifPresent(entries::add);

@@ -88,11 +88,15 @@ final class PointOptions {
     }
   }
 
+  private static ZonedDateTime localNow() {
+    return ZonedDateTime.now(Times.localZone());
+  }
+
   /// The revision that is asked of a data directory, which has only one state.
   OptionalLong revisionOfStore(String file) {
     if (timeline == null
         && cluster == null
-        && moment(ZonedDateTime.now(Times.localZone())) instanceof Moment.Revision(var revision)) {
+        && moment(localNow()) instanceof Moment.Revision(var revision)) {
       return OptionalLong.of(revision);
     }
     requireNone(file);
@@ -101,7 +105,7 @@ final class PointOptions {
 
   /// @throws HistoryException if the files do not have the state
   Choice choose(Destination destination, Path scratch) throws IOException {
-    var now = ZonedDateTime.now(Times.localZone());
+    var now = localNow();
     Moment moment = moment(now);
     var archive = Archive.open(destination, clusterId(), timeline(), scratch);
     Point point = moment == null ? archive.newest() : archive.find(moment, now.toInstant());

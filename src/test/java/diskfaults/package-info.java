@@ -1,0 +1,14 @@
+/// Enumerates what a disk and other programs can do to the files of a member, as SQLite's tests do.
+///
+/// - [FailedCallsTest] fails each file call in turn, once and for good
+/// - [LostFilesTest] removes, empties, shortens and replaces each file, and each set of files
+///
+/// Each trial must end with an [Outcome] other than `FOURTH`. The trials run in a child JVM
+/// ([Enumeration]), where a member starts in a fraction of a second.
+///
+/// With complete members, a run takes every few trials. `-Dfaults.step=1` takes all of them, and
+/// `-Dfaults.from=N` begins with another one.
+@NullMarked
+package diskfaults;
+
+import org.jspecify.annotations.NullMarked;
