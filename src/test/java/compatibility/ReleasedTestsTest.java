@@ -44,6 +44,9 @@ final class ReleasedTestsTest {
   private static final ReleasedJar RELEASE = ReleasedJar.V0_5_0;
   private static final Path DIFFERENCES = Path.of("src/test/resources/released-tests.patch");
 
+  /// Their tests, fixtures and settings are compiled together with those of `src/test`.
+  private static final List<String> MODULES = List.of("client", "pekko");
+
   /// Their subpackages test classes that are not public.
   private static final List<String> PACKAGES =
       List.of("sampo/cli", "sampo/client", "sampo/junit", "sampo/pekko", "sampo/pekko/state");
@@ -111,6 +114,10 @@ final class ReleasedTestsTest {
         "apply",
         "--allow-empty",
         DIFFERENCES.toAbsolutePath().toString());
+    for (String module : MODULES) {
+      succeed(
+          "cp", "-a", "%s/modules/%s/src/test".formatted(directory, module), directory + "/src");
+    }
     Files.createDirectories(directory.resolve("target/surefire"));
     Files.createSymbolicLink(directory.resolve(AOT_CACHE), AOT_CACHE.toAbsolutePath());
     succeed("cp", "-a", directory.resolve("src/test/resources").toString(), compiled.toString());
