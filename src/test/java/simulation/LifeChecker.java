@@ -109,7 +109,10 @@ final class LifeChecker {
   void read(LifeHost host, Position now, Position before) {
     life.tally.add("reads");
     life.detail(() -> "%s reads %s".formatted(host, now));
-    requireNothingLost(Property.LINEARIZABILITY, host, now, before);
+    // A higher revision without a write is no stale read: a recovery has lost that write.
+    boolean isLater = now.revision() > before.revision();
+    requireNothingLost(
+        isLater ? Property.NEWEST_STATE : Property.LINEARIZABILITY, host, now, before);
   }
 
   private void requireNothingLost(Property property, LifeHost host, Position now, Position before) {

@@ -41,7 +41,7 @@ final class LifeMutations {
             "case EXISTING -> bootstrap(Basis.ASSUMED); case AUTO, JOINING ->"),
         of(
             "the state new ignores the record of its cluster",
-            Property.NEWEST_STATE,
+            Property.LINEARIZABILITY,
             RULES,
             "evidence.ownRecord().isPresent()",
             "false"),
@@ -53,7 +53,7 @@ final class LifeMutations {
             "false"),
         of(
             "the first member restores beside its grown cluster",
-            Property.NEWEST_STATE,
+            Property.LINEARIZABILITY,
             EVIDENCE,
             "members.addAll(each.addresses())",
             "{}"),
@@ -143,17 +143,17 @@ final class LifeMutations {
             "if (read.index() <= lastApplied) {",
             "if (true) {"),
         of(
-            "a survivor does not compact the revisions that it skips",
+            "a watcher from before a recovery continues after it",
             Property.WATCHER_KEEPS_HISTORY,
-            "sampo.state.mvcc.RevisionBump",
-            "new StoreHead(revision, revision,",
-            "new StoreHead(revision, head.compactRevision(),"),
+            "sampo.state.watch.WatchStream",
+            "if (start != 0 && start < view.compactRevision()) {",
+            "start = Math.max(start, view.compactRevision() + 1); if (false) {"),
         of(
-            "a restore does not compact the events that it lacks",
+            "a watcher that resumes skips the events in between",
             Property.WATCH_GUARANTEES,
-            "sampo.state.mvcc.RestoredRows",
-            "new StoreHead(revision, compactRevision,",
-            "new StoreHead(revision, -1,"),
+            "sampo.state.watch.WatchStream",
+            "long first = start == 0 ? view.revision() + 1 : start;",
+            "long first = Math.max(start, view.revision() + 1);"),
         of(
             "a watcher from before a recovery is not told of the compaction",
             Property.WATCHERS_CATCH_UP,
