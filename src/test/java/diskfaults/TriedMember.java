@@ -1,5 +1,6 @@
 package diskfaults;
 
+import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
@@ -90,7 +91,7 @@ final class TriedMember implements AutoCloseable {
   private <T> @Nullable T call(Function<Kv, CompletableFuture<T>> request) {
     try {
       return node == null || ended.isDone() ? null : await(request.apply(node.kv()));
-    } catch (EtcdException stopping) {
+    } catch (EtcdException | UncheckedIOException rejected) {
       return null;
     }
   }

@@ -62,7 +62,12 @@ final class GuardedDb extends DbImpl {
   static GuardedDb open(File directory, Options options, Preflight.Expected expected)
       throws IOException {
     var opening = new Opening(directory, expected, options.createIfMissing());
-    var db = new GuardedDb(options, opening);
+    GuardedDb db;
+    try {
+      db = new GuardedDb(options, opening);
+    } catch (IllegalArgumentException | IllegalStateException failed) {
+      throw Preflight.despiteWholeFiles(failed);
+    }
     try {
       db.suspendCompactions();
       try {
@@ -87,7 +92,11 @@ final class GuardedDb extends DbImpl {
     var order = old.getInternalKeyComparator();
     var tables = new OpenTables(directory, openTables, new InternalUserComparator(order));
     var versions = new GuardedVersions(directory, tables, order, this::flushesRows);
-    versions.recover();
+    try {
+      versions.recover();
+    } catch (IllegalStateException failed) {
+      throw Preflight.despiteWholeFiles(failed);
+    }
     if (versions.getLogNumber() != old.getLogNumber()) {
       throw new IOException(Opening.BEGUN_ANEW);
     }

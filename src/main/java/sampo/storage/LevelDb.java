@@ -518,7 +518,7 @@ final class LevelDb implements Backend {
         cursors.forEach(DbCursor::release);
         handle.close();
       }
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       throw failed(e);
     } finally {
       closing.unlockWrite(stamp);

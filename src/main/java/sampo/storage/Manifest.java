@@ -44,6 +44,22 @@ final class Manifest {
   private long oldestLog;
   private long lastSequence;
   private long nextNumber;
+  private boolean endsAtRepetition;
+  private boolean hasRepetition;
+
+  /// A manifest that ignores its records from the first [repetition][#hasRepetition] on.
+  static Manifest upToARepetition() {
+    var manifest = new Manifest();
+    manifest.endsAtRepetition = true;
+    return manifest;
+  }
+
+  /// Whether a record repeats the flush or the compaction of an earlier one. The native library
+  /// does that if it has taken a record for unwritten, because it could neither sync nor read it.
+  /// Both together would name the same rows twice.
+  boolean hasRepetition() {
+    return hasRepetition;
+  }
 
   /// The tables by their numbers. Changes of the map count for [#write].
   NavigableMap<Long, Table> tables() {
@@ -88,14 +104,26 @@ final class Manifest {
     }
   }
 
-  private void apply(byte[] record) {
+  /// Adds a record.
+  void apply(byte[] record) {
     var edit = new VersionEdit(Slices.wrappedBuffer(record));
+    hasRepetition |= endsAtRepetition && repeats(edit);
+    if (hasRepetition) {
+      return;
+    }
     edit.getDeletedFiles().values().forEach(tables::remove);
     edit.getNewFiles()
         .forEach((level, file) -> tables.put(file.getNumber(), new Table(level, file)));
     oldestLog = Objects.requireNonNullElse(edit.getLogNumber(), oldestLog);
     lastSequence = Objects.requireNonNullElse(edit.getLastSequenceNumber(), lastSequence);
     nextNumber = Objects.requireNonNullElse(edit.getNextFileNumber(), nextNumber);
+  }
+
+  private boolean repeats(VersionEdit edit) {
+    if (!edit.getDeletedFiles().isEmpty()) {
+      return !tables.keySet().containsAll(edit.getDeletedFiles().values());
+    }
+    return !edit.getNewFiles().isEmpty() && oldestLog != 0 && Objects.equals(edit.getLogNumber(), oldestLog);
   }
 
   /// Changes the recorded size of a table, in bytes.

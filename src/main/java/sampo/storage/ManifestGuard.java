@@ -1,5 +1,7 @@
 package sampo.storage;
 
+import java.io.File;
+import org.iq80.leveldb.impl.Filename;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
@@ -19,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// 1. While the library opens a database, it deletes nothing ([DbHandle]).
 /// 2. The manifest must end with a whole record. A sync of it and of its directory must succeed.
 ///    Linux reports a failed write to each descriptor that was open then.
-/// 3. Otherwise no file of the database is deleted any more, and its next write fails. [Preflight]
+/// 3. The manifest must not name the file, nor have a repetition. Either shows that the library has
+///    taken a record for unwritten.
+/// 4. Otherwise no file of the database is deleted any more, and its next write fails. [Preflight]
 ///    then finds all files of the last readable state.
 ///
 /// Each open database of this process has a guard, also if no library asks it.
@@ -37,6 +41,7 @@ final class ManifestGuard implements AutoCloseable {
   /// Null while the database is being opened.
   private @Nullable FileChannel manifest;
 
+  private final Manifest content = Manifest.upToARepetition();
   private long checkedBytes;
   private volatile @Nullable IOException failure;
 
@@ -86,24 +91,28 @@ final class ManifestGuard implements AutoCloseable {
       String file = MemorySegment.ofAddress(name).reinterpret(Integer.MAX_VALUE).getString(0);
       ManifestGuard guard = ALL.get(file.substring(0, Math.max(0, file.lastIndexOf('/'))));
       CFunction real = realUnlink;
-      return real != null && (guard == null || guard.isDurable()) && real.call(name) == 0 ? 0 : -1;
+      return real != null && (guard == null || guard.mayDelete(file)) && real.call(name) == 0 ? 0 : -1;
     } catch (Throwable failed) {
       return -1;
     }
   }
 
-  private synchronized boolean isDurable() {
+  private synchronized boolean mayDelete(String file) {
     if (manifest == null || failure != null) {
       return false;
     }
     try {
       var records = new LogFile(manifest);
-      long end = records.read(checkedBytes, _ -> {});
+      long end = records.read(checkedBytes, content::apply);
       if (!records.endsAt(end)) {
         throw new IOException(
             "the manifest of "
                 + directory
                 + " was written only in part; the disk may have been full");
+      }
+      var name = Filename.parseFileName(new File(file));
+      if (content.hasRepetition() || (name != null && name.getFileType() == Filename.FileType.TABLE && content.tables().containsKey(name.getFileNumber()))) {
+        throw new IOException("LevelDB has failed to sync the manifest of " + directory);
       }
       if (end > checkedBytes) {
         manifest.force(false);

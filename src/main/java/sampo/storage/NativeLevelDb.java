@@ -46,17 +46,11 @@ public final class NativeLevelDb {
     }
   }
 
-  /// The library takes a listing that fails for a short one, and then misses files that [Preflight]
-  /// has just seen. So its verdict is not passed on.
   private static DB openChecked(File directory, Options options) throws IOException {
     try {
       return JniDBFactory.factory.open(directory, options);
     } catch (IOException failed) {
-      if (IoFailure.of(failed) == IoFailure.DAMAGED) {
-        throw new IOException(
-            "LevelDB cannot read files that are whole: " + IoFailure.text(failed) + ".");
-      }
-      throw failed;
+      throw Preflight.despiteWholeFiles(failed);
     }
   }
 

@@ -65,7 +65,7 @@ final class Preflight {
   private final Path directory;
   private final DatabaseFiles files;
   private final Path file;
-  private final Manifest manifest = new Manifest();
+  private final Manifest manifest;
 
   /// The length that each log keeps.
   private final Map<Path, Long> logEnds = new LinkedHashMap<>();
@@ -74,7 +74,8 @@ final class Preflight {
   private boolean isMisread;
 
   /// Reads the state of one manifest, and changes nothing.
-  private Preflight(Path directory, DatabaseFiles files, Path file) throws IOException {
+  private Preflight(Path directory, DatabaseFiles files, Path file, Manifest manifest) throws IOException {
+    this.manifest = manifest;
     this.directory = directory;
     this.files = files;
     this.file = file;
@@ -89,7 +90,7 @@ final class Preflight {
     if (!hasLog) {
       throw CorruptFile.missing(directory.resolve(Filename.logFileName(manifest.oldestLog())));
     }
-    isMisread = !isWhole;
+    isMisread = !isWhole || manifest.hasRepetition();
     correctSizes();
     readLogs();
   }
@@ -120,6 +121,17 @@ final class Preflight {
     }
   }
 
+  /// Explains that a library has failed to open what [#run] has prepared. After a look-up or a listing
+  /// that fails it calls files missing or corrupt, so those verdicts are not passed on.
+  static IOException despiteWholeFiles(Exception failure) {
+    IoFailure verdict = IoFailure.of(failure);
+    return verdict == IoFailure.DAMAGED || verdict == IoFailure.OTHER
+        ? new IOException(
+            "LevelDB cannot read files that are whole, so the disk may have failed (%s)"
+                .formatted(IoFailure.text(failure)))
+        : new IOException(failure);
+  }
+
   /// The state with the most writes, and of these the oldest.
   private static Preflight choose(Path directory, DatabaseFiles files) throws IOException {
     Path current = DatabaseFiles.currentManifest(directory);
@@ -130,7 +142,7 @@ final class Preflight {
     var faults = new ArrayList<CorruptFile>();
     for (Path file : files.manifests().values()) {
       try {
-        var state = new Preflight(directory, files, file);
+        var state = read(directory, files, file);
         state.isMisread |= !file.equals(current);
         best = best == null || state.lastSequence > best.lastSequence ? state : best;
       } catch (CorruptFile fault) {
@@ -141,6 +153,19 @@ final class Preflight {
       throw faults.getFirst();
     }
     return best;
+  }
+
+  /// Without the files of the state before a repetition, the manifest counts as the libraries read it.
+  private static Preflight read(Path directory, DatabaseFiles files, Path file) throws IOException {
+    var strict = Manifest.upToARepetition();
+    try {
+      return new Preflight(directory, files, file, strict);
+    } catch (CorruptFile fault) {
+      if (!strict.hasRepetition()) {
+        throw fault;
+      }
+      return new Preflight(directory, files, file, new Manifest());
+    }
   }
 
   /// Whether the creation of the database was interrupted. A power cut may have emptied the

@@ -258,7 +258,7 @@ public final class RecordLog implements AutoCloseable {
       throw new IllegalArgumentException(
           "record " + records.getFirst().number() + " after " + last);
     }
-    if (writtenBytes >= volumeBytes) {
+    if (writtenBytes >= volumeBytes && last >= written.first) {
       beginVolume();
     }
     rows.write(sink -> records.forEach(record -> sink.put(key(record), record.value())), syncs);
@@ -464,7 +464,11 @@ public final class RecordLog implements AutoCloseable {
     /// Closes the volume for ever.
     synchronized void remove() {
       removed = true;
-      close();
+      try {
+        close();
+      } catch (BackendException e) {
+        LOGGER.debug("{} was not closed cleanly", folder, e);
+      }
       release();
     }
 

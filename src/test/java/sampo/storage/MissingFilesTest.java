@@ -1,5 +1,8 @@
 package sampo.storage;
 
+import org.iq80.leveldb.impl.VersionEdit;
+import org.iq80.leveldb.impl.FileChannelLogWriter;
+import org.iq80.leveldb.util.Slices;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -168,6 +171,32 @@ final class MissingFilesTest {
     putBack(aside);
     assertThat(read()).containsExactly("a");
     assertThat(files("MANIFEST")).hasSize(1);
+  }
+
+  /// The library has taken the record of a flush for unwritten, and has made another table.
+  @Test
+  void aRecordThatRepeatsAFlushDoesNotCount() throws IOException {
+    write("a");
+    write();
+    var manifest = Manifest.current(directory);
+    var table = manifest.tables().firstEntry().getValue().file();
+    var again = new VersionEdit();
+    again.setLogNumber(manifest.oldestLog());
+    again.addFile(0, 99, table.getFileSize(), table.getSmallest(), table.getLargest());
+    Path file = DatabaseFiles.currentManifest(directory);
+    var records = new ArrayList<byte[]>();
+    try (var channel = FileChannel.open(file)) {
+      var _ = new LogFile(channel).read(0, records::add);
+    }
+    records.add(again.encode().getBytes());
+    var writer = new FileChannelLogWriter(file.toFile(), 1);
+    for (byte[] record : records) {
+      writer.addRecord(Slices.wrappedBuffer(record), false);
+    }
+    writer.close();
+    Files.copy(files(".sst").getFirst(), directory.resolve("000099.sst"));
+    assertThat(read()).containsExactly("a");
+    assertThat(files(".sst")).hasSize(1);
   }
 
   private void putBack(Path aside) throws IOException {
