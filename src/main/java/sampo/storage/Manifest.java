@@ -123,7 +123,9 @@ final class Manifest {
     if (!edit.getDeletedFiles().isEmpty()) {
       return !tables.keySet().containsAll(edit.getDeletedFiles().values());
     }
-    return !edit.getNewFiles().isEmpty() && oldestLog != 0 && Objects.equals(edit.getLogNumber(), oldestLog);
+    return !edit.getNewFiles().isEmpty()
+        && oldestLog != 0
+        && Objects.equals(edit.getLogNumber(), oldestLog);
   }
 
   /// Changes the recorded size of a table, in bytes.

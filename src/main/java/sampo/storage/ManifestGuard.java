@@ -1,7 +1,6 @@
 package sampo.storage;
 
 import java.io.File;
-import org.iq80.leveldb.impl.Filename;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
@@ -10,6 +9,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.iq80.leveldb.impl.Filename;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the native LevelDB from deleting files after a write to its manifest has failed.
@@ -91,7 +91,9 @@ final class ManifestGuard implements AutoCloseable {
       String file = MemorySegment.ofAddress(name).reinterpret(Integer.MAX_VALUE).getString(0);
       ManifestGuard guard = ALL.get(file.substring(0, Math.max(0, file.lastIndexOf('/'))));
       CFunction real = realUnlink;
-      return real != null && (guard == null || guard.mayDelete(file)) && real.call(name) == 0 ? 0 : -1;
+      return real != null && (guard == null || guard.mayDelete(file)) && real.call(name) == 0
+          ? 0
+          : -1;
     } catch (Throwable failed) {
       return -1;
     }
@@ -111,7 +113,10 @@ final class ManifestGuard implements AutoCloseable {
                 + " was written only in part; the disk may have been full");
       }
       var name = Filename.parseFileName(new File(file));
-      if (content.hasRepetition() || (name != null && name.getFileType() == Filename.FileType.TABLE && content.tables().containsKey(name.getFileNumber()))) {
+      if (content.hasRepetition()
+          || (name != null
+              && name.getFileType() == Filename.FileType.TABLE
+              && content.tables().containsKey(name.getFileNumber()))) {
         throw new IOException("LevelDB has failed to sync the manifest of " + directory);
       }
       if (end > checkedBytes) {

@@ -74,7 +74,8 @@ final class Preflight {
   private boolean isMisread;
 
   /// Reads the state of one manifest, and changes nothing.
-  private Preflight(Path directory, DatabaseFiles files, Path file, Manifest manifest) throws IOException {
+  private Preflight(Path directory, DatabaseFiles files, Path file, Manifest manifest)
+      throws IOException {
     this.manifest = manifest;
     this.directory = directory;
     this.files = files;
@@ -121,8 +122,8 @@ final class Preflight {
     }
   }
 
-  /// Explains that a library has failed to open what [#run] has prepared. After a look-up or a listing
-  /// that fails it calls files missing or corrupt, so those verdicts are not passed on.
+  /// Explains that a library has failed to open what [#run] has prepared. After a look-up or a
+  /// listing that fails it calls files missing or corrupt, so those verdicts are not passed on.
   static IOException despiteWholeFiles(Exception failure) {
     IoFailure verdict = IoFailure.of(failure);
     return verdict == IoFailure.DAMAGED || verdict == IoFailure.OTHER
@@ -155,7 +156,8 @@ final class Preflight {
     return best;
   }
 
-  /// Without the files of the state before a repetition, the manifest counts as the libraries read it.
+  /// Without the files of the state before a repetition, the manifest counts as the libraries read
+  /// it.
   private static Preflight read(Path directory, DatabaseFiles files, Path file) throws IOException {
     var strict = Manifest.upToARepetition();
     try {

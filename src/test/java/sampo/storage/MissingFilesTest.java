@@ -1,8 +1,5 @@
 package sampo.storage;
 
-import org.iq80.leveldb.impl.VersionEdit;
-import org.iq80.leveldb.impl.FileChannelLogWriter;
-import org.iq80.leveldb.util.Slices;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +15,9 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.iq80.leveldb.impl.FileChannelLogWriter;
+import org.iq80.leveldb.impl.VersionEdit;
+import org.iq80.leveldb.util.Slices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
