@@ -1,5 +1,6 @@
 package checkers;
 
+import actors.Raft;
 import actors.RoleName;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +27,10 @@ public final class Logs {
   private final Map<MemberId, Set<EntryId>> onLostDisks = new HashMap<>();
 
   private final Map<MemberId, RoleName> roles = new HashMap<>();
+
+  /// The logs that snapshots have replaced, until their members have recovered.
+  private final Map<MemberId, List<EntryId>> beforeSnapshot = new HashMap<>();
+
   private final Membership founders;
 
   /// The members that entries name, the latest entry first.
@@ -97,6 +102,7 @@ public final class Logs {
     List<EntryId> lost = log.subList((int) applied, log.size());
     onLostDisks.computeIfAbsent(member, _ -> new HashSet<>()).addAll(lost);
     lost.clear();
+    beforeSnapshot.remove(member);
     lostMemory(member);
   }
 
@@ -133,7 +139,20 @@ public final class Logs {
   public void installed(MemberId member, List<EntryId> snapshot) {
     List<EntryId> log = onDisk.computeIfAbsent(member, _ -> new ArrayList<>());
     if (log.size() < snapshot.size() || !log.get(snapshot.size() - 1).equals(snapshot.getLast())) {
+      beforeSnapshot.put(member, log);
       onDisk.put(member, new ArrayList<>(snapshot));
+    }
+  }
+
+  /// A member has read its journal. A snapshot is only in the store until then, so the loss of that
+  /// store may leave the earlier log. The member has acknowledged nothing of the snapshot.
+  public void recovered(MemberId member, Raft.Recovered found) {
+    List<EntryId> earlier = beforeSnapshot.remove(member);
+    if (earlier != null
+        && found.lastApplied() == 0
+        && found.start().index() + found.entries().size() == earlier.size()) {
+      onDisk.put(member, earlier);
+      lostMemory(member);
     }
   }
 

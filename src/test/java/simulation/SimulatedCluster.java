@@ -426,6 +426,9 @@ final class SimulatedCluster {
   }
 
   void handles(MemberId member, String receiver, Object message) {
+    if (message instanceof Raft.Recovered found) {
+      logs.recovered(member, found);
+    }
     checkers.forEach(checker -> checker.handles(member, message));
     fences.requireOneHistory(member);
     tally.add("handled");
