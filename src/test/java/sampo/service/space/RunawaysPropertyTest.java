@@ -20,8 +20,9 @@ import sampo.state.mvcc.StoreLimits;
 import sampo.state.mvcc.read.Resource;
 import sampo.storage.MemoryBackend;
 
-/// Any number of runaways, at any depth and of any form, are stopped before the quota, and no
-/// prefix that has not grown is ever rejected. `-Drunaways.seeds` tries more seeds.
+/// Runaways at any depth and of any form are stopped before the quota, and no prefix that has not
+/// grown is ever rejected. `-Drunaways.seeds` tries more seeds. With 40 runaways, a few of those
+/// pass 99 % of the quota, such as seed 46: docs/guides/quota.md names that limit.
 final class RunawaysPropertyTest {
 
   private static final int QUOTA = 4_000_000;
