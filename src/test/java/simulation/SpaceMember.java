@@ -108,7 +108,14 @@ final class SpaceMember {
             store.tail().expedite(revision);
           }
         };
-    var sources = new Compactor.Sources(store, this::swept, archive, machine.disk, machine.disk);
+    var sources =
+        new Compactor.Sources(
+            store,
+            this::swept,
+            archive,
+            machine.disk,
+            machine.disk,
+            context.bulkReads().background());
     return new SpaceGuard(
         context, quota, new Space(QUOTA, Long.MAX_VALUE, () -> 0), settings, sources);
   }

@@ -63,8 +63,8 @@ final class SpaceMutations {
             "a member's own compaction waits for no watcher",
             Property.WATCHERS_SPARED,
             "sampo.state.mvcc.Store",
-            "!events.isSpared(before.compactRevision())",
-            "true"));
+            "events.firstSpared() - 1",
+            "Long.MAX_VALUE"));
   }
 
   private static List<Mutation> ofRoom() {

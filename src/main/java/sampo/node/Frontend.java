@@ -58,6 +58,7 @@ import sampo.state.apply.RefusedEntries;
 import sampo.state.auth.Passwords;
 import sampo.state.watch.Hub;
 import sampo.util.threads.Threads;
+import sampo.util.threads.Worker;
 
 /// The running services of a member, with their threads and ports.
 public final class Frontend {
@@ -101,7 +102,7 @@ public final class Frontend {
     var passwords = open.add(startPasswords(parts));
     var member = parts.context(startBulkReads(parts, open));
     var compaction = DiskCompaction.of(parts);
-    var space = spaceGuard(core, member, compaction);
+    var space = spaceGuard(core, member, compaction, open);
     var requests = requests(core, member, space);
     var transfers = new LeaderTransfers(member, core.actors().raft()::tell, parts.time()::nanoTime);
     var hub = hub(parts, member);
@@ -155,7 +156,8 @@ public final class Frontend {
         .every("the release of unread values", CACHE_PERIOD, parts.state().store()::ageValueCache);
   }
 
-  private static SpaceGuard spaceGuard(Core core, MemberContext member, DiskCompaction files) {
+  private static SpaceGuard spaceGuard(
+      Core core, MemberContext member, DiskCompaction files, CloseStack open) {
     var parts = core.parts();
     var config = parts.config();
     var store = parts.state().store();
@@ -172,12 +174,13 @@ public final class Frontend {
           }
         };
     var ages = new StoredAges(config.memberDir());
+    var thread = open.add(Worker.start("auto-compaction", parts.time()));
     return new SpaceGuard(
         member,
         parts.quota(member),
         new Space(config.quota(), config.memory().indexLimit(), parts.state().leases()::memory),
         parts.settings().service().space(),
-        new Compactor.Sources(store, core.actors()::swept, archive, files.on(parts), ages));
+        new Compactor.Sources(store, core.actors()::swept, archive, files.on(parts), ages, thread));
   }
 
   private static RaftRequests requests(Core core, MemberContext member, SpaceGuard space) {

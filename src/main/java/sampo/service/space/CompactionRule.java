@@ -119,7 +119,9 @@ final class CompactionRule {
     if (evidence.isLeader && expired > revisions.compacted) {
       return new Expire(expired);
     }
-    if (evidence.uses.stream().anyMatch(use -> use.fill.current() >= 1)) {
+    // A hopeless disk stops the writes of one member, and the others still fill its store.
+    if (evidence.uses.stream()
+        .anyMatch(use -> use.limit != Limit.DISK && use.fill.current() >= 1)) {
       return Keep.KEYS_FILL_A_LIMIT;
     }
     Keep keep = Keep.NO_NEED;
@@ -138,7 +140,8 @@ final class CompactionRule {
   private static Need need(Evidence evidence, Use use) {
     Fill fill = use.fill;
     boolean isActive = evidence.writes != Writes.IDLE;
-    if (fill.used() - fill.current() < Fill.LEAST_GAIN && !evidence.isAlarmed) {
+    if (fill.current() >= 1
+        || (fill.used() - fill.current() < Fill.LEAST_GAIN && !evidence.isAlarmed)) {
       return Need.NONE;
     } else if (isActive && fill.used() >= 1) {
       return Need.FULL;

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -36,7 +37,7 @@ import sampo.util.threads.Failures;
 ///
 /// 1. It waits until the store has removed what earlier compactions have freed. Before that, the
 ///    sizes would ask for a compaction that is not needed.
-/// 2. It collects the evidence and decides, on a thread for bulk reads.
+/// 2. It collects the evidence and decides, on a thread of its own.
 /// 3. It proposes an ordinary compaction. Members that do so at the same time choose about the same
 ///    revision, so their effects do not add up.
 /// 4. Each member keeps the compacted rows while one of its watchers that keeps up needs them: one
@@ -105,12 +106,14 @@ public final class Compactor {
 
   /// @param swept lets the store remove compacted revisions, and completes when it can remove no
   ///   more
+  /// @param thread runs the decisions. Writes wait for them, so no client may hold it up
   public record Sources(
       Store store,
       Supplier<CompletionStage<Void>> swept,
       Archive archive,
       Disk disk,
-      AgesFile ages) {}
+      AgesFile ages,
+      Executor thread) {}
 
   private final MemberContext member;
   private final Quota quota;
@@ -162,9 +165,8 @@ public final class Compactor {
     this.unawaitedAt = askedAt;
     View view = sources.store.view();
     this.firstRevision = view.revision();
-    var background = member.bulkReads().background();
     this.retention =
-        new Retention(settings.autoCompaction(), sources.ages, background, view, askedAt);
+        new Retention(settings.autoCompaction(), sources.ages, sources.thread, view, askedAt);
   }
 
   void sawKubernetes() {
@@ -218,7 +220,7 @@ public final class Compactor {
         sources.store.sweptRevision() == compacted ? completedFuture(null) : sources.swept.get();
     var _ =
         swept
-            .thenComposeAsync(_ -> decide(requests), member.bulkReads().background())
+            .thenComposeAsync(_ -> decide(requests), sources.thread)
             .whenComplete(
                 (_, failure) -> {
                   boolean isAskedAgain = calls.getAndSet(0) > 1;
@@ -228,6 +230,9 @@ public final class Compactor {
                   hasFailed = failure != null;
                   freed.run();
                   boolean hasMoved = sources.store.view().compactRevision() > compacted;
+                  if (hasMoved && !isStopped()) {
+                    isFull = false; // the next writes that find it full wait for the archive anew
+                  }
                   if ((isAskedAgain && failure == null) || (hasMoved && isStopped())) {
                     run(requests, freed);
                   }

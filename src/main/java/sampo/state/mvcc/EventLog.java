@@ -103,10 +103,9 @@ public final class EventLog {
     sparedAfter = revision;
   }
 
-  /// Whether a watcher that keeps up needs an event, or its previous value, from the rows that a
-  /// compaction removes.
-  boolean isSpared(long compactRevision) {
-    return firstNeededAfter.applyAsLong(sparedAfter) <= compactRevision;
+  /// The first revision whose events, with their previous values, a watcher that keeps up needs.
+  long firstSpared() {
+    return firstNeededAfter.applyAsLong(sparedAfter);
   }
 
   /// Frees the events of the revisions before one, except for those that a watcher needs.

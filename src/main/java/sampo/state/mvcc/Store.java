@@ -324,8 +324,12 @@ public final class Store implements AutoCloseable {
       // deleted.
       sync();
     }
-    if (removable < before.compactRevision() && !events.isSpared(before.compactRevision())) {
-      allowRemoval(before.compactRevision());
+    if (removable < before.compactRevision()) {
+      long unneeded = Math.min(before.compactRevision(), events.firstSpared() - 1);
+      // Each step begins the sweep again, so it follows a watcher only after it has ended.
+      if (unneeded == before.compactRevision() || swept == removable) {
+        allowRemoval(unneeded);
+      }
     }
     CompactionSweep.Slice slice = sweep.next(before.index(), removable, maxRows);
     int removed = slice.trims().stream().mapToInt(CompactionSweep.Trim::count).sum();
@@ -351,8 +355,8 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  /// The revision from which all events can be read. It is that of the last compaction, or that of
-  /// an earlier one while watchers are [spared][EventLog#spareWatchersAfter]. Thread-safe.
+  /// The revision from which all events can be read. It is that of the last compaction, or an
+  /// earlier one while watchers are [spared][EventLog#spareWatchersAfter]. Thread-safe.
   public long removableRevision() {
     return removable;
   }

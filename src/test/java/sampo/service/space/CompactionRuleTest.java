@@ -161,7 +161,9 @@ final class CompactionRuleTest {
         (_, d) -> d instanceof MakeRoom,
         (e, d) -> {
           assertThat(target(d)).isBetween(e.revisions().compacted() + 1, NEWEST);
-          assertThat(e.uses()).allMatch(use -> use.fill().current() < 1);
+          assertThat(reason(e, d).current()).isLessThan(1);
+          assertThat(e.uses())
+              .allMatch(use -> use.limit() == Limit.DISK || use.fill().current() < 1);
           assertThat(((MakeRoom) d).limit() != Limit.DISK || e.files() == Files.RETURNED).isTrue();
         });
   }
@@ -173,7 +175,11 @@ final class CompactionRuleTest {
           (e, _) ->
               e.writes() == Writes.OVERDUE
                   && e.uses().get(limit.ordinal()).fill().used() >= 1
-                  && e.uses().stream().allMatch(use -> use.fill().current() < 0.99)
+                  && e.uses().stream()
+                      .allMatch(
+                          use ->
+                              use.fill().current() < 0.99
+                                  || (use.limit() == Limit.DISK && limit != Limit.DISK))
                   && mayAct(e, limit),
           (_, d) -> assertThat(d).isNotInstanceOf(Keep.class));
     }

@@ -73,7 +73,7 @@ final class GuardedMember {
   }
 
   static Sources sources(JvmMember member, Archive archive, Disk disk, AgesFile ages) {
-    return new Sources(member.store(), member::swept, archive, disk, ages);
+    return new Sources(member.store(), member::swept, archive, disk, ages, Runnable::run);
   }
 
   private GuardedMember(

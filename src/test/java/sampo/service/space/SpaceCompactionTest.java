@@ -217,6 +217,21 @@ final class SpaceCompactionTest {
   }
 
   @Test
+  void theNextWriteThatDoesNotFitWaitsForTheArchiveAgain() {
+    var archive = new LaggingArchive();
+    var first = archive.writeThatWaits();
+    archive.restorable = 8;
+    archive.archived.pass(1);
+    assertThat(outcome(first)).isEqualTo(OK);
+
+    var second = archive.archived.kv.put(request("/big", 10 * VALUE));
+    archive.archived.pass(1);
+
+    assertThat(second).isNotDone();
+    assertThat(guarded.view().compactRevision()).isEqualTo(8);
+  }
+
+  @Test
   void anArchiveThatFailsCostsTheOldestHistoryAndNoWrite() {
     var archive = new LaggingArchive();
     var waiting = archive.writeThatWaits();

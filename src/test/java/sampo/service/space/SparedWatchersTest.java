@@ -118,6 +118,21 @@ final class SparedWatchersTest {
     assertThat(at.store().sweptRevision()).isEqualTo(guard.view().compactRevision());
   }
 
+  /// Otherwise a member whose watcher is always a little behind the newest compaction removes
+  /// nothing.
+  @Test
+  void theRowsThatAWatcherHasPassedGoAtOnce() {
+    var at = member.cluster().add(new MemberId(7));
+    var follower = new GuardedMember(at, false);
+    var _ = watchDeletion(at, follower);
+    assertThat(leader.put("/large", QUOTA / 10)).isEqualTo(OK);
+
+    follower.pass(1);
+
+    assertThat(follower.view().compactRevision()).isGreaterThan(201);
+    assertThat(at.store().sweptRevision()).isEqualTo(200);
+  }
+
   @Test
   void aStalledWatcherFailsNoWrite() {
     var _ = watchDeletion(member, leader);
