@@ -162,10 +162,11 @@ final class DirectoryRepair {
               + " \"sampo snapshot restore\" again")
           .formatted(folder);
     }
-    return "Move %s and %s to another place and keep them, never the journal: the next start makes"
+    return DataDirectory.restore(folder)
+        + ", and changes nothing here: run that first, because the journal may be damaged too. "
+        + "Move %s and %s to another place and keep them, never the journal: the next start makes"
             .formatted(DataDirectory.store(folder), DataDirectory.storeIndex(folder))
         + " the store again from the log, or takes it from another member. If the log was compacted"
-        + " and there is no other member, restore a backup into another --data-dir. "
-        + DataDirectory.restore(folder);
+        + " and there is no other member, restore a backup into another --data-dir";
   }
 }
