@@ -70,7 +70,6 @@ public final class DiskCompaction implements Runnable {
     this.minDeletedBytes = minDeletedBytes;
     this.times = times;
     this.time = time;
-    this.returned = store.removedBytes() - Math.max(0, deleted());
   }
 
   /// Adds the metrics of the compaction too.
@@ -96,9 +95,10 @@ public final class DiskCompaction implements Runnable {
     return compaction;
   }
 
-  /// The disk of a member, as a limit of its store.
+  /// The disk of a member, as a limit of its store. To be called once, before any compaction.
   public Compactor.Disk on(MemberComponents parts) {
     long reserve = parts.config().journal().diskReserve();
+    returned = store.removedBytes() - Math.max(0, deleted());
     return new Compactor.Disk() {
       @Override
       public long room() {

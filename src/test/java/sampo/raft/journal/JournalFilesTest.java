@@ -39,10 +39,12 @@ final class JournalFilesTest {
   private int lastRecord;
 
   /// Writes forty events and a large last one. The last record begins at the first byte that the
-  /// last write has changed.
+  /// last write has changed. The end of the journal is noted as if that write had not returned.
   @BeforeEach
   void writeJournal() throws IOException {
     byte[] before;
+    byte[] endBefore;
+    Path end = directory.resolve("journal-end");
     // Without checkpoints, because one that includes the last event would refer to a missing event.
     var noCheckpoints =
         Map.of(
@@ -57,8 +59,10 @@ final class JournalFilesTest {
       }
       log = newest(".log");
       before = Files.readAllBytes(log);
+      endBefore = Files.readAllBytes(end);
       node.write(null, List.of(entry(3 * EVENTS + 1, 1, LAST_BYTES)));
     }
+    Files.write(end, endBefore);
     whole = Files.readAllBytes(log);
     lastRecord = Arrays.mismatch(before, whole);
     assertThat(lastRecord).isBetween(10_000, whole.length - LAST_BYTES);
