@@ -11,7 +11,8 @@ final class CorruptFile extends IOException {
     super(file + " " + what);
   }
 
+  /// The text ends as that of the libraries does, which scripts may match.
   static CorruptFile missing(Object file) {
-    return new CorruptFile(file, "is missing");
+    return new CorruptFile(file, "is missing: No such file or directory");
   }
 }

@@ -86,7 +86,8 @@ final class Preflight {
       return;
     }
     if (manifest.oldestLog() == 0 || (!isWhole && !hasLog)) {
-      throw new CorruptFile(file, "has a record that fails its checksum, or lacks one");
+      throw new CorruptFile(
+          file, "has a record that fails its checksum, or lacks one: checksum mismatch");
     }
     if (!hasLog) {
       throw CorruptFile.missing(directory.resolve(Filename.logFileName(manifest.oldestLog())));
