@@ -18,7 +18,7 @@ import org.iq80.leveldb.util.Slices;
 final class Manifest {
 
   /// LevelDB in Java records the tables of its compactions as this much longer than they are.
-  private static final int EXCESS_BYTES = 4;
+  static final int EXCESS_BYTES = 4;
 
   record Table(int level, FileMetaData file) {
 

@@ -1,7 +1,6 @@
 package sampo.storage;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -51,8 +50,7 @@ final class MetadataFiles {
   /// 0 if the size is unknown.
   private static long manifestBytes(Path directory) {
     try {
-      String name = Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1);
-      return name.matches("MANIFEST-\\d+\n") ? Files.size(directory.resolve(name.strip())) : 0;
+      return Files.size(DatabaseFiles.currentManifest(directory));
     } catch (IOException _) {
       return 0;
     }

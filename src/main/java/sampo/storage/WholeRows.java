@@ -37,9 +37,6 @@ import sampo.storage.RowFile.Table;
 ///    because the others may be left from another database. Otherwise the newest one counts.
 final class WholeRows {
 
-  /// LevelDB in Java records the tables of its compactions as this much longer than they are.
-  private static final int EXCESS_BYTES = 4;
-
   private final Path directory;
   private final Map<Long, Table> tables = new TreeMap<>();
   private final Map<Long, Log> logs = new TreeMap<>();
@@ -78,7 +75,7 @@ final class WholeRows {
         Table table = tables.get(number);
         long excess = table == null ? -1 : added.getValue().getFileSize() - table.bytes();
         levels.put(number, added.getKey());
-        if (excess != 0 && excess != EXCESS_BYTES) {
+        if (excess != 0 && excess != Manifest.EXCESS_BYTES) {
           missing.add(number);
         }
       }
