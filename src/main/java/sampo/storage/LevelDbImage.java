@@ -97,8 +97,8 @@ public final class LevelDbImage {
   /// @return the name and the length of each file. A log may be longer; the rest does not count
   public Map<String, Long> finish() throws IOException {
     var files = new LinkedHashMap<String, Long>();
-    for (long table : List.copyOf(content.tables().keySet())) {
-      String name = Filename.tableFileName(table);
+    for (Manifest.Table table : List.copyOf(content.tables().values())) {
+      String name = Filename.tableFileName(table.file().getNumber());
       long size = Files.size(links.resolve(name));
       files.put(name, size);
       content.resize(table, size);

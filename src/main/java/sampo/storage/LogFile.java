@@ -31,7 +31,13 @@ final class LogFile {
   /// @param first the number of the first row
   /// @param last the number of the last row
   /// @param end the position after the last write; 0 if there is none
-  record Writes(long first, long last, long end) {}
+  record Writes(long first, long last, long end) {
+
+    /// The native library also logs a write without changes.
+    boolean hasRows() {
+      return end > 0 && last >= first;
+    }
+  }
 
   private final FileChannel file;
   private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);

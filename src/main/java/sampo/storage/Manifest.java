@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -54,6 +55,14 @@ final class Manifest {
     return manifest;
   }
 
+  /// A manifest to which tables are then [added][#put].
+  static Manifest withoutTables(long oldestLog, long lastSequence) {
+    var manifest = new Manifest();
+    manifest.oldestLog = oldestLog;
+    manifest.lastSequence = lastSequence;
+    return manifest;
+  }
+
   /// Whether a record repeats the flush or the compaction of an earlier one. The native library
   /// does that if it has taken a record for unwritten, because it could neither sync nor read it.
   /// Both together would name the same rows twice.
@@ -61,7 +70,7 @@ final class Manifest {
     return hasRepetition;
   }
 
-  /// The tables by their numbers. Changes of the map count for [#write].
+  /// The tables by their numbers.
   NavigableMap<Long, Table> tables() {
     return tables;
   }
@@ -112,8 +121,7 @@ final class Manifest {
       return;
     }
     edit.getDeletedFiles().values().forEach(tables::remove);
-    edit.getNewFiles()
-        .forEach((level, file) -> tables.put(file.getNumber(), new Table(level, file)));
+    edit.getNewFiles().forEach(this::put);
     oldestLog = Objects.requireNonNullElse(edit.getLogNumber(), oldestLog);
     lastSequence = Objects.requireNonNullElse(edit.getLastSequenceNumber(), lastSequence);
     nextNumber = Objects.requireNonNullElse(edit.getNextFileNumber(), nextNumber);
@@ -128,19 +136,33 @@ final class Manifest {
         && Objects.equals(edit.getLogNumber(), oldestLog);
   }
 
-  /// Changes the recorded size of a table, in bytes.
-  void resize(long number, long size) {
-    tables.computeIfPresent(
-        number,
-        (_, old) ->
-            new Table(
-                old.level(),
-                new FileMetaData(number, size, old.file().getSmallest(), old.file().getLargest())));
+  /// Adds a table, or replaces the one with its number.
+  void put(int level, FileMetaData file) {
+    tables.put(file.getNumber(), new Table(level, file));
   }
 
-  /// Writes the content as a new manifest of one record, durably.
+  /// Changes the recorded size of a table, in bytes.
+  void resize(Table table, long size) {
+    FileMetaData old = table.file();
+    put(
+        table.level(),
+        new FileMetaData(old.getNumber(), size, old.getSmallest(), old.getLargest()));
+  }
+
+  /// Writes the content as the new manifest of a closed database, atomically and durably.
   ///
   /// @param number the number in the name of the file; above those of all other files
+  void makeCurrent(Path directory, long number) throws IOException {
+    String name = Filename.descriptorFileName(number);
+    write(directory.resolve(name), number);
+    Path current = Files.writeString(directory.resolve(Filename.tempFileName(number)), name + "\n");
+    Directories.sync(current);
+    Directories.sync(directory);
+    Files.move(current, directory.resolve(DatabaseFiles.CURRENT), StandardCopyOption.ATOMIC_MOVE);
+    Directories.sync(directory);
+  }
+
+  /// Writes the content as a manifest of one record, durably.
   void write(Path path, long number) throws IOException {
     var edit = new VersionEdit();
     tables.values().forEach(table -> edit.addFile(table.level(), table.file()));

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -191,7 +190,7 @@ final class Preflight {
     for (Manifest.Table table : List.copyOf(manifest.tables().values())) {
       long size = table.requireFile(directory);
       if (size < table.file().getFileSize()) {
-        manifest.resize(table.file().getNumber(), size);
+        manifest.resize(table, size);
         isMisread = true;
       }
     }
@@ -231,7 +230,7 @@ final class Preflight {
         || isMisread
         || number > manifest.nextNumber()
         || MetadataFiles.hasLargeManifest(directory)) {
-      replaceManifest(number);
+      manifest.makeCurrent(directory, number);
     }
     return new Expected(lastSequence, number);
   }
@@ -243,26 +242,15 @@ final class Preflight {
     Arrays.fill(highest, (byte) -1);
     var first = new InternalKey(Slices.EMPTY_SLICE, 0, ValueType.VALUE);
     var last = new InternalKey(Slices.wrappedBuffer(highest), 0, ValueType.VALUE);
-    for (var entry : manifest.tables().entrySet()) {
-      FileMetaData file = entry.getValue().file();
-      if (entry.getValue().level() == 0) {
+    for (Manifest.Table table : List.copyOf(manifest.tables().values())) {
+      FileMetaData file = table.file();
+      if (table.level() == 0) {
         InternalKey from =
             file.getSmallest().getUserKey().length() > 0 ? first : file.getSmallest();
         boolean isBelow = file.getLargest().getUserKey().compareTo(last.getUserKey()) < 0;
         InternalKey to = isBelow ? last : file.getLargest();
-        entry.setValue(
-            new Manifest.Table(0, new FileMetaData(entry.getKey(), file.getFileSize(), from, to)));
+        manifest.put(0, new FileMetaData(file.getNumber(), file.getFileSize(), from, to));
       }
     }
-  }
-
-  private void replaceManifest(long number) throws IOException {
-    String name = Filename.descriptorFileName(number);
-    manifest.write(directory.resolve(name), number);
-    Path current = Files.writeString(directory.resolve(Filename.tempFileName(number)), name + "\n");
-    Directories.sync(current);
-    Directories.sync(directory);
-    Files.move(current, directory.resolve(CURRENT), StandardCopyOption.ATOMIC_MOVE);
-    Directories.sync(directory);
   }
 }

@@ -1,8 +1,6 @@
 package sampo.storage;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,26 +70,14 @@ sealed interface RowFile {
     return isTable(path.toString()) && LevelDbCheck.isIntactTable(path) ? readTable(path) : null;
   }
 
-  /// A record is one write. It begins with its first sequence number (8 bytes) and the number of
-  /// its changes (4).
   private static Log readLog(Path path) throws IOException {
-    var numbers = new LongSummaryStatistics();
     try (FileChannel file = FileChannel.open(path)) {
       var log = new LogFile(file);
-      long bytes =
-          log.read(
-              0,
-              record -> {
-                var write = ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN);
-                long first = write.getLong();
-                int changes = write.getInt();
-                if (changes > 0) {
-                  numbers.accept(first);
-                  numbers.accept(first + changes - 1);
-                }
-              });
-      return new Log(
-          path, bytes, log.length() - bytes, numbers.getMin(), Math.max(0, numbers.getMax()));
+      LogFile.Writes writes = log.writes();
+      long unreadable = log.length() - writes.end();
+      return writes.hasRows()
+          ? new Log(path, writes.end(), unreadable, writes.first(), writes.last())
+          : new Log(path, writes.end(), unreadable, Long.MAX_VALUE, 0);
     }
   }
 

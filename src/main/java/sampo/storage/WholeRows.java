@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.iq80.leveldb.impl.FileChannelLogWriter;
+import org.iq80.leveldb.impl.FileMetaData;
 import org.iq80.leveldb.impl.Filename;
 import org.iq80.leveldb.impl.VersionEdit;
 import org.iq80.leveldb.util.Slices;
@@ -245,34 +245,28 @@ final class WholeRows {
   ///
   /// @param database an empty directory in the same file system
   void moveTo(Path database) throws IOException {
-    var edit = new VersionEdit();
-    long number = 0;
-    for (var named : base.levels.entrySet()) {
-      move(table(named.getKey()), named.getValue(), named.getKey(), database, edit);
-      number = Math.max(number, named.getKey());
-    }
+    long number = base.levels.keySet().stream().max(Long::compare).orElse(0L);
     long firstLog = number + 1 + following.stream().filter(Table.class::isInstance).count();
+    var manifest = Manifest.withoutTables(firstLog, end);
+    for (var named : base.levels.entrySet()) {
+      move(table(named.getKey()), named.getValue(), named.getKey(), database, manifest);
+    }
     for (RowFile file : following) {
       switch (file) {
-        case Table table -> move(table, 0, ++number, database, edit);
+        case Table table -> move(table, 0, ++number, database, manifest);
         case Log log -> move(log, database.resolve(Filename.logFileName(++number)));
       }
     }
     if (following.isEmpty()) {
       Files.createFile(database.resolve(Filename.logFileName(++number)));
     }
-    edit.setComparatorName("leveldb.BytewiseComparator");
-    edit.setLogNumber(firstLog);
-    edit.setPreviousLogNumber(0);
-    edit.setLastSequenceNumber(end);
-    edit.setNextFileNumber(number + 2);
-    writeManifest(edit, database, number + 1);
+    manifest.makeCurrent(database, number + 1);
   }
 
-  private static void move(Table table, int level, long number, Path database, VersionEdit edit)
+  private static void move(Table table, int level, long number, Path database, Manifest manifest)
       throws IOException {
     Files.move(table.path(), database.resolve(Filename.tableFileName(number)));
-    edit.addFile(level, number, table.bytes(), table.smallest(), table.largest());
+    manifest.put(level, new FileMetaData(number, table.bytes(), table.smallest(), table.largest()));
   }
 
   /// LevelDB would skip a corrupt record, and apply those after it.
@@ -280,18 +274,5 @@ final class WholeRows {
     try (var file = FileChannel.open(Files.move(log.path(), target), StandardOpenOption.WRITE)) {
       file.truncate(log.bytes());
     }
-  }
-
-  private static void writeManifest(VersionEdit edit, Path database, long number)
-      throws IOException {
-    String name = Filename.descriptorFileName(number);
-    var writer = new FileChannelLogWriter(database.resolve(name).toFile(), number);
-    try {
-      writer.addRecord(edit.encode(), false);
-      PortFields.requireWhole(writer);
-    } finally {
-      writer.close();
-    }
-    Files.writeString(database.resolve(Filename.currentFileName()), name + "\n");
   }
 }
