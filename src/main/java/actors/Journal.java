@@ -55,7 +55,8 @@ public final class Journal {
   /// actor receives [Raft.LogCompacted] if there was something to remove.
   ///
   /// @param upTo the last index that may be removed
-  public record Compact(long upTo) implements Message {}
+  /// @param lostNumber as in [Raft.EventsLost]; 0 for none
+  public record Compact(long upTo, long lostNumber) implements Message {}
 
   /// [JournalStore] has made the last write durable.
   record Stored() implements Message {}
@@ -188,7 +189,7 @@ public final class Journal {
   }
 
   private Behavior<Message> onCompact(Compact compact) {
-    store.tell(new JournalStore.Compact(compact.upTo()));
+    store.tell(new JournalStore.Compact(compact.upTo(), compact.lostNumber()));
     return Behaviors.same();
   }
 

@@ -43,8 +43,8 @@ import scala.runtime.BoxedUnit;
 /// 3. Deletions run on a third thread. They are complete for Pekko when they begin, because Pekko
 ///    refuses all writes after a call that has failed or taken long.
 ///
-/// If the files cannot be opened, or a check finds that records are lost, this actor ends, and
-/// keeps the cause for [JournalFailure].
+/// If the files cannot be opened, or a check finds that the newest records are lost, this actor
+/// ends, and keeps the cause for [JournalFailure].
 public final class JournalPlugin extends AsyncWriteJournal {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(JournalPlugin.class);
@@ -53,9 +53,7 @@ public final class JournalPlugin extends AsyncWriteJournal {
   /// whose plugin has ended that way.
   private static final Map<Integer, RuntimeException> FAILURES = new ConcurrentHashMap<>();
 
-  private enum Check {
-    FILES
-  }
+  private record Check(Consumer<RecordLog.Lost> older) {}
 
   private final SerializerWithStringManifest serializer;
   private final Path folder;
@@ -102,21 +100,23 @@ public final class JournalPlugin extends AsyncWriteJournal {
 
   /// Lets the plugin of a member look whether its files are still there. The journal must have been
   /// recovered.
-  public static void checkFiles(ActorSystem<?> member) {
-    JournalReader.plugin(member).tell(Check.FILES, Adapter.toClassic(member.deadLetters()));
+  ///
+  /// @param older called if older events are lost; must not block
+  public static void checkFiles(ActorSystem<?> member, Consumer<RecordLog.Lost> older) {
+    JournalReader.plugin(member).tell(new Check(older), Adapter.toClassic(member.deadLetters()));
   }
 
   @Override
   public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
     return ReceiveBuilder.create()
-        .matchEquals(Check.FILES, _ -> deletions.execute(this::checkFiles))
+        .match(Check.class, check -> deletions.execute(() -> checkFiles(check)))
         .build()
         .onMessage();
   }
 
-  private void checkFiles() {
+  private void checkFiles(Check check) {
     try {
-      events().checkFiles();
+      events().checkFiles().ifPresent(check.older());
     } catch (BackendException failure) {
       if (failure.trouble() == IoFailure.DAMAGED) {
         noteFailure(failure);

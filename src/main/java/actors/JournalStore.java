@@ -86,7 +86,8 @@ public final class JournalStore
   /// Removes the beginning of the log, except for the last [JournalSettings#keepBytes].
   ///
   /// @param upTo the last index that may be removed
-  record Compact(long upTo) implements Message {}
+  /// @param lostNumber as in [Raft.EventsLost]; 0 for none
+  record Compact(long upTo, long lostNumber) implements Message {}
 
   /// Begins the log anew after the last entry that the store has applied.
   private record ReplaceLog() implements Message {}
@@ -189,7 +190,7 @@ public final class JournalStore
         switch (message) {
           case Persist persist -> onPersist(index, persist);
           case Read read -> onRead(index, read);
-          case Compact compact -> onCompact(index, compact.upTo());
+          case Compact compact -> onCompact(index, compact);
           case ReplaceLog request -> onReplaceLog(index, request);
           case TailFound tail -> onTailFound(index, tail.entries());
         };
@@ -211,8 +212,9 @@ public final class JournalStore
   }
 
   /// Does nothing while the disk is full. The next sync of the store brings another request.
-  private Effect<JournalEvent, JournalIndex> onCompact(JournalIndex index, long upTo) {
-    JournalEvent.Start start = index.compaction(upTo, settings.keepBytes());
+  private Effect<JournalEvent, JournalIndex> onCompact(JournalIndex index, Compact compact) {
+    JournalEvent.Start start =
+        index.compaction(compact.upTo(), settings.keepBytes(), compact.lostNumber());
     if (start == null || !guard.admits(0)) {
       return Effect().none();
     }

@@ -313,6 +313,11 @@ public final class Raft {
   /// again.
   public record StoreSynced(long index) implements Compaction {}
 
+  /// Another program has destroyed older files of the journal, with the events up to `lastNumber`.
+  /// The member has forgotten nothing while it runs. Once the store has their entries durably, the
+  /// log is compacted past these events, so that the next startup does not need them either.
+  public record EventsLost(long lastNumber) implements Compaction {}
+
   /// The journal has removed the entries up to `base`.
   public record LogCompacted(EntryId base) implements Compaction {}
 

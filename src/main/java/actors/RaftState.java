@@ -47,6 +47,9 @@ final class RaftState {
   /// The last index that the store has durably.
   private long syncedIndex;
 
+  /// As in [Raft.EventsLost]; 0 for none.
+  private long lostEvent;
+
   private final ApplierFeed feed;
   private final Participants participants;
   private long lastFreshId;
@@ -269,6 +272,12 @@ final class RaftState {
     compactLog();
   }
 
+  /// Lets the store sync, after which the log is compacted.
+  void noteLost(Raft.EventsLost lost) {
+    lostEvent = Math.max(lostEvent, lost.lastNumber());
+    raftContext.applier().tell(new Applier.Sync(_ -> {}));
+  }
+
   /// Notes that a peer no longer needs the entries after its snapshot.
   void endSnapshot(MemberId peer) {
     snapshots.end(peer);
@@ -277,7 +286,8 @@ final class RaftState {
 
   /// Removes entries from the log that neither the store nor a peer that installs a snapshot needs.
   private void compactLog() {
-    raftContext.journal().tell(new Journal.Compact(Math.min(syncedIndex, snapshots.unneeded())));
+    long upTo = Math.min(syncedIndex, snapshots.unneeded());
+    raftContext.journal().tell(new Journal.Compact(upTo, lostEvent));
   }
 
   /// The snapshots that peers fetch from this member.

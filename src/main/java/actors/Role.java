@@ -225,6 +225,7 @@ abstract sealed class Role extends ExtensibleBehavior<Message>
   final Behavior<Message> compactLog(Raft.Compaction message) {
     switch (message) {
       case Raft.StoreSynced synced -> state.noteSynced(synced.index());
+      case Raft.EventsLost lost -> state.noteLost(lost);
       case Raft.LogCompacted compacted -> state.log().compactTo(compacted.base());
       case Raft.SnapshotBegun begun -> state.snapshots().add(begun);
       case Raft.SnapshotSent sent -> state.endSnapshot(sent.to());

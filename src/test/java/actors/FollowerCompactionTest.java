@@ -172,7 +172,7 @@ final class FollowerCompactionTest {
   void removesWhatItsStoreHasDurably() {
     member.tell(new Raft.StoreSynced(11));
 
-    assertThat(member.journal()).containsExactly(new Journal.Compact(11));
+    assertThat(member.journal()).containsExactly(new Journal.Compact(11, 0));
   }
 
   @Test
@@ -184,7 +184,8 @@ final class FollowerCompactionTest {
     member.tell(new Raft.SnapshotSent(B));
 
     assertThat(member.journal())
-        .containsExactly(new Journal.Compact(10), new Journal.Compact(11), new Journal.Compact(12));
+        .containsExactly(
+            new Journal.Compact(10, 0), new Journal.Compact(11, 0), new Journal.Compact(12, 0));
   }
 
   @Test

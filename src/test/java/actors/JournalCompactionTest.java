@@ -226,7 +226,7 @@ class JournalCompactionTest {
       for (int i = 0; i < 5; i++) {
         write(node, 20);
         int last = log.size();
-        node.store.tell(new JournalStore.Compact(last - 100));
+        node.store.tell(new JournalStore.Compact(last - 100, 0));
         assertThat(node.readAll(last - 99, last, 2000)).isEqualTo(log.subList(last - 100, last));
         node.raft.expectMessageClass(Raft.LogCompacted.class);
       }

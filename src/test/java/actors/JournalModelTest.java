@@ -154,7 +154,7 @@ final class JournalModelTest {
     /// Compacts a part of the log that can be committed, because later writes do not replace it.
     private void compact() {
       EntryId before = base;
-      var compact = new JournalStore.Compact(Math.max(0, log.size() - 12 - random.nextInt(40)));
+      var compact = new JournalStore.Compact(Math.max(0, log.size() - 12 - random.nextInt(40)), 0);
       model.receive(compact);
       node.store.tell(compact);
       if (!base.equals(before)) {

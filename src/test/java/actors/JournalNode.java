@@ -138,7 +138,7 @@ public final class JournalNode implements AutoCloseable {
   ///
   /// @return the new base
   EntryId compact(long upTo) {
-    store.tell(new JournalStore.Compact(upTo));
+    store.tell(new JournalStore.Compact(upTo, 0));
     base = raft.expectMessageClass(Raft.LogCompacted.class).base();
     return base;
   }

@@ -172,7 +172,8 @@ final class LeaderCompactionTest {
     member.tell(new Raft.StoreSynced(12));
 
     assertThat(member.journal())
-        .containsExactly(new Journal.Compact(11), new Journal.Compact(11), new Journal.Compact(12));
+        .containsExactly(
+            new Journal.Compact(11, 0), new Journal.Compact(11, 0), new Journal.Compact(12, 0));
   }
 
   @Test

@@ -53,6 +53,7 @@ final class Messages {
             new Raft.EntriesRead(entries(1, 1)),
             new Raft.Applied(1),
             new Raft.StoreSynced(0),
+            new Raft.EventsLost(1),
             new Raft.LogCompacted(EntryId.ZERO),
             new Raft.SnapshotBegun(B, 1),
             new Raft.SnapshotSent(B),

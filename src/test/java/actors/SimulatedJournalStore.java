@@ -126,7 +126,7 @@ public final class SimulatedJournalStore {
           write(
               index.next(persist.hardState(), persist.entries()),
               () -> persist.replyTo().tell(new Journal.Stored()));
-      case JournalStore.Compact compact -> compact(compact.upTo());
+      case JournalStore.Compact compact -> compact(compact);
       case JournalStore.Read read when index.contains(read.fromIndex()) ->
           read.replyTo().tell(new Journal.EntriesFound(read(read.fromIndex(), read.maxBytes())));
       case JournalStore.Read _ -> {}
@@ -135,8 +135,8 @@ public final class SimulatedJournalStore {
     }
   }
 
-  private void compact(long upTo) {
-    JournalEvent.Start start = index.compaction(upTo, settings.keepBytes());
+  private void compact(JournalStore.Compact compact) {
+    var start = index.compaction(compact.upTo(), settings.keepBytes(), compact.lostNumber());
     if (start != null) {
       write(
           index.next(start),

@@ -9,5 +9,8 @@ enum Climate {
   /// The network holds messages back until later messages have overtaken them.
   BELATED,
   /// Logs are compacted all the time, while members crash and lose their stores.
-  FORGETFUL
+  FORGETFUL,
+  /// Members keep learning that events of their journals are lost, and compact past them. The
+  /// simulated disks still have these events.
+  CLEANED
 }

@@ -15,7 +15,16 @@ final class CompactionMutations {
     all.addAll(ofLogs());
     all.addAll(ofSnapshots());
     all.addAll(ofLosses());
-    return all.stream().map(mutation -> mutation.in(Climate.FORGETFUL)).toList();
+    all.replaceAll(mutation -> mutation.in(Climate.FORGETFUL));
+    all.add(
+        Mutation.of(
+                "lost events are passed before the store has their entries",
+                Property.NO_EXCEPTION,
+                "sampo.raft.journal.JournalIndex",
+                "first.index() <= upTo + 1 ? startAt(first) : usual",
+                "startAt(first)")
+            .in(Climate.CLEANED));
+    return all;
   }
 
   private static List<Mutation> ofTheJournal() {

@@ -31,6 +31,20 @@ final class Nemesis {
     }
   }
 
+  /// Tells one member after another of lost events, until this is stopped.
+  void reportLostEvents() {
+    var member = pick(cluster.members());
+    var events = member.disk().read();
+    if (member.isUp() && !events.isEmpty()) {
+      cluster.tally().add("reports of lost events");
+      var last = random.nextBoolean() ? events.getLast() : pick(events);
+      member.tellRaft(new actors.Raft.EventsLost(last.number()));
+    }
+    if (!stopped) {
+      cluster.eventQueue().after(Chance.exponential(election, random), this::reportLostEvents);
+    }
+  }
+
   /// Handles an election: releases the links of [Fault#HELD_UP_LINKS], and ends the leadership in
   /// [Fault#SHORT_TERMS], either before the leader can send anything or soon after.
   void elected(SimulatedMember leader) {

@@ -88,6 +88,9 @@ class Simulation implements Run {
     cluster.onVote(nemesis::voted);
     cluster.onCommit(nemesis::committed);
     nemesis.start();
+    if (climate == Climate.CLEANED) {
+      nemesis.reportLostEvents();
+    }
     new ForeignMember(cluster).start();
     cluster.runFor(faultNanos());
     nemesis.stop();

@@ -44,6 +44,12 @@ final class SimulationTest {
     }
   }
 
+  @Test
+  void compactionsPastLostEventsKeepAllGuarantees() {
+    assertThat(run(Focus.KEYS, Climate.CLEANED, 50).tally().counts())
+        .containsKeys("reports of lost events", "compactions of a log", "snapshots installed");
+  }
+
   private static String[] everyKindOfFault() {
     return Stream.concat(
             Stream.of(
@@ -63,8 +69,12 @@ final class SimulationTest {
   ///
   /// @param usualSeeds the number of seeds if `simulation.seeds` is not set; at least twenty run
   static Seeds run(Focus focus, long usualSeeds) {
+    return run(focus, Climate.MIXED, usualSeeds);
+  }
+
+  private static Seeds run(Focus focus, Climate climate, long usualSeeds) {
     var seeds = Math.max(20, usualSeeds * SEEDS / USUAL_SEEDS);
-    var result = Seeds.run(focus, Climate.MIXED, 1, seeds, THREADS, () -> false);
+    var result = Seeds.run(focus, climate, 1, seeds, THREADS, () -> false);
     assertThat(result.runs()).isEqualTo(seeds);
     assertThat(result.bad().stream().map(bad -> bad.violation().getMessage() + "; " + bad.replay()))
         .isEmpty();

@@ -107,6 +107,7 @@ record Weather(
       case RESTLESS -> weather.restless(random);
       case BELATED -> weather.belated(random);
       case FORGETFUL -> weather.forgetful(random);
+      case CLEANED -> weather;
     };
   }
 

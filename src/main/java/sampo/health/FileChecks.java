@@ -1,33 +1,37 @@
 package sampo.health;
 
 import actors.JournalPlugin;
+import actors.Raft;
 import java.io.IOException;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.components.MemberActors;
 import sampo.components.MemberComponents;
 import sampo.datadir.DataDirectory;
 import sampo.storage.BackendException;
+import sampo.storage.RecordLog;
 import sampo.util.threads.Worker;
 
 /// Looks periodically whether another program has removed, shortened or replaced files of a running
 /// member, which would otherwise acknowledge writes that no startup finds.
 ///
-/// The journal and the store report a loss themselves, as they report corruption. A look-up that
-/// fails is no evidence, and has no effect.
+/// The journal and the store report a loss themselves, as they report corruption. But the loss of
+/// older events stops no member: a cleanup hits all of them at once, and none could then vote. A
+/// look-up that fails is no evidence, and has no effect.
 public final class FileChecks implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
   private final MemberComponents parts;
   private final DataDirectory folder;
-  private final ActorSystem<?> actors;
+  private final MemberActors actors;
   private final Worker worker;
   private Optional<String> reported = Optional.empty();
+  private volatile long reportedEvent;
 
   /// Checks nothing before [#start].
-  public FileChecks(MemberComponents parts, DataDirectory folder, ActorSystem<?> actors) {
+  public FileChecks(MemberComponents parts, DataDirectory folder, MemberActors actors) {
     this.parts = parts;
     this.folder = folder;
     this.actors = actors;
@@ -46,13 +50,26 @@ public final class FileChecks implements AutoCloseable {
     if (parts.status().hasFailed()) {
       return;
     }
-    JournalPlugin.checkFiles(actors);
+    JournalPlugin.checkFiles(actors.system(), this::compactPast);
     try {
       parts.state().files().backend().checkFiles();
       report(folder.lostRecord());
     } catch (BackendException | IOException failed) {
       LOGGER.debug("the check of the files has failed", failed);
     }
+  }
+
+  /// Each check repeats this until the events are deleted.
+  private void compactPast(RecordLog.Lost lost) {
+    if (reportedEvent != lost.lastNumber()) {
+      reportedEvent = lost.lastNumber();
+      LOGGER.warn(
+          "another program has destroyed older entries of the journal: {}. The log is compacted as"
+              + " soon as the store has them. Exclude the data directory from every cleanup: a"
+              + " stopped member would lose data",
+          lost.cause());
+    }
+    actors.raft().tell(new Raft.EventsLost(lost.lastNumber()));
   }
 
   /// The data are whole, so a stop would only take from the operator the chance to save them.

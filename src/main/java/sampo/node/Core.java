@@ -69,7 +69,7 @@ public final class Core {
     this.checks = checks;
     this.failures = failures;
     this.background = background;
-    this.files = background.add(new FileChecks(parts, folder, actors.system()));
+    this.files = background.add(new FileChecks(parts, folder, actors));
   }
 
   /// Claims the data folder, opens the store and starts the actors.

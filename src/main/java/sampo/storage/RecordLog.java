@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
@@ -43,6 +45,12 @@ public final class RecordLog implements AutoCloseable {
   ///
   /// @param type the type of the value, in ASCII
   public record NumberedRecord(long number, String type, byte[] value) {}
+
+  /// Older records that another program has destroyed. The log opens again once they are deleted.
+  ///
+  /// @param lastNumber the last one
+  /// @param cause names a file, and says what is wrong with it
+  public record Lost(long lastNumber, String cause) {}
 
   /// Receives one record after another.
   @FunctionalInterface
@@ -290,9 +298,21 @@ public final class RecordLog implements AutoCloseable {
   /// Looks whether another program has removed, shortened or replaced files. Not to be called
   /// during [#deleteUpTo].
   ///
-  /// @throws BackendException with [IoFailure#DAMAGED] if records are lost
-  public void checkFiles() {
-    volumes.values().forEach(Volume::checkFiles);
+  /// @return the last loss in the volumes that are no longer written
+  /// @throws BackendException with [IoFailure#DAMAGED] if records of the last volume are lost
+  public Optional<Lost> checkFiles() {
+    Lost lost = null;
+    for (Volume volume : volumes.values()) {
+      try {
+        volume.checkFiles();
+      } catch (BackendException failure) {
+        Long next = volumes.higherKey(volume.first);
+        if (next == null || failure.trouble() != IoFailure.DAMAGED) {
+          throw failure;
+        }
+        lost = new Lost(next - 1, IoFailure.text(failure));
+      }
+    }
     try {
       if (syncs) {
         end.renew(last);
@@ -300,6 +320,7 @@ public final class RecordLog implements AutoCloseable {
     } catch (IOException e) {
       throw BackendException.of(directory, e);
     }
+    return Optional.ofNullable(lost);
   }
 
   /// Passes the records from the number `from` on to a visitor, in order.
@@ -339,6 +360,8 @@ public final class RecordLog implements AutoCloseable {
         // A power failure must not bring this volume back without a later one.
         Directories.sync(directory);
         delete(obsolete);
+      } catch (NoSuchFileException _) {
+        // Another program has removed the volume.
       } catch (IOException e) {
         throw BackendException.of(directory, e);
       }

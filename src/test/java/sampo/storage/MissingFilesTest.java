@@ -272,11 +272,22 @@ final class MissingFilesTest {
   }
 
   @Test
-  void anOpenLogOfRecordsReportsAVolumeThatIsEmptied() throws IOException {
+  void anOpenLogOfRecordsReportsOlderVolumesThatAreLostAndOpensWithoutThem() throws IOException {
     try (var log = openLog()) {
-      append(log, 4);
-      cut(files(".log").getFirst(), 0);
-      assertDamaged(log::checkFiles, "was shortened");
+      append(log, 8);
+      assertThat(log.checkFiles()).isEmpty();
+      moveVolumeAway(1);
+      assertThat(log.checkFiles().orElseThrow().lastNumber()).isEqualTo(2);
+      cut(files(".log").get(1), 0);
+      RecordLog.Lost lost = log.checkFiles().orElseThrow();
+      assertThat(lost.lastNumber()).isEqualTo(4);
+      assertThat(lost.cause()).contains(".log was shortened");
+      log.deleteUpTo(4);
+      assertThat(log.checkFiles()).isEmpty();
+    }
+    try (var log = openLog()) {
+      moveVolumeAway(7);
+      assertDamaged(log::checkFiles, "is missing");
     }
   }
 }

@@ -148,10 +148,23 @@ public final class JournalIndex {
   public JournalEvent.@Nullable Start compaction(long upTo, long keepBytes) {
     int kept = (int) Math.min(points.size(), Math.ceilDiv(keepBytes, interval));
     int first = Math.min(pointAt(upTo + 1), points.size() - 1 - kept);
-    if (first < 1) {
-      return null;
+    return first < 1 ? null : startAt(points.get(first));
+  }
+
+  /// The same, but it keeps less if that lets the start pass the events that the disk has lost.
+  ///
+  /// @param lostNumber the last of these events; 0 for none
+  public JournalEvent.@Nullable Start compaction(long upTo, long keepBytes, long lostNumber) {
+    JournalEvent.Start usual = compaction(upTo, keepBytes);
+    if (lostNumber < (usual == null ? start : usual).number()) {
+      return usual;
     }
-    JournalCheckpoint.Point point = points.get(first);
+    var end = new JournalCheckpoint.Point(last.index() + 1, number + 1);
+    var first = points.stream().filter(one -> one.number() > lostNumber).findFirst().orElse(end);
+    return first.index() <= upTo + 1 ? startAt(first) : usual;
+  }
+
+  private JournalEvent.Start startAt(JournalCheckpoint.Point point) {
     EntryId base = idAt(point.index() - 1);
     Entry membership = null;
     for (Entry one : memberships) {

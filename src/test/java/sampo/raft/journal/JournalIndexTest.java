@@ -171,6 +171,27 @@ final class JournalIndexTest {
         history.replay(JournalIndex.restore(checkpoint, INTERVAL), history.deletable()));
   }
 
+  @Property(tries = 300)
+  void aRestartNeedsNoLostEventOnceTheStoreHasItsEntries(@ForAll long seed) {
+    var random = new Random(seed);
+    var history = new History(random);
+    history.write(1 + random.nextInt(40));
+    JournalCheckpoint checkpoint = history.index.checkpoint();
+    history.writeAndCompact();
+    int lost = history.events.size() - random.nextInt(Math.min(20, history.events.size()));
+
+    history.compact(lost);
+    assertThat(history.index.base().index()).isLessThanOrEqualTo(history.committed);
+    history.committed = history.log.size();
+    history.compact(lost);
+    assertThat(history.deletable()).isGreaterThanOrEqualTo(lost);
+    assertThat(history.index.compaction(history.committed, Integer.MAX_VALUE, lost)).isNull();
+
+    history.write(random.nextInt(10));
+    history.assertEqual(history.replay(new JournalIndex(INTERVAL), lost));
+    history.assertEqual(history.replay(JournalIndex.restore(checkpoint, INTERVAL), lost));
+  }
+
   @Property(tries = 100)
   void aMissingEventAfterTheStartIsDamage(@ForAll long seed) {
     var random = new Random(seed);
@@ -249,7 +270,11 @@ final class JournalIndexTest {
 
     void compact() {
       committed = Math.max(committed, log.size() - random.nextInt(30));
-      JournalEvent.Start start = index.compaction(committed, random.nextInt(4) * INTERVAL);
+      compact(0);
+    }
+
+    void compact(long lostNumber) {
+      var start = index.compaction(committed, random.nextInt(4) * INTERVAL, lostNumber);
       if (start != null) {
         JournalEvent event = index.next(start);
         index.append(event);
