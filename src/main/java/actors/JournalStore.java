@@ -215,6 +215,10 @@ public final class JournalStore
   private Effect<JournalEvent, JournalIndex> onCompact(JournalIndex index, Compact compact) {
     JournalEvent.Start start =
         index.compaction(compact.upTo(), settings.keepBytes(), compact.lostNumber());
+    if (start == null && compact.lostNumber() > 0) {
+      // A crash may have come between an earlier compaction and its deletion.
+      reader.tell(new JournalReader.Delete(index.lastObsolete()));
+    }
     if (start == null || !guard.admits(0)) {
       return Effect().none();
     }

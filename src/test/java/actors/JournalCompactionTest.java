@@ -168,6 +168,19 @@ class JournalCompactionTest {
   }
 
   @Test
+  void lostEventsThatACrashHasLeftAreDeletedWithoutACompaction() throws IOException {
+    rows().restore(writeAndCompact().values());
+
+    try (var node = start(log.size())) {
+      long base = node.recovered().base().index();
+      node.store.tell(new JournalStore.Compact(base, 1));
+      node.awaitDeletion();
+    }
+    assertThat(rows().events().firstKey()).isGreaterThan(30);
+    assertRestarts();
+  }
+
+  @Test
   void aLogIsCompactedManyTimes() throws IOException {
     for (int i = 0; i < 4; i++) {
       try (var node = start(log.size())) {

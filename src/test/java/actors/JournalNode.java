@@ -126,7 +126,9 @@ public final class JournalNode implements AutoCloseable {
   }
 
   public Raft.Recovered recovered() {
-    return raft.expectMessageClass(Raft.Recovered.class);
+    var recovered = raft.expectMessageClass(Raft.Recovered.class);
+    base = recovered.base();
+    return recovered;
   }
 
   public void write(@Nullable HardState hardState, List<Entry> entries) {

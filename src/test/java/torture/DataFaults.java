@@ -64,7 +64,8 @@ final class DataFaults {
     }
   }
 
+  /// A damaged `id` of the journal needs no repair.
   private static boolean hasContent(Path file) {
-    return Files.isRegularFile(file) && file.toFile().length() > 0;
+    return Files.isRegularFile(file) && !file.endsWith("id") && file.toFile().length() > 0;
   }
 }

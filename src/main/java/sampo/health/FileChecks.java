@@ -65,8 +65,8 @@ public final class FileChecks implements AutoCloseable {
       reportedEvent = lost.lastNumber();
       LOGGER.warn(
           "another program has destroyed older entries of the journal: {}. The log is compacted as"
-              + " soon as the store has them. Exclude the data directory from every cleanup: a"
-              + " stopped member would lose data",
+              + " soon as the store has caught up with it. Exclude the data directory from every"
+              + " cleanup: a stopped member would lose data",
           lost.cause());
     }
     actors.raft().tell(new Raft.EventsLost(lost.lastNumber()));

@@ -111,6 +111,11 @@ public final class JournalIndex {
     return last;
   }
 
+  /// The number of the last event that may be deleted; 0 for none.
+  public long lastObsolete() {
+    return start.lastObsolete();
+  }
+
   /// The entry before the first one of the log; [EntryId#ZERO] if nothing was removed.
   public EntryId base() {
     return start.base();
