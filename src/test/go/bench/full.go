@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -27,12 +28,14 @@ type controller struct {
 	interval    time.Duration
 	write       func(ctx context.Context, number int) error
 	all, failed int
+	hasFailed   atomic.Bool
 }
 
 func (c *controller) run(life context.Context) {
 	for ; life.Err() == nil; time.Sleep(c.interval) {
 		if err := c.once(); err != nil {
 			if c.failed++; c.failed == 1 {
+				c.hasFailed.Store(true)
 				say("%s: %v", c.name, err)
 			}
 		}
@@ -53,7 +56,7 @@ func full(arguments []string) {
 	f.define(flags)
 	flags.StringVar(&f.programs, "programs", "", "the directory of kube-apiserver")
 	flags.Int64Var(&f.quotaMB, "quota", 128, "the quota in MiB")
-	flags.DurationVar(&f.duration, "duration", time.Minute, "how long the controllers write")
+	flags.DurationVar(&f.duration, "duration", time.Minute, "how long the controllers write, if the runaway fills the store in half of that time")
 	flags.DurationVar(&f.compaction, "compaction", 20*time.Second, "the API server's --etcd-compaction-interval")
 	parse(flags, arguments)
 	var rows [][]string
@@ -69,7 +72,7 @@ func full(arguments []string) {
 	printTable([]string{"failed writes", "node leases", "other resources", "the large object", "the runaway",
 		"all writes work after the cleanup"}, rows)
 	if !met {
-		fail("Sampo has failed other writes or has not resumed, or the runaway has not filled the store within --duration")
+		fail("Sampo has failed other writes or has not resumed, or the runaway has not filled the store within 5 times --duration")
 	}
 }
 
@@ -114,15 +117,22 @@ func (f *fullStore) trial(s system, title string, flags ...string) (row []string
 
 // storm runs all controllers, and then the first two during the deletion of the runaway's objects.
 func (f *fullStore) storm(k kubernetes, all []*controller) {
-	say("the controllers write for %v", f.duration)
+	say("the controllers write for at least %v", f.duration)
 	life, end := context.WithCancel(context.Background())
-	storm, cancel := context.WithTimeout(life, f.duration)
+	storm, cancel := context.WithTimeout(life, 5*f.duration)
 	defer cancel()
 	var modest, heavy sync.WaitGroup
 	for i := range 2 {
 		modest.Go(func() { all[i].run(life) })
 		heavy.Go(func() { all[i+2].run(storm) })
 	}
+	// However slow the machine is, the store is full for half of the duration.
+	time.Sleep(f.duration / 2)
+	for !all[3].hasFailed.Load() && storm.Err() == nil {
+		time.Sleep(100 * time.Millisecond)
+	}
+	time.Sleep(f.duration / 2)
+	cancel()
 	heavy.Wait()
 	say("deleting the runaway's objects")
 	for attempt := 1; ; attempt++ { // the API server ends a request after a minute
