@@ -56,7 +56,7 @@ func full(arguments []string) {
 	f.define(flags)
 	flags.StringVar(&f.programs, "programs", "", "the directory of kube-apiserver")
 	flags.Int64Var(&f.quotaMB, "quota", 128, "the quota in MiB")
-	flags.DurationVar(&f.duration, "duration", time.Minute, "how long the controllers write, if the runaway fills the store in half of that time")
+	flags.DurationVar(&f.duration, "duration", time.Minute, "how long the controllers write; longer if the store is not full by then")
 	flags.DurationVar(&f.compaction, "compaction", 20*time.Second, "the API server's --etcd-compaction-interval")
 	parse(flags, arguments)
 	var rows [][]string
@@ -126,12 +126,13 @@ func (f *fullStore) storm(k kubernetes, all []*controller) {
 		modest.Go(func() { all[i].run(life) })
 		heavy.Go(func() { all[i+2].run(storm) })
 	}
-	// However slow the machine is, the store is full for half of the duration.
-	time.Sleep(f.duration / 2)
-	for !all[3].hasFailed.Load() && storm.Err() == nil {
-		time.Sleep(100 * time.Millisecond)
+	time.Sleep(f.duration)
+	if runaway := all[3]; !runaway.hasFailed.Load() { // a slow machine has not filled the store yet
+		for !runaway.hasFailed.Load() && storm.Err() == nil {
+			time.Sleep(100 * time.Millisecond)
+		}
+		time.Sleep(f.duration / 2)
 	}
-	time.Sleep(f.duration / 2)
 	cancel()
 	heavy.Wait()
 	say("deleting the runaway's objects")
