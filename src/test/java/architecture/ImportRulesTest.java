@@ -412,6 +412,34 @@ final class ImportRulesTest {
         .check(OURS);
   }
 
+  /// `SelfSigned` is in the client, which does not have that class.
+  @Test
+  void onlyDirectoriesRenamesAtomicallyAndCreatesWithPermissions() {
+    noClasses()
+        .that()
+        .haveNameNotMatching("sampo\\.(storage\\.Directories|tls\\.SelfSigned)")
+        .should()
+        .accessTargetWhere(
+            target(
+                fullNameMatching(
+                    ".*\\.(StandardCopyOption\\.ATOMIC_MOVE|File\\.renameTo\\(.*"
+                        + "|PosixFilePermissions\\.asFileAttribute\\(.*)")))
+        .check(OURS);
+  }
+
+  /// Windows cannot open a directory as a channel. The other classes named here sync regular files.
+  @Test
+  void onlyDirectoriesSyncsADirectory() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(
+            ".*\\.(Directories|CheckedText|DirectoryDestination\\$PartFile|DiskProbe"
+                + "|IndexCheckpoint|ManifestGuard|NeededFiles|SnapshotSave|UnsyncedLogs)")
+        .should()
+        .accessTargetWhere(target(fullNameMatching(".*FileChannel\\.force\\(.*")))
+        .check(OURS);
+  }
+
   @Test
   void rolesUseNoConcurrency() {
     noClasses()

@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -90,8 +89,7 @@ final class CheckedText {
     Path next = file.resolveSibling(file.getFileName() + ".part");
     Files.writeString(next, text + checksum(text));
     Directories.sync(next);
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-    Directories.sync(file.resolveSibling("."));
+    Directories.renameDurably(next, file);
   }
 
   private static String checksum(String text) {

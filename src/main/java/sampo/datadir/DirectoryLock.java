@@ -9,6 +9,7 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.InvalidSettings;
+import sampo.storage.Directories;
 
 /// Keeps other members and restores, also those of this process, out of a directory.
 final class DirectoryLock implements AutoCloseable {
@@ -17,9 +18,11 @@ final class DirectoryLock implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
+  private final Path file;
   private final FileChannel channel;
 
-  private DirectoryLock(FileChannel channel) {
+  private DirectoryLock(Path file, FileChannel channel) {
+    this.file = file;
     this.channel = channel;
   }
 
@@ -42,7 +45,19 @@ final class DirectoryLock implements AutoCloseable {
       throw new InvalidSettings(
           folder + " is in use by " + holder + ": stop it, or give another --data-dir");
     }
-    return new DirectoryLock(channel);
+    return new DirectoryLock(file, channel);
+  }
+
+  /// Lets the holder rename or delete the directory. Windows rejects that while a file in it is
+  /// open, so the lock is released there. The same rule protects a process that takes it next.
+  void allowRemoval() {
+    if (Directories.isOnWindows(file)) {
+      close();
+    }
+  }
+
+  boolean isHeld() {
+    return channel.isOpen();
   }
 
   @Override

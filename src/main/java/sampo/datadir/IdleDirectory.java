@@ -3,7 +3,6 @@ package sampo.datadir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -116,10 +115,10 @@ public final class IdleDirectory {
     for (int number = 2; Directories.exists(aside); number++) {
       aside = dataDir.resolve("member.before-%s-%d".formatted(suffix, number));
     }
-    try (var _ = DirectoryLock.acquire(member, "another member")) {
-      Files.move(member, aside, StandardCopyOption.ATOMIC_MOVE);
+    try (var lock = DirectoryLock.acquire(member, "another member")) {
+      lock.allowRemoval();
+      Directories.renameDurably(member, aside);
     }
-    Directories.sync(dataDir);
     return aside;
   }
 
@@ -141,8 +140,7 @@ public final class IdleDirectory {
     } else {
       var _ = moveAside("restore");
     }
-    Files.move(DataDirectory.of(dataDir.resolve(STAGED)), member, StandardCopyOption.ATOMIC_MOVE);
-    Directories.sync(dataDir);
+    Directories.renameDurably(DataDirectory.of(dataDir.resolve(STAGED)), member);
     var _ = clearStaged();
   }
 

@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -184,7 +184,8 @@ public final class RestoredDirectory implements Closeable {
     manifest.write(unfinished);
     PrivateFiles.restrictAll(unfinished);
     Directories.sync(unfinished);
-    Files.move(unfinished, member, StandardCopyOption.ATOMIC_MOVE);
+    Objects.requireNonNull(lock).allowRemoval();
+    Directories.rename(unfinished, member);
     finished = true;
     Directories.sync(member.toAbsolutePath().resolveSibling("."));
   }
@@ -212,9 +213,10 @@ public final class RestoredDirectory implements Closeable {
       if (finished) {
         return;
       }
-      if (held != null) {
+      if (held != null && held.isHeld()) {
         clear();
         Files.delete(unfinished.resolve(DirectoryLock.FILE));
+        held.allowRemoval();
       }
       // A parent stays if the restore of another member has begun to use it.
       for (Path directory : created) {

@@ -8,7 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,6 +23,8 @@ import java.util.stream.Stream;
 ///   deleted or left out on such evidence, so the look-ups here fail instead.
 /// - The `fsync` of a file covers its content, but not its entry in a directory, nor the entries of
 ///   the directories above it.
+/// - Java cannot open a directory on Windows, so its entries are not synced there. The type of the
+///   file system decides that. On any other, a sync that fails is a failure.
 public final class Directories {
 
   private Directories() {}
@@ -78,9 +84,42 @@ public final class Directories {
   }
 
   /// Makes the entries of a directory durable, or the content of a file.
-  public static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory)) {
+  public static void sync(Path path) throws IOException {
+    boolean isWindows = isOnWindows(path);
+    if (isWindows && isDirectory(path)) {
+      return;
+    }
+    // Windows syncs only a file that is open for writing, and Java does not report the rejection.
+    var access = isWindows ? StandardOpenOption.WRITE : StandardOpenOption.READ;
+    try (FileChannel channel = FileChannel.open(path, access)) {
       channel.force(true);
     }
+  }
+
+  /// Renames a file or a directory atomically. A file that has the new name is replaced. A power
+  /// cut may undo this until the directory is synced.
+  public static void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /// As [#rename], and makes the new name durable. The content must be durable already.
+  public static void renameDurably(Path from, Path to) throws IOException {
+    rename(from, to);
+    sync(to.toAbsolutePath().resolveSibling(""));
+  }
+
+  /// The attributes that create a file or a directory with POSIX permissions such as `rw-------`.
+  /// There are none on Windows, where it inherits the permissions of its directory.
+  public static FileAttribute<?>[] permissions(Path path, String permissions) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+        }
+        : new FileAttribute<?>[0];
+  }
+
+  /// Whether the file system of a path has the rules of Windows.
+  public static boolean isOnWindows(Path path) {
+    return path.getFileSystem().getSeparator().equals("\\");
   }
 }

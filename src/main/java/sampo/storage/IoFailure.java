@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 public enum IoFailure {
   NO_SPACE(
       "the disk of %s is full: free some space and start the member again",
-      "no space left", "disk quota exceeded"),
+      "no space left", "disk quota exceeded", "not enough space on the disk"),
   READ_ONLY(
       "%s cannot be written, because its file system is read-only: mount it for writing",
       "read-only file system"),

@@ -5,7 +5,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -158,8 +157,7 @@ final class Manifest {
     Path current = Files.writeString(directory.resolve(Filename.tempFileName(number)), name + "\n");
     Directories.sync(current);
     Directories.sync(directory);
-    Files.move(current, directory.resolve(DatabaseFiles.CURRENT), StandardCopyOption.ATOMIC_MOVE);
-    Directories.sync(directory);
+    Directories.renameDurably(current, directory.resolve(DatabaseFiles.CURRENT));
   }
 
   /// Writes the content as a manifest of one record, durably.

@@ -12,7 +12,7 @@ import org.iq80.leveldb.DB;
 import org.iq80.leveldb.Options;
 
 /// Opens a database with the native library of LevelDB (JNI). It is faster than [JavaLevelDb] and
-/// is available for Linux and macOS on x86 and ARM64, and for Windows on x86.
+/// is used on Linux and macOS, on x86 and ARM64.
 public final class NativeLevelDb {
 
   private NativeLevelDb() {}

@@ -45,10 +45,12 @@ public final class NativeLibrary {
   /// Loads the library, once in a process.
   ///
   /// @param folder where the library is kept for later starts
-  /// @return whether it can be used. If not, a log line says why, and [JavaLevelDb] must be used
+  /// @return whether it can be used. If not, [JavaLevelDb] must be used. A log line says why,
+  ///   except on Windows, which never uses it
   public static synchronized boolean load(Path folder) {
     if (usable == null) {
-      usable = isLoaded(folder);
+      // Windows cannot delete a loaded library, and so not the directory of a closed member.
+      usable = !Directories.isOnWindows(folder) && isLoaded(folder);
     }
     return usable;
   }

@@ -5,7 +5,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
@@ -24,7 +23,7 @@ final class NeededFiles {
 
   /// A file as it was seen.
   ///
-  /// @param key identifies it in its file system
+  /// @param key identifies it in its file system; null on Windows, which has no such key
   /// @param size it is never shorter, in bytes
   private record Seen(Path path, @Nullable Object key, long size) {
 
@@ -156,8 +155,7 @@ final class NeededFiles {
       while (held.transferTo(to.position(), log.size(), to) > 0) {}
       to.force(true);
     }
-    Files.move(copy, log.path(), StandardCopyOption.ATOMIC_MOVE);
-    Directories.sync(directory);
+    Directories.renameDurably(copy, log.path());
     log = Seen.required(log.path());
   }
 }

@@ -9,11 +9,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -172,23 +169,13 @@ final class DirectoryDestination implements Destination {
     }
     createDirectory(parent);
     try {
-      Files.createDirectory(directory, permissions("rwx------"));
+      Files.createDirectory(directory, Directories.permissions(directory, "rwx------"));
     } catch (FileAlreadyExistsException exists) {
       if (!Files.isDirectory(directory)) {
         throw exists;
       }
     }
-    sync(parent);
-  }
-
-  private static void sync(Path directory) throws IOException {
-    try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
-  }
-
-  private static FileAttribute<?> permissions(String text) {
-    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
+    Directories.sync(parent);
   }
 
   private static final class PartFile extends Upload {
@@ -205,7 +192,7 @@ final class DirectoryDestination implements Destination {
           FileChannel.open(
               part,
               Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-              permissions("rw-------"));
+              Directories.permissions(part, "rw-------"));
     }
 
     @Override
@@ -232,8 +219,7 @@ final class DirectoryDestination implements Destination {
     protected void complete() throws IOException {
       out.force(true);
       out.close();
-      Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-      sync(file.resolveSibling(""));
+      Directories.renameDurably(part, file);
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import sampo.storage.Directories;
 
 /// Where backups are, as an operator names it. `toString` returns that name.
 public sealed interface Location {
@@ -86,7 +87,7 @@ public sealed interface Location {
           "expected a directory or s3://BUCKET/PREFIX, without quotes or spaces around it");
     }
     // A directory that exists may hold backups, whatever its name is.
-    String doubt = doubt(text);
+    String doubt = doubt(text, Directories.isOnWindows(Path.of("")));
     if (!doubt.isEmpty() && !Files.isDirectory(Path.of(text))) {
       throw new IllegalArgumentException(
           "expected a directory or s3://BUCKET/PREFIX, but the value "
@@ -97,14 +98,16 @@ public sealed interface Location {
   }
 
   /// Why a text is probably not the path that was meant; empty if it is a plain one.
-  private static String doubt(String text) {
+  private static String doubt(String text, boolean isWindows) {
     if (text.matches("(?s)[\\h\"'`“”‘’].*|.*[\\h\"'`“”‘’]|.*[\\p{Cntrl}\\p{Cf}].*")) {
       return "has quotes, spaces or invisible characters around it or in it";
     }
     if (text.matches("~.*|\\$.*|.*(/\\$\\w|\\$[{(]|\\{\\{|%\\w+%|<.*>).*")) {
       return "has a ~, a variable or a placeholder that nothing has expanded";
     }
-    return text.matches("(?i)[^/]*[:\\\\].*|s3;?//.*|.*://.*|[^/]*\\.amazonaws\\.com(/.*)?")
+    // On Windows, a drive letter and backslashes belong to a local path.
+    String path = isWindows ? text.replace('\\', '/').replaceFirst("^[A-Za-z]:/", "/") : text;
+    return path.matches("(?i)[^/]*[:\\\\].*|s3;?//.*|.*://.*|[^/]*\\.amazonaws\\.com(/.*)?")
         ? "looks like the address of another machine"
         : "";
   }

@@ -3,6 +3,7 @@ package sampo.backup.destination;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import sampo.storage.Directories;
 
 /// The mount point of the file system that has held a directory. If that is unmounted, the same
 /// path leads to the disk below it, where backups would be lost with the machine, and hidden by the
@@ -29,7 +30,12 @@ record Mount(Path point) {
 
   private static boolean isMountPoint(Path path) throws IOException {
     Path parent = path.getParent();
-    return parent == null
-        || !Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(parent, "unix:dev"));
+    return parent == null || !device(path).equals(device(parent));
+  }
+
+  private static Object device(Path path) throws IOException {
+    return Directories.isOnWindows(path)
+        ? Files.getFileStore(path)
+        : Files.getAttribute(path, "unix:dev");
   }
 }

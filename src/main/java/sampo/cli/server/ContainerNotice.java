@@ -3,7 +3,6 @@ package sampo.cli.server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +13,7 @@ import sampo.config.ApplicationConf;
 import sampo.config.HttpUrl;
 import sampo.config.Settings;
 import sampo.node.PortCheck;
+import sampo.storage.Directories;
 import sampo.tls.CertificateSource;
 
 /// Tells the health check and `sampo-admin` of a container how to reach the member, so that they
@@ -31,10 +31,9 @@ final class ContainerNotice {
     try {
       String namespace = Files.readSymbolicLink(Path.of("/proc/self/ns/pid")).toString();
       Path directory = Path.of(Files.isWritable(Path.of("/tmp")) ? "/tmp" : "/dev/shm");
-      Files.move(
+      Directories.rename(
           Files.write(Files.createTempFile(directory, "sampo-member", ".part"), lines(settings)),
-          directory.resolve("sampo-member-" + namespace.replaceAll("\\D", "")),
-          StandardCopyOption.ATOMIC_MOVE);
+          directory.resolve("sampo-member-" + namespace.replaceAll("\\D", "")));
     } catch (IOException failed) {
       logger.warn(
           "the health check cannot find this member; mount a tmpfs at /tmp: {}", failed.toString());

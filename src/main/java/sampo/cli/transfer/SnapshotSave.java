@@ -9,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.Iterator;
@@ -114,8 +113,7 @@ final class SnapshotSave implements Callable<Integer> {
       try (Connection cluster = options.connectAllowingStale()) {
         receive(cluster, Channels.newOutputStream(channel));
         channel.force(true);
-        Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-        Directories.sync(folder);
+        Directories.renameDurably(part, file);
       } finally {
         Files.deleteIfExists(part);
       }

@@ -7,7 +7,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
+import sampo.storage.Directories;
 
 /// The file of the audit log, which only its owner can read. When it is full, it is renamed to
 /// `NAME.1`, the one before to `NAME.2` and so on. It is opened for each write, so that another
@@ -33,12 +33,9 @@ final class AuditFile {
 
   /// Unlike a channel, a stream stays open when its thread is interrupted.
   private FileOutputStream open() throws IOException {
-    if (Files.notExists(path)
-        && path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+    if (Files.notExists(path)) {
       try {
-        Files.createFile(
-            path,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(path, Directories.permissions(path, "rw-------"));
       } catch (FileAlreadyExistsException goesOn) {
         // Its permissions stay as the operator has set them.
       }

@@ -10,7 +10,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.function.BiPredicate;
 import java.util.zip.CRC32C;
@@ -21,6 +20,7 @@ import org.slf4j.LoggerFactory;
 import sampo.memory.HeapNeed;
 import sampo.state.mvcc.index.IndexFormat;
 import sampo.state.mvcc.index.IndexNode;
+import sampo.storage.Directories;
 
 /// A checkpoint of the index in a file, so that a start need not read all rows of the store.
 ///
@@ -98,7 +98,7 @@ public final class IndexCheckpoint {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     try {
       long revisions = write(fresh, state);
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Directories.rename(fresh, file);
       size = revisions;
     } catch (IOException e) {
       // On a full disk, others need the space.

@@ -4,14 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -21,6 +17,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import sampo.config.InvalidSettings;
+import sampo.storage.Directories;
 import sampo.util.text.TextDecoder;
 
 /// The files that a run will write, by their paths below one directory. They stay in memory until
@@ -117,10 +114,10 @@ final class PlannedFiles {
     for (var file : planned.entrySet()) {
       Path path = path(file.getKey());
       Path directory = Objects.requireNonNull(path.getParent());
-      Files.createDirectories(directory, mode("rwx------"));
+      Files.createDirectories(directory, Directories.permissions(directory, "rwx------"));
+      String mode = path.endsWith("install") ? "rwx------" : "rw-------";
       Path fresh =
-          Files.createTempFile(
-              directory, ".", ".new", mode(path.endsWith("install") ? "rwx------" : "rw-------"));
+          Files.createTempFile(directory, ".", ".new", Directories.permissions(path, mode));
       try {
         Files.write(
             fresh,
@@ -128,21 +125,15 @@ final class PlannedFiles {
             StandardOpenOption.WRITE,
             StandardOpenOption.SYNC);
         if (file.getValue().mayReplace) {
-          Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE);
+          Directories.rename(fresh, path);
         } else {
           Files.createLink(path, fresh); // unlike a move, it cannot replace a file
         }
       } finally {
         Files.deleteIfExists(fresh);
       }
-      try (var entries = FileChannel.open(directory)) {
-        entries.force(true);
-      }
+      Directories.sync(directory);
     }
-  }
-
-  private static FileAttribute<?> mode(String permissions) {
-    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
   }
 
   /// A text in `src/main/resources/init`.
