@@ -1,7 +1,9 @@
 # shellcheck shell=bash
 # Functions that the scripts of this folder share. This file is sourced, never run.
+#
+# It works with bash 3.2 and the programs of macOS too, which has Perl for the system calls of flock, setsid and timeout.
 
-root=$(cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/.." && pwd)
+root=$(CDPATH= cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd)
 target=$root/target
 commands=ops # where the user finds the commands
 # A package (ops/package) has the jar, its caches and a runtime in lib, and the commands in bin.
@@ -10,6 +12,8 @@ if [[ -d $root/lib/runtime ]]; then
   printf -v commands %q "$root/bin"
 fi
 jar=$target/sampo.jar
+utf8_locale=C.UTF-8
+[[ $OSTYPE != darwin* ]] || utf8_locale=en_US.UTF-8
 
 # Writes a line to stderr, if anybody still reads that.
 say() { printf '%s\n' "$*" >&2 || true; }
@@ -18,6 +22,31 @@ die() {
   say "$(basename -- "$0"): $*"
   exit 1
 }
+
+has() { command -v "$1" >/dev/null; }
+
+has_proc() { [[ -r /proc/self/cmdline ]]; }
+
+# Ends unless there is each program, or Perl in its place.
+require_or_perl() {
+  local program
+  for program; do has "$program" || has perl || die "neither $program nor perl is in the PATH: install one of them"; done
+}
+
+# Locks an open file until all processes have closed it. With -n, it fails instead of waiting for another lock.
+#
+#   lock_descriptor [-n] DESCRIPTOR
+lock_descriptor() {
+  require_or_perl flock
+  if has flock; then
+    flock "$@"
+  else
+    LC_ALL=C perl -MFcntl=:flock -e \
+      'open(my $file, ">&=", pop) or die "$!\n"; exit !flock($file, LOCK_EX | (@ARGV ? LOCK_NB : 0))' -- "$@"
+  fi
+}
+
+is_file_locked() { ! lock_descriptor -n 7 7<"$1"; }
 
 # Installs the Debian packages of missing programs if the user has the permission.
 #
@@ -76,7 +105,10 @@ home_of_jdk() {
   local home
   for home in "${JAVA_HOME:-}" "${JAVA25_HOME:-}" /usr/lib/jvm/* /usr/java/* /opt/* /opt/java/* \
     "${HOME:-}"/.sdkman/candidates/java/* "${HOME:-}"/.jdks/* "${HOME:-}"/.local/share/mise/installs/java/* \
-    "${XDG_DATA_HOME:-${HOME:-}/.local/share}"/sampo/tools/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    "${XDG_DATA_HOME:-${HOME:-}/.local/share}"/sampo/tools/* /Library/Java/JavaVirtualMachines/*/Contents/Home \
+    "${HOME:-}"/Library/Java/JavaVirtualMachines/*/Contents/Home \
+    {/opt/homebrew,/usr/local}/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
+    "${XDG_DATA_HOME:-${HOME:-}/.local/share}"/sampo/tools/*/Contents/Home; do
     if [[ -n $home && $(jdk_feature "$home") == "$1" ]]; then
       printf '%s\n' "$home"
       return
@@ -86,7 +118,7 @@ home_of_jdk() {
 }
 
 # Sets memory to the MiB that this process may use: those of the machine, or the smallest limit of its cgroups. Starts no
-# process, and has 0 if nothing says how many.
+# process on Linux, and has 0 if nothing says how many.
 #
 #   read_memory [FOLDER THAT HAS proc AND sys]
 read_memory() {
@@ -98,6 +130,9 @@ read_memory() {
       break
     fi
   done 2>/dev/null <"${1:-}/proc/meminfo" || true
+  if ((memory == 0 && $# == 0)) && bytes=$(PATH=$PATH:/usr/sbin sysctl -n hw.memsize 2>/dev/null); then
+    memory=$((bytes >> 20))
+  fi
   while IFS=: read -r rest name path; do
     case $name in
       "") folder=${1:-}/sys/fs/cgroup file=memory.max ;;
@@ -166,7 +201,7 @@ choose_heap() {
 needs_build() {
   [[ -d $root/src && -z ${keep_jar:-} ]] || return 1
   [[ -f $jar && -f $target/.built ]] || return 0
-  [[ -n $(find "$root/pom.xml" "$root"/modules/*/pom.xml "$root/src/main" "$root"/modules/*/src/main -newer "$target/.built" -print -quit) ]]
+  [[ -n $(find "$root/pom.xml" "$root"/modules/*/pom.xml "$root/src/main" "$root"/modules/*/src/main -newer "$target/.built") ]]
 }
 
 # Builds the jar if necessary. A lock prevents two builds at the same time.
@@ -174,10 +209,11 @@ build_if_needed() {
   needs_build || return 0
   mkdir -p "$target"
   (
-    flock 9
+    lock_descriptor 9
     needs_build || exit 0
     build "$1"
   ) 9>"$target/.build-lock"
+  (($? == 0)) || exit 1 # bash 3.2 goes on after a subshell has failed
 }
 
 # Deletes the classes of a build with another pom.xml. Maven keeps what it no longer builds or copies, so a class that has
@@ -202,7 +238,7 @@ build() {
   # Members that run go on with the jar that they have opened. Maven would write into the same file.
   rm -f -- "$jar"
   say "building Sampo; the first time Maven downloads its libraries"
-  if ! JAVA_HOME=$1 JAVA25_HOME=$1 "$mvn" "${proxy[@]}" -B -ntp -f "$root/pom.xml" -Dmaven.test.skip -Dfast package 2>&1 \
+  if ! JAVA_HOME=$1 JAVA25_HOME=$1 "$mvn" ${proxy[@]+"${proxy[@]}"} -B -ntp -f "$root/pom.xml" -Dmaven.test.skip -Dfast package 2>&1 \
     | tee "$log" | while IFS= read -r line; do
       [[ $line == *"--- "*":"*"("* ]] || continue
       goal=${line#*--- } goal=${goal%% (*}
@@ -223,7 +259,7 @@ train_if_needed() {
   await_training
   needs_training || return 0
   (
-    flock 9
+    lock_descriptor 9
     is_trained || "$root/ops/dev/aot" || say "continuing without an AOT cache: members start more slowly. SAMPO_AOT=off skips the training"
   ) 9>"$target/.aot-lock"
 }
@@ -231,10 +267,13 @@ train_if_needed() {
 # Waits for a training that is running, such as that of ops/cluster in the background.
 await_training() {
   [[ -w $target/.aot-lock ]] || return 0
-  flock -n "$target/.aot-lock" true || { say "waiting for the training of the JVM" && flock "$target/.aot-lock" true; }
+  is_file_locked "$target/.aot-lock" || return 0
+  say "waiting for the training of the JVM"
+  lock_descriptor 7 7<"$target/.aot-lock"
 }
 
-needs_training() { [[ ${SAMPO_AOT:-on} == on && -d $root/src ]] && ! is_trained; }
+# The training needs Linux and its programs.
+needs_training() { [[ ${SAMPO_AOT:-on} == on && -d $root/src ]] && has_proc && has setsid && has realpath && ! is_trained; }
 
 is_trained() { [[ $target/sampo.aot -nt $jar && $target/sampo-client.aot -nt $jar ]]; }
 
@@ -259,16 +298,18 @@ port_taken() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
 # Prints which process listens on a port. Processes of other users may be hidden.
 port_owner() {
-  local inode fd pid
+  local inode fd pid line
   inode=$(awk -v port="$(printf ':%04X' "$1")" \
     '$4 == "0A" && substr($2, length($2) - 4) == port { print $10; exit }' \
     /proc/net/tcp /proc/net/tcp6 2>/dev/null) || true
   if [[ -n $inode ]]; then
-    fd=$(find /proc/[0-9]*/fd -lname "socket:\[$inode\]" -print -quit 2>/dev/null) || true
+    fd=$(find /proc/[0-9]*/fd -lname "socket:\[$inode\]" -print -quit 2>/dev/null) || true # only on Linux
     pid=${fd#/proc/} pid=${pid%%/*}
+  elif ! has_proc; then
+    pid=$(PATH=$PATH:/usr/sbin lsof -nP -t -iTCP:"$1" -sTCP:LISTEN 2>/dev/null | sed -n 1p) || true
   fi
-  if [[ -n ${pid:-} ]]; then
-    printf 'process %s (%s)\n' "$pid" "$(tr '\0' ' ' <"/proc/$pid/cmdline" | cut -c1-60)"
+  if [[ -n ${pid:-} ]] && line=$(command_line_of "$pid"); then
+    printf 'process %s (%s)\n' "$pid" "${line:0:60}"
   else
     printf 'another process\n'
   fi
@@ -278,14 +319,16 @@ port_owner() {
 #
 #   http_send SECONDS PORT METHOD PATH [JSON [HEADER]]
 http_send() {
-  timeout "$1" bash -c '
+  local limit=(timeout)
+  has timeout || limit=(perl -e 'alarm shift; exec @ARGV')
+  "${limit[@]}" "$1" bash -c '
     exec 3<>"/dev/tcp/127.0.0.1/$0" || exit 1
     printf "%s %s HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n" "$1" "$2" >&3
     [[ -z $4 ]] || printf "%s\r\n" "$4" >&3
     [[ -z $3 ]] || printf "Content-Type: application/json\r\nContent-Length: %s\r\n" "${#3}" >&3
     printf "\r\n%s" "$3" >&3
     while IFS= read -r line <&3 && [[ $line != $'"'\r'"' ]]; do :; done
-    cat <&3' "${@:2:3}" "${5:-}" "${6:-}" 2>/dev/null
+    exec cat <&3' "${@:2:3}" "${5:-}" "${6:-}" 2>/dev/null
 }
 
 http_get() { http_send 2 "$1" GET "$2"; }
@@ -294,11 +337,22 @@ http_get() { http_send 2 "$1" GET "$2"; }
 # members that are starting need the processor.
 healthy() { port_taken "$1" && [[ $(http_get "$1" /health) == *'"health":"true"'* ]]; }
 
+# Prints the arguments of a process, each with a space after it. Fails if there is no such process.
+command_line_of() {
+  local line
+  if has_proc; then
+    tr '\0' ' ' 2>/dev/null <"/proc/$1/cmdline"
+  else
+    # In another locale, ps would escape the characters of a path that are not ASCII.
+    line=$(LC_ALL=$utf8_locale ps -ww -o args= -p "$1" 2>/dev/null) && printf '%s ' "$line"
+  fi
+}
+
 # Whether a process is running and its command line contains all further arguments.
 runs() {
   local pid=$1 line
-  [[ -n $pid && -r /proc/$pid/cmdline ]] || return 1
-  line=$(tr '\0' ' ' <"/proc/$pid/cmdline" 2>/dev/null) || return 1
+  [[ -n $pid ]] || return 1
+  line=$(command_line_of "$pid") || return 1
   shift
   local part
   for part in "$@"; do [[ $line == *"$part"* ]] || return 1; done

@@ -9,6 +9,7 @@
 # The folder of this user for what is downloaded.
 own_tools=${XDG_DATA_HOME:-${HOME:-/nonexistent}/.local/share}/sampo/tools
 
+# mvnw has the same version. It cannot take the place of this download, which needs no unzip and has a mirror of its own.
 maven=apache-maven-3.9.11
 maven_sha512=bcfe4fe305c962ace56ac7b5fc7a08b87d5abd8b7e89027ab251069faebee516b0ded8961445d6d91ec1985dfe30f8153268843c89aa392733d1a3ec956c9978
 
@@ -33,7 +34,8 @@ download() {
     rm -f -- "$2"
     if [[ -n $proxy ]]; then
       # Its address may have a password.
-      proxy="through the proxy ${proxy/\/\/*@/\/\/}"
+      [[ $proxy != *//*@* ]] || proxy=${proxy%%//*}//${proxy##*@}
+      proxy="through the proxy $proxy"
     else
       proxy="without a proxy (if this network has one, set https_proxy)"
     fi
@@ -46,7 +48,11 @@ download() {
 #   verify PROGRAM FILE CHECKSUM URL
 verify() {
   local found
-  found=$("$1" "$2")
+  if has "$1"; then
+    found=$("$1" "$2")
+  else
+    found=$(shasum -a "${1//[!0-9]/}" "$2") || die "a download needs $1 or shasum"
+  fi
   found=${found%% *}
   [[ $found == "$3" ]] && return
   rm -f -- "$2"
@@ -63,7 +69,7 @@ bring() {
   mkdir -p -- "$place/folder" || die "cannot write to $own_tools; $5"
   download "$2" "$place/archive" "$5"
   verify "$3" "$place/archive" "$4" "$2"
-  tar --extract --gzip --file "$place/archive" --directory "$place/folder" || die "cannot unpack $2; $5"
+  tar -xzf "$place/archive" -C "$place/folder" || die "cannot unpack $2; $5"
   unpacked=("$place/folder"/*)
   [[ -d $own_tools/$1 ]] || mv -- "${unpacked[0]}" "$own_tools/$1"
 }
@@ -71,7 +77,7 @@ bring() {
 # Prints the home of a JDK 25 that it installs: that of the system's packages if the user may do so, or else the newest of
 # Adoptium in a folder of the user.
 install_jdk() {
-  local architecture api answer url checksum package=openjdk-25-jdk-headless
+  local architecture system=linux home=$own_tools/jdk-25 api answer url checksum package=openjdk-25-jdk-headless
   [[ ${SAMPO_SETUP:-on} != off && -d $root/src ]] || die "no JDK 25 found: $jdk_by_hand"
   if [[ $(id -u) == 0 && -z ${SAMPO_JDK_API:-} ]] && command -v apt-get >/dev/null \
     && [[ -n $(apt-cache show --quiet=2 "$package" 2>/dev/null) ]]; then
@@ -81,9 +87,11 @@ install_jdk() {
   fi
   case $(uname -m) in
     x86_64) architecture=x64 ;;
+    arm64) architecture=aarch64 ;;
     *) architecture=$(uname -m) ;;
   esac
-  api="https://api.adoptium.net/v3/assets/latest/25/hotspot?architecture=$architecture&image_type=jdk&os=linux&vendor=eclipse"
+  [[ $(uname -s) != Darwin ]] || system=mac
+  api="https://api.adoptium.net/v3/assets/latest/25/hotspot?architecture=$architecture&image_type=jdk&os=$system&vendor=eclipse"
   api=${SAMPO_JDK_API:-$api}
   say "no JDK 25 found: downloading Eclipse Temurin 25 to $own_tools/jdk-25 (200 MB)"
   mkdir -p -- "$own_tools" || die "cannot write to $own_tools; $jdk_by_hand"
@@ -95,7 +103,8 @@ install_jdk() {
   [[ $answer =~ \"checksum\":\"([0-9a-f]{64})\" ]] && checksum=${BASH_REMATCH[1]}
   [[ -n ${url:-} && -n ${checksum:-} ]] || die "$api names no JDK; $jdk_by_hand"
   bring jdk-25 "$url" sha256sum "$checksum" "$jdk_by_hand"
-  printf '%s\n' "$own_tools/jdk-25"
+  [[ ! -d $home/Contents/Home ]] || home=$home/Contents/Home
+  printf '%s\n' "$home"
 }
 
 # Prints the path of Maven. Downloads it if there is none.

@@ -69,6 +69,7 @@ record Steps(Options options) {
           List.of(
               script("setup"),
               script("cluster"),
+              script("portable"),
               script("etcd"),
               script("disasters", options.isRelease() ? "--release" : "--all"),
               script("moving", hasGo() ? ETCD.path() : "etcd"));
