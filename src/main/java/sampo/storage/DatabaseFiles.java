@@ -52,11 +52,20 @@ record DatabaseFiles(
 
   /// The manifest that [#CURRENT] names. It may not exist.
   ///
+  /// On Windows, LevelDB in Java overwrites that file in place once a new manifest is complete. A
+  /// crash then leaves it empty, which stands for the newest manifest.
+  ///
   /// @throws CorruptFile if that file is missing, or names none
   static Path currentManifest(Path directory) throws IOException {
     Path current = directory.resolve(CURRENT);
     try {
       var name = new String(Files.readAllBytes(current), StandardCharsets.US_ASCII);
+      if (name.isEmpty() && Directories.isOnWindows(directory)) {
+        var newest = in(directory).manifests().lastEntry();
+        if (newest != null) {
+          return newest.getValue();
+        }
+      }
       if (!name.matches("MANIFEST-\\d+\n")) {
         throw new CorruptFile(current, "names no manifest");
       }

@@ -156,12 +156,22 @@ public final class LevelDbImage {
   private boolean link(String name) throws IOException {
     try {
       if (!linked.contains(name)) {
-        Files.createLink(links.resolve(name), database.resolve(name));
+        linkOrCopy(database.resolve(name), links.resolve(name));
         linked.add(name);
       }
       return true;
     } catch (NoSuchFileException compacted) {
       return false;
+    }
+  }
+
+  /// Windows would not delete a link to the log that the library has open. A copy is whole, because
+  /// no write runs.
+  private static void linkOrCopy(Path file, Path link) throws IOException {
+    if (Directories.isOnWindows(file) && file.toString().endsWith(".log")) {
+      Files.write(link, Files.readAllBytes(file));
+    } else {
+      Files.createLink(link, file);
     }
   }
 }

@@ -2,10 +2,12 @@ package sampo.storage;
 
 import java.io.File;
 import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.util.zip.CRC32C;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.table.Block;
@@ -38,12 +40,27 @@ final class TableFile extends Table {
   }
 
   static TableFile open(File file, UserComparator order) throws IOException {
-    FileChannel channel = new FileInputStream(file).getChannel();
+    FileChannel channel = channelOf(file);
     try {
       return new TableFile(file, channel, order);
     } catch (IOException | RuntimeException unusable) {
       channel.close();
       throw unusable;
+    }
+  }
+
+  /// On Windows, an open stream would prevent the deletion of each hard link to the file
+  /// ([LevelDbImage]).
+  ///
+  /// @throws FileNotFoundException if there is no such file, as the library expects
+  private static FileChannel channelOf(File file) throws IOException {
+    if (!Directories.isOnWindows(file.toPath())) {
+      return new FileInputStream(file).getChannel();
+    }
+    try {
+      return FileChannel.open(file.toPath());
+    } catch (NoSuchFileException _) {
+      throw new FileNotFoundException(file + " does not exist");
     }
   }
 
@@ -79,8 +96,8 @@ final class TableFile extends Table {
     try {
       return read(fileChannel, offset, length);
     } catch (ClosedChannelException _) {
-      try (var again = new FileInputStream(name)) {
-        return read(again.getChannel(), offset, length);
+      try (var again = channelOf(new File(name))) {
+        return read(again, offset, length);
       }
     }
   }

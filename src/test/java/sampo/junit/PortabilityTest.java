@@ -31,9 +31,10 @@ import sampo.datadir.DataDirectory;
 import sampo.datadir.RestoredDirectory;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.storage.Directories;
 import sampo.storage.RecordLog;
 
-/// What applications need on each operating system, with nothing but a JDK.
+/// Embedded members and `@Sampo` on any operating system, with nothing but a JDK.
 ///
 /// Only this class, when it runs on Windows or macOS, finds a call that those systems reject. On
 /// Windows, a file that stays open also fails the deletion of the temporary directory.
@@ -117,6 +118,12 @@ final class PortabilityTest {
       writeUntilCompacted(first, all.subList(0, 2));
       try (var third = SampoNode.start(all.get(2))) {
         await().ignoreExceptions().until(() -> count(third, true) == written);
+        var sent =
+            all.stream().map(member -> member.dataDir().resolve("member/store.sent")).toList();
+        assertThat(sent).anyMatch(Files::isDirectory);
+        for (Path images : sent) {
+          await().until(() -> Directories.list(images).isEmpty());
+        }
       }
     }
   }
