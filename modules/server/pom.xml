@@ -222,6 +222,19 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
     </dependency>
+    <!-- named here so that applications get one version of Netty, and not the older one of gRPC -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
@@ -554,6 +567,14 @@
         </includes>
         <filtering>true</filtering>
       </resource>
+      <!-- The copy that sampo.config.ApplicationConf reads: in a shaded jar, the other one is replaced. -->
+      <resource>
+        <directory>../../src/main/resources</directory>
+        <includes>
+          <include>application.conf</include>
+        </includes>
+        <targetPath>sampo/config</targetPath>
+      </resource>
     </resources>
     <testResources>
       <testResource>
@@ -677,7 +698,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <sourceFileIncludes>sampo/*.java,sampo/config/**,sampo/junit/*.java</sourceFileIncludes>
+          <sourceFileIncludes>sampo/*.java,sampo/config/**,sampo/junit/*.java,sampo/service/Kv.java,sampo/service/Leases.java,sampo/service/request/Caller.java,sampo/raft/MemberId.java,actors/RaftStatus.java,actors/RoleName.java</sourceFileIncludes>
           <!-- The documented classes use others, which are not on the class path of Javadoc. -->
           <additionalOptions>-sourcepath '${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/protobuf'</additionalOptions>
         </configuration>

@@ -92,7 +92,8 @@ final class FastStart {
         Stream<Path> all = Files.walk(files.getPath("/"))) {
       var changes = new FastStart(program);
       all.filter(file -> file.toString().endsWith(".class")).forEach(changes::apply);
-      for (String configuration : List.of("reference.conf", "application.conf")) {
+      for (String configuration :
+          List.of("reference.conf", "application.conf", "sampo/config/application.conf")) {
         removeComments(files.getPath(configuration));
       }
       System.out.printf(

@@ -149,6 +149,7 @@ final class FastStartTest {
       }
       written.putNextEntry(new JarEntry("reference.conf"));
       written.putNextEntry(new JarEntry("application.conf"));
+      written.putNextEntry(new JarEntry("sampo/config/application.conf"));
     }
   }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
-import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.jspecify.annotations.Nullable;
 import sampo.config.HttpUrl;
@@ -92,10 +91,7 @@ public final class Certificates implements AutoCloseable {
 
   /// The setup of the actor system, with TLS for its remoting if the settings ask for that.
   public ActorSystemSetup setup(NodeConfig config, PeerAddresses cluster) {
-    // The settings name Sampo's classes, which the context class loader of an application may lack.
-    var loader = Certificates.class.getClassLoader();
-    var setup =
-        ActorSystemSetup.create(BootstrapSetup.create(config.file()).withClassloader(loader));
+    var setup = ActorSystemSetup.create(SealedConfig.bootstrap(config.file()));
     if (!config.usesPeerTls()) {
       return setup;
     }

@@ -117,7 +117,7 @@ public final class NodeConfig {
 
   /// Addresses and roles of this member. Pekko's shutdown hooks are off because they would stop
   /// actors and remoting as soon as the JVM gets a signal, while calls are still in flight. The
-  /// seed nodes in the system properties of an application are not those of its member.
+  /// seed nodes in a `reference.conf` of an application are not those of its member.
   private static Map<String, Object> overrides(Settings settings) {
     HttpUrl advertised = settings.initialAdvertisePeerUrls().getFirst();
     HttpUrl bound = settings.listenPeerUrls().getFirst();

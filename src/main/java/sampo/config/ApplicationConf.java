@@ -2,7 +2,13 @@ package sampo.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigResolveOptions;
+import com.typesafe.config.ConfigUtil;
+import java.lang.ref.WeakReference;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// the section, as `JournalSettings` does. The file documents them.
 public final class ApplicationConf {
 
-  /// The configuration of a member, and that of the application from which it was made.
-  private record Loaded(Config application, Config member) {}
+  private static final ClassLoader OWN = ApplicationConf.class.getClassLoader();
+
+  /// The configuration of a member, with the system properties and the class loader of the
+  /// application from which it was made.
+  private record Loaded(Config properties, WeakReference<ClassLoader> loader, Config member) {}
 
   private static final AtomicReference<@Nullable Loaded> LAST = new AtomicReference<>();
 
@@ -25,30 +34,62 @@ public final class ApplicationConf {
     }
   }
 
-  /// The configuration of the members in this process: the system properties, then the section
-  /// `sampo` of an application that embeds them, then `application.conf` of Sampo.
-  ///
-  /// Pekko merges all files of this name on the class path. The Pekko settings of a member are
-  /// therefore below `sampo.actor-system`, where they do not change the actor system of the
-  /// application, and this method moves them to the place where Pekko looks for them.
+  /// In a process that is only a member, the system properties below `pekko` are meant for that
+  /// member. This copies them to `sampo.actor-system`.
+  public static void adoptPekkoProperties() {
+    for (var setting : ConfigFactory.defaultOverrides(OWN).withOnlyPath("pekko").entrySet()) {
+      var name = String.join(".", ConfigUtil.splitPath(setting.getKey()));
+      System.setProperty(
+          ActorSystemConf.SECTION + name.substring("pekko".length()),
+          setting.getValue().unwrapped().toString());
+      ConfigFactory.invalidateCaches();
+    }
+  }
+
+  /// The configuration of the members in this process. Of the system properties and the files of an
+  /// application it has the section `sampo`, over Sampo's defaults. Their section `pekko` belongs
+  /// to the application; that of a member comes from [ActorSystemConf].
   public static Config load() {
-    var application = ConfigFactory.load();
+    var loader = Objects.requireNonNullElse(Thread.currentThread().getContextClassLoader(), OWN);
+    var properties = ConfigFactory.systemProperties();
     var last = LAST.get();
-    if (last != null && last.application == application) {
+    if (last != null && last.properties == properties && last.loader.get() == loader) {
       return last.member;
     }
-    var sampo =
-        MovedClasses.translate(
-            application
-                .withOnlyPath("sampo")
-                .withFallback(
-                    ConfigFactory.parseResources(
-                            ApplicationConf.class.getClassLoader(), "application.conf")
-                        .withOnlyPath("sampo"))
-                .resolve());
-    var pekko = sampo.getConfig("sampo.actor-system").atPath("pekko");
-    var member = ConfigFactory.load(sampo.withFallback(pekko));
-    LAST.set(new Loaded(application, member));
+    var defaults = defaults();
+    var sampo = MovedClasses.translate(sectionOf(loader, defaults));
+    // The reference.conf of a library may refer to a system property.
+    var libraries =
+        properties.withoutPath("pekko").withFallback(ConfigFactory.defaultReferenceUnresolved(OWN));
+    var member = ActorSystemConf.add(sampo, defaults.resolve(), libraries);
+    LAST.set(new Loaded(properties, new WeakReference<>(loader), member));
     return member;
+  }
+
+  /// The build copies `application.conf` into this package, because in a shaded jar the file at the
+  /// root is the application's.
+  private static Config defaults() {
+    var required = ConfigParseOptions.defaults().setAllowMissing(false);
+    return ConfigFactory.parseResources(ApplicationConf.class, "application.conf", required);
+  }
+
+  /// The section `sampo`, resolved. A substitution in a section that no member reads may lack its
+  /// value, which the application can supply in its code.
+  private static Config sectionOf(ClassLoader application, Config defaults) {
+    var sampo =
+        ConfigFactory.defaultOverrides(application)
+            .withFallback(ConfigFactory.defaultApplication(application))
+            .withFallback(ConfigFactory.defaultReferenceUnresolved(application))
+            .withFallback(defaults)
+            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))
+            .getObject("sampo");
+    for (var section : sampo.entrySet()) {
+      if (!defaults.getObject("sampo").containsKey(section.getKey())
+          && section.getValue() instanceof ConfigObject other
+          && !other.toConfig().isResolved()) {
+        sampo = sampo.withoutKey(section.getKey());
+      }
+    }
+    return sampo.atKey("sampo").resolve();
   }
 }

@@ -27,6 +27,9 @@ public record Libraries(List<String> errors, List<String> doubts) {
   private static final Pattern JAR =
       Pattern.compile("/([^/]+?)-(\\d{1,9}(?:\\.\\d{1,9})+)[^/]*\\.jar!/META-INF/MANIFEST\\.MF$");
 
+  /// The version of Scala at the end of an artifact's name.
+  private static final Pattern SCALA = Pattern.compile("_(2\\.\\d+|3)$");
+
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
   private static final Libraries OURS = of(Libraries.class.getClassLoader());
@@ -73,13 +76,19 @@ public record Libraries(List<String> errors, List<String> doubts) {
     var doubts = new ArrayList<String>();
     for (Library library : Library.ALL) {
       var found = new TreeMap<>(jars);
-      found.keySet().retainAll(library.artifacts());
+      found.keySet().removeIf(jar -> !library.artifacts().contains(withoutScala(jar)));
       var tooOld = tooOld(library, found, loader);
       if (!tooOld.isEmpty()) {
         (library.essential() ? errors : doubts)
             .add(
                 "Sampo needs %s %s or later, but the class path has %s: %s"
                     .formatted(library.name(), library.oldest(), tooOld, library.remedy()));
+      } else if (found.keySet().stream().map(Libraries::scala).distinct().count() > 1) {
+        doubts.add(
+            ("The modules of %s need one version of Scala, but the class path has %s: exclude"
+                    + " those that sampo brings, and add the same for Scala 3"
+                    + " (docs/guides/java.md)")
+                .formatted(library.name(), found.keySet()));
       } else if (Set.copyOf(found.values()).size() > 1) {
         doubts.add(
             "The modules of %s need one version, but the class path has %s: %s"
@@ -87,6 +96,14 @@ public record Libraries(List<String> errors, List<String> doubts) {
       }
     }
     return new Libraries(List.copyOf(errors), List.copyOf(doubts));
+  }
+
+  private static String withoutScala(String artifact) {
+    return SCALA.matcher(artifact).replaceFirst("");
+  }
+
+  private static String scala(String artifact) {
+    return artifact.substring(withoutScala(artifact).length());
   }
 
   /// Describes the part of a library that is too old; empty if there is none.

@@ -9,7 +9,8 @@ import java.util.List;
 ///   features may fail
 /// @param newClass a class that versions before `oldest` may lack, or empty. It reveals them in a
 ///   repackaged application, whose jars have no names
-/// @param artifacts the artifacts that a member uses, which are released with one version
+/// @param artifacts the artifacts that a member uses, which are released with one version. Their
+///   names lack the version of Scala
 record Library(
     String name,
     String oldest,
@@ -58,11 +59,10 @@ record Library(
               "Pekko",
               "1.3.0",
               "org/apache/pekko/actor/typed/javadsl/AbstractMatchingBehavior.class",
-              "import org.apache.pekko:pekko-bom_2.13 in dependencyManagement, and give no Pekko"
-                  + " module another version",
-              "pekko-actor_2.13 pekko-actor-typed_2.13 pekko-cluster_2.13 pekko-cluster-typed_2.13"
-                  + " pekko-persistence_2.13 pekko-persistence-typed_2.13 pekko-remote_2.13"
-                  + " pekko-slf4j_2.13 pekko-stream_2.13"),
+              "import org.apache.pekko:pekko-bom_2.13 or pekko-bom_3 in dependencyManagement, and"
+                  + " give no Pekko module another version",
+              "pekko-actor pekko-actor-typed pekko-cluster pekko-cluster-typed pekko-persistence"
+                  + " pekko-persistence-typed pekko-remote pekko-slf4j pekko-stream"),
           essential(
               "Prometheus' client",
               "1.3.6",

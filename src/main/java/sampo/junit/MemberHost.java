@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
+import sampo.api.grpc.GrpcLog;
 import sampo.cli.process.Logging;
 import sampo.config.InvalidSettings;
 import sampo.config.LogSettings;
@@ -36,6 +37,7 @@ final class MemberHost {
       if (LoggerFactory.getILoggerFactory().getClass().getName().startsWith("ch.qos.logback.")) {
         Logging.start(LogSettings.Format.CONSOLE);
       }
+      GrpcLog.install();
       new BufferedReader(new InputStreamReader(System.in, UTF_8))
           .lines()
           .forEach(line -> worker.execute(() -> host.respond(line.split(" ", 3))));

@@ -17,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,6 +31,7 @@ import sampo.api.ask.AskProtocol;
 import sampo.api.ask.AskProtocol.Announcement;
 import sampo.components.Certificates;
 import sampo.components.NodeConfig;
+import sampo.components.SealedConfig;
 import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
@@ -117,7 +117,7 @@ final class PeerSurvey implements AutoCloseable {
     var setup =
         certificates
             .setup(new NodeConfig(settings), new PeerAddresses(0, Map.of()))
-            .withSetup(BootstrapSetup.create(config(settings, atPeerPort)));
+            .withSetup(SealedConfig.bootstrap(config(settings, atPeerPort)));
     ActorSystem<Void> started = ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM, setup);
     StalledConnections.abortAtEndOf(started);
     Behavior<AskProtocol.Ask> responder =

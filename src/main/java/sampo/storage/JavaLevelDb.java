@@ -7,6 +7,7 @@ import org.iq80.leveldb.DB;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.impl.DbConstants;
 import org.iq80.leveldb.impl.DbImpl;
+import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.iq80.leveldb.util.Slices;
 
 /// Opens a database with the Java implementation of LevelDB, for platforms without the native
@@ -15,7 +16,7 @@ public final class JavaLevelDb {
 
   static {
     // Writes through memory maps fail with an `Error` on a full disk.
-    System.setProperty("leveldb.mmap", "false");
+    LibraryOption.give("leveldb.mmap", "false", Iq80DBFactory::new);
   }
 
   private JavaLevelDb() {}

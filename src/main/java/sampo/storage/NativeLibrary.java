@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Map;
 import org.fusesource.hawtjni.runtime.Library;
 import org.fusesource.leveldbjni.JniDBFactory;
+import org.fusesource.leveldbjni.internal.NativeDB;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +62,7 @@ public final class NativeLibrary {
     try {
       unpack(library, file);
       loadFile(file);
-      System.setProperty(FOLDER, folder.toAbsolutePath().toString());
+      LibraryOption.give(FOLDER, folder.toAbsolutePath().toString(), NativeDB.LIBRARY::load);
       return true;
     } catch (IOException | UnsatisfiedLinkError why) {
       LOGGER.warn(

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,6 +86,52 @@ final class ApplicationConfTest {
     assertThat(member.getStringList("pekko.extensions")).isEmpty();
     assertThat(member.getStringList("pekko.cluster.seed-nodes")).isEmpty();
     assertThat(member.getBoolean("pekko.remote.artery.untrusted-mode")).isTrue();
+  }
+
+  @Test
+  void theApplicationTunesTheJournalButDoesNotReplaceIt() throws IOException {
+    Files.writeString(
+        resources.resolve("application.conf"),
+        """
+        sampo.actor-system {
+          cluster.gossip-interval = 1 s
+          persistence.journal { plugin = other, leveldb.volume-bytes = 1 KiB }
+          persistence.typed.stash-overflow-strategy = drop
+          actor.serialization-bindings."sampo.raft.journal.JournalEvent" = java
+        }
+        """);
+    var pekko = ApplicationConf.load().getConfig("pekko");
+    assertThat(pekko.getDuration("cluster.gossip-interval")).hasSeconds(1);
+    assertThat(pekko.getBytes("persistence.journal.leveldb.volume-bytes")).isEqualTo(1024);
+    assertThat(pekko.getString("persistence.journal.plugin")).endsWith("leveldb");
+    assertThat(pekko.getString("persistence.typed.stash-overflow-strategy")).isEqualTo("fail");
+    assertThat(pekko.getObject("actor.serialization-bindings").unwrapped())
+        .containsEntry("sampo.raft.journal.JournalEvent", "sampo-journal");
+  }
+
+  @Test
+  void onlyTheCommandGivesItsPekkoPropertiesToTheMember() {
+    var properties =
+        Map.of(
+            "cluster.gossip-interval", "1s",
+            "loggers.0", "own.Logger",
+            "persistence.journal.plugin", "other");
+    try {
+      properties.forEach((name, value) -> System.setProperty("pekko." + name, value));
+      ConfigFactory.invalidateCaches();
+      assertThat(ApplicationConf.load().getDuration("pekko.cluster.gossip-interval")).hasSeconds(5);
+      ApplicationConf.adoptPekkoProperties();
+      var pekko = ApplicationConf.load().getConfig("pekko");
+      assertThat(pekko.getDuration("cluster.gossip-interval")).hasSeconds(1);
+      assertThat(pekko.getStringList("loggers")).containsExactly("own.Logger");
+      assertThat(pekko.getString("persistence.journal.plugin")).endsWith("leveldb");
+    } finally {
+      for (String name : properties.keySet()) {
+        System.clearProperty("pekko." + name);
+        System.clearProperty("sampo.actor-system." + name);
+      }
+      ConfigFactory.invalidateCaches();
+    }
   }
 
   @Test

@@ -44,7 +44,11 @@ final class LibrariesTest {
     assertThat(with().errors()).isEmpty();
     assertThat(with().doubts()).isEmpty();
     assertThat(Library.ALL.stream().flatMap(library -> library.artifacts().stream()))
-        .allMatch(name -> System.getProperty("java.class.path").contains("/" + name + "/"));
+        .allMatch(
+            name ->
+                System.getProperty("java.class.path")
+                    .replace("_2.13/", "/")
+                    .contains("/" + name + "/"));
   }
 
   @Test
@@ -60,6 +64,7 @@ final class LibrariesTest {
     "netty-transport-native-epoll-4.2.4.Final-linux-x86_64.jar, Netty, epoll 4.2.4, sampo-bom",
     "protobuf-java-3.25.8.jar, protobuf 4., protobuf-java 3.25.8, sampo-bom",
     "pekko-actor_2.13-1.1.0-M1.jar, Pekko 1., pekko-actor_2.13 1.1.0, pekko-bom",
+    "pekko-actor_3-1.2.1.jar, Pekko 1., pekko-actor_3 1.2.1, pekko-bom_3",
     "prometheus-metrics-core-1.2.1.jar, Prometheus, core 1.2.1, prometheus-metrics-bom"
   })
   void anOldLibraryIsNamedWithTheVersionNeededAndTheRemedy(
@@ -94,6 +99,7 @@ final class LibrariesTest {
   @CsvSource({
     "gson-2.10.1.jar, gson 2.11.0",
     "grpc-core-1.9.0.jar, needs gRPC 1.68.1",
+    "pekko-actor_3-1.7.0.jar, one version of Scala",
     "grpc-core-1.83.1.jar, grpc-core=1.83.1"
   })
   void aDoubtfulLibraryIsOnlyBlamedForAFailure(String jar, String named) throws IOException {

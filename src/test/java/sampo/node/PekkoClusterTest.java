@@ -43,12 +43,12 @@ final class PekkoClusterTest {
   /// Shorter times than by default, because all waits of this test depend on them.
   private static final Map<String, String> TIMES =
       Map.of(
-          "pekko.cluster.seed-node-timeout", "5s",
-          "pekko.cluster.gossip-interval", "500ms",
-          "pekko.cluster.leader-actions-interval", "500ms",
-          "pekko.cluster.failure-detector.heartbeat-interval", "1s",
-          "pekko.cluster.failure-detector.acceptable-heartbeat-pause", "3s",
-          "pekko.cluster.unreachable-nodes-reaper-interval", "1s");
+          "cluster.seed-node-timeout", "5s",
+          "cluster.gossip-interval", "500ms",
+          "cluster.leader-actions-interval", "500ms",
+          "cluster.failure-detector.heartbeat-interval", "1s",
+          "cluster.failure-detector.acceptable-heartbeat-pause", "3s",
+          "cluster.unreachable-nodes-reaper-interval", "1s");
 
   private static final List<Member> others = new ArrayList<>();
   private static Path folder = Path.of("");
@@ -65,7 +65,7 @@ final class PekkoClusterTest {
                         name, folder.resolve(name), Ports.free(), Ports.free(), "", List.of()))
             .toList();
     String all = bare.stream().map(one -> one.name() + "=" + one.peerUrl()).collect(joining(","));
-    var options = TIMES.entrySet().stream().map(time -> "-D" + time).toArray(String[]::new);
+    var options = TIMES.entrySet().stream().map(time -> "-Dpekko." + time).toArray(String[]::new);
     for (MemberFlags flags : bare.subList(1, 3)) {
       var member =
           new Member(
@@ -75,7 +75,7 @@ final class PekkoClusterTest {
       member.start();
       others.add(member);
     }
-    TIMES.forEach(System::setProperty);
+    TIMES.forEach((name, time) -> System.setProperty("sampo.actor-system." + name, time));
     ConfigFactory.invalidateCaches();
     first = Core.start(Flags.parse(bare.getFirst().inCluster(all).words().toArray(String[]::new)));
     first.awaitRecovery();
@@ -84,7 +84,7 @@ final class PekkoClusterTest {
 
   @AfterAll
   static void stop() {
-    TIMES.keySet().forEach(System::clearProperty);
+    TIMES.keySet().forEach(name -> System.clearProperty("sampo.actor-system." + name));
     ConfigFactory.invalidateCaches();
     first.close(Duration.ofSeconds(20));
     others.forEach(Member::close);

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// disconnects or sends too much.
 ///
 /// An error is one line; its stack trace is logged at level DEBUG.
-final class GrpcLog extends Handler {
+public final class GrpcLog extends Handler {
 
   private static final org.slf4j.Logger LOGGER = LoggerFactory.getLogger(GrpcLog.class);
 
@@ -29,8 +29,9 @@ final class GrpcLog extends Handler {
 
   private GrpcLog() {}
 
-  /// Takes over the logs. Further calls have no effect.
-  static synchronized void install() {
+  /// Takes over the logs of the whole JVM, and so is only for a process that has nothing but
+  /// members. Further calls have no effect.
+  public static synchronized void install() {
     for (var library : LIBRARIES) {
       if (Stream.of(library.getHandlers()).anyMatch(GrpcLog.class::isInstance)) {
         return;

@@ -102,7 +102,6 @@ public final class GrpcServer implements AutoCloseable {
       @Nullable HttpConnections http,
       Interceptor.@Nullable Method<ReportRequest, ReportResponse> reports)
       throws IOException {
-    GrpcLog.install();
     var leaderLoss = new LeaderLoss(member::reachesLeader);
     var diversion = new Diversion(member);
     var context =

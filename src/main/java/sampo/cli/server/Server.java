@@ -15,6 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import sampo.SampoNode;
+import sampo.api.grpc.GrpcLog;
 import sampo.cli.process.Logging;
 import sampo.cli.process.StopSignals;
 import sampo.cli.process.SystemdNotice;
@@ -83,6 +84,7 @@ public final class Server implements Callable<Integer> {
     StopSignals.begin();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, bug) -> LOGGER.error("the thread {} has ended", thread.getName(), bug));
+    ApplicationConf.adoptPekkoProperties();
     ApplicationConf.override(environment.imageSettings());
     var configuration = configuration();
     Logging.configure(configuration.settings().log());
@@ -134,7 +136,9 @@ public final class Server implements Callable<Integer> {
   /// @param program runs a command of `sampo`, and returns its exit code
   static SampoNode start(Settings settings, Start start, ToIntFunction<List<String>> program)
       throws Exception {
-    SampoNode member = start.start(MemberStartup.runWithRecovery(settings, program));
+    Settings recovered = MemberStartup.runWithRecovery(settings, program);
+    GrpcLog.install();
+    SampoNode member = start.start(recovered);
     var _ = member.whenReady().thenRunAsync(() -> MemberStartup.onReady(settings));
     return member;
   }
