@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>sampo</groupId>
-      <artifactId>sampo-client</artifactId>
+      <artifactId>sampo-pekko</artifactId>
       <version>0.6.0-SNAPSHOT</version>
     </dependency>
     <dependency>

@@ -64,6 +64,15 @@ public final class SampoNode implements AutoCloseable {
 
   private static final Duration LEAVING_PAUSE = Duration.ofMillis(500);
 
+  /// The member has stopped: before it was ready, or because of a failure. The message says why.
+  public static final class Stopped extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private Stopped(String message) {
+      super(message);
+    }
+  }
+
   private sealed interface State {}
 
   /// The member restarts, or has failed to.
@@ -96,6 +105,7 @@ public final class SampoNode implements AutoCloseable {
   private final ReentrantLock changing = new ReentrantLock();
 
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
   private volatile State state;
 
@@ -107,8 +117,8 @@ public final class SampoNode implements AutoCloseable {
   /// Whether the member has left its cluster before it stopped.
   private volatile boolean left;
 
-  /// Whether the actors have ended although nobody has closed the member.
-  private volatile boolean broken;
+  /// Why the actors have ended although nobody has closed the member; otherwise null.
+  private volatile @Nullable String failure;
 
   private SampoNode(Settings settings, Running running) {
     this.settings = settings;
@@ -242,10 +252,31 @@ public final class SampoNode implements AutoCloseable {
     ready.complete(null);
   }
 
-  /// Completes once the member has found a leader and can serve any request. Never completes if it
-  /// stops before.
+  /// Completes once the member has found a leader and can serve any request. Fails with [Stopped]
+  /// if it stops before.
   public CompletionStage<Void> whenReady() {
     return ready.minimalCompletionStage();
+  }
+
+  /// Completes when [#close] or [#leave] has stopped the member. Fails with [Stopped] if anything
+  /// else has, such as its disk or its removal from the cluster.
+  public CompletionStage<Void> whenStopped() {
+    return stopped.minimalCompletionStage();
+  }
+
+  /// Tells all that wait. Callbacks come last, so that they can call [#close].
+  private void end() {
+    ended.countDown();
+    String reason = left ? null : failure;
+    String name = settings.name();
+    if (reason == null) {
+      ready.completeExceptionally(new Stopped(name + " was closed before it was ready"));
+      stopped.complete(null);
+    } else {
+      var cause = new Stopped("%s has stopped: %s".formatted(name, reason));
+      ready.completeExceptionally(cause);
+      stopped.completeExceptionally(cause);
+    }
   }
 
   private void startAgainLater(String why) {
@@ -265,10 +296,9 @@ public final class SampoNode implements AutoCloseable {
       watch(running);
     } catch (InterruptedException | RuntimeException failed) {
       if (closing.compareAndSet(false, true)) {
-        broken = true;
-        LOGGER.error(FATAL, "{} stops: {}", settings.name(), failed.getMessage());
+        fail(String.valueOf(failed.getMessage()));
       }
-      ended.countDown();
+      end();
     } finally {
       changing.unlock();
     }
@@ -342,7 +372,8 @@ public final class SampoNode implements AutoCloseable {
   /// 1 if a failure has stopped the member, otherwise 0.
   public int exitCode() {
     return !left
-            && (broken || (state instanceof Running running && running.core().status().hasFailed()))
+            && (failure != null
+                || (state instanceof Running running && running.core().status().hasFailed()))
         ? 1
         : 0;
   }
@@ -360,10 +391,14 @@ public final class SampoNode implements AutoCloseable {
       return;
     }
     if (closing.compareAndSet(false, true)) {
-      broken = true;
-      LOGGER.error(FATAL, "{} stops: {}", settings.name(), core.explainFailure());
+      fail(core.explainFailure());
       close(GRACE_AFTER_FAILURE);
     }
+  }
+
+  private void fail(String reason) {
+    failure = reason;
+    LOGGER.error(FATAL, "{} stops: {}", settings.name(), reason);
   }
 
   /// Removes this member from its cluster, then stops it. The others go on with a smaller quorum.
@@ -436,7 +471,7 @@ public final class SampoNode implements AutoCloseable {
       }
     } finally {
       changing.unlock();
-      ended.countDown();
+      end();
     }
   }
 }

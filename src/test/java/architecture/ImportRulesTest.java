@@ -40,7 +40,7 @@ final class ImportRulesTest {
   private static final Layers TOP_LEVEL =
       Layers.of(
           """
-          junit
+          cluster junit
           cli
           sampo pekko tools
           node client
@@ -72,7 +72,7 @@ final class ImportRulesTest {
           cli.process
           cli.text
 
-          pekko.state
+          pekko.ask pekko.state
           pekko
 
           tools.bench tools.copy tools.init tools.probe tools.proxy
@@ -210,6 +210,7 @@ final class ImportRulesTest {
     "sampo.api.ask",
     "sampo.api.pekko",
     "sampo.client..",
+    "sampo.cluster",
     "sampo.components",
     "sampo.junit",
     "sampo.node..",

@@ -9,6 +9,4 @@
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>
-  <!-- This logger would report each connection that ends at shutdown. -->
-  <logger name="org.apache.pekko.stream.Materializer" level="ERROR"/>
 </configuration>

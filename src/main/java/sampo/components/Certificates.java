@@ -15,6 +15,7 @@ import sampo.datadir.StoredSecrets;
 import sampo.monitoring.metrics.Metrics;
 import sampo.peerport.PeerTls;
 import sampo.raft.MemberId;
+import sampo.remoting.SealedConfig;
 import sampo.tls.CertificateSource;
 import sampo.tls.LiveTls;
 import sampo.tls.TlsSettings;

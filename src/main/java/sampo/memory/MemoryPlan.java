@@ -48,6 +48,7 @@ public record MemoryPlan(Config config, long heap, long direct) {
     }
   }
 
+  private static final String HEAP = "sampo.limits.heap";
   private static final String LARGE_READS = "sampo.limits.large-read-bytes";
   private static final String INDEX = "sampo.store.index-memory";
 
@@ -83,12 +84,14 @@ public record MemoryPlan(Config config, long heap, long direct) {
   /// The most bytes of large requests that are in progress at a time.
   private static final long MAX_REQUEST_BYTES = 16L << 20;
 
-  /// The plan for the memory of this process.
+  /// The plan for the part of this process's memory that `sampo.limits.heap` gives a member.
   ///
   /// @param config has sizes or percentages
   /// @throws IllegalArgumentException if the parts are larger than the heap
   public static MemoryPlan of(Config config) {
-    return of(config, Runtime.getRuntime().maxMemory(), maxDirectMemory());
+    long all = Runtime.getRuntime().maxMemory();
+    long heap = Math.min(all, bytes(config, HEAP, all));
+    return of(config, heap, (long) (maxDirectMemory() * ((double) heap / all)));
   }
 
   static MemoryPlan of(Config config, long heap, long direct) {
@@ -134,14 +137,15 @@ public record MemoryPlan(Config config, long heap, long direct) {
   private String tooSmall() {
     return ("the heap of %d MiB is too small for the limits of a member (%s, %d MiB for the program"
             + " and %d MiB for keys and clients): raise the heap (SAMPO_HEAP) or lower these"
-            + " settings")
+            + " settings%s")
         .formatted(
             heap >> 20,
             Arrays.stream(Part.values())
                 .map(part -> part.setting() + " = " + (limit(part) >> 20) + " MiB")
                 .collect(Collectors.joining(", ")),
             PROGRAM_BYTES >> 20,
-            MIN_SHARED_BYTES >> 20);
+            MIN_SHARED_BYTES >> 20,
+            config.getString(HEAP).equals("100%") ? "" : ", or raise " + HEAP);
   }
 
   /// The most bytes of a part of the heap.

@@ -31,13 +31,13 @@ import sampo.api.ask.AskProtocol;
 import sampo.api.ask.AskProtocol.Announcement;
 import sampo.components.Certificates;
 import sampo.components.NodeConfig;
-import sampo.components.SealedConfig;
 import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.health.WaitingMembers;
 import sampo.monitoring.metrics.Metrics;
 import sampo.peerport.JoiningRefProvider;
+import sampo.remoting.SealedConfig;
 import sampo.remoting.StalledConnections;
 import sampo.startup.Standing;
 

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskSerializer;
+import sampo.remoting.PortProbe;
 import sampo.tls.LiveTls;
 
 /// Checks the bytes of a connection that another process has opened, before remoting reads them.
@@ -62,8 +63,12 @@ final class InboundCheck extends ChannelInboundHandlerAdapter {
 
   /// Ends the connection. No further byte of it reaches remoting.
   void refuse(String why) {
-    isRefused = true;
     refusals.connection(remote, why);
+    end();
+  }
+
+  private void end() {
+    isRefused = true;
     limits.remove(this);
     PeerSocket.abort(channel);
   }
@@ -95,6 +100,10 @@ final class InboundCheck extends ChannelInboundHandlerAdapter {
     lastHeardNanos = System.nanoTime();
     if (!isIdentified) {
       identify();
+      if (PortProbe.isIn(bytes.nioBuffer())) {
+        end();
+        return;
+      }
     }
     if (frames == null) {
       return;

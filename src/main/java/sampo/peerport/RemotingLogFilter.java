@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.event.EventStream;
 import org.apache.pekko.event.LogMarker;
-import org.apache.pekko.event.slf4j.Slf4jLoggingFilter;
 import org.jspecify.annotations.Nullable;
 import sampo.monitoring.metrics.RateLimit;
+import sampo.remoting.QuietConnections;
 
 /// Limits the warnings and errors that other processes can cause in Pekko to one line of each class
 /// every ten seconds.
@@ -16,7 +16,7 @@ import sampo.monitoring.metrics.RateLimit;
 /// Pekko logs each message that it cannot read, and each connection that it cannot accept. So every
 /// process that can connect could fill the log of a member. Pekko creates this filter by the class
 /// name in `application.conf`.
-public final class RemotingLogFilter extends Slf4jLoggingFilter {
+public final class RemotingLogFilter extends QuietConnections {
 
   /// The packages of remoting, of its sockets, and of the serializers.
   private static final List<String> LIMITED =

@@ -94,7 +94,7 @@ public final class TinyCluster implements AutoCloseable {
   }
 
   /// Makes member 1 respond to the polls of watches that wait for events, if there are any.
-  void endPolls() {
+  public void endPolls() {
     if (hub.watchers() > 0) {
       advance(WatchPoll.MAX_WAIT);
     }

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// settings exist.
 final class GuideTextTest {
 
-  private static final List<String> GUIDES = List.of("java.md", "embedding.md", "pekko.md");
+  private static final List<String> GUIDES =
+      List.of("java.md", "embedding.md", "pekko.md", "actors.md", "pekko-cluster.md");
   private static final Path SOURCES = Path.of("src/test/java/sampo/junit");
 
   private static List<String> examples(String language) throws IOException {
@@ -41,14 +42,15 @@ final class GuideTextTest {
   @Test
   void theDocumentHasTheExamplesOfTheTests() throws IOException {
     var sources = new StringBuilder();
-    for (String name : List.of("PekkoDocumentTest.java", "CartsTest.java")) {
+    for (String name :
+        List.of("PekkoDocumentTest.java", "CartsTest.java", "ActorsGuideTest.java")) {
       sources.append(tokens(Files.readString(SOURCES.resolve(name))));
     }
     for (String name :
         List.of("main/java/sample/Shop.java", "test/java/sample/ShopTestBase.java")) {
       sources.append(tokens(Files.readString(Path.of("samples/spring/src", name))));
     }
-    assertThat(examples("java")).hasSize(13);
+    assertThat(examples("java")).hasSize(20);
     for (String example : examples("java")) {
       for (String part : example.split("\n\n(?=\\S)", -1)) {
         assertThat(sources).contains(tokens(part.replace("\"10.0.0.1:2379\"", "endpoint")));
@@ -68,7 +70,7 @@ final class GuideTextTest {
     var known = ConfigFactory.load();
     var names =
         Pattern.compile(
-            "sampo\\.pekko\\.services\\..*|pekko\\.cluster\\.sharding\\..*"
+            "sampo\\.(pekko\\.services|cluster\\.members)\\..*|pekko\\.cluster\\.sharding\\..*"
                 + "|.*\\.(user|password|cacert)");
     assertThat(paths(example)).isNotEmpty();
     for (String path : paths(example)) {

@@ -52,6 +52,24 @@ final class MemoryPlanTest {
   }
 
   @Test
+  void aMemberInAnApplicationPlansWithItsPartOfTheHeap() {
+    var whole = MemoryPlan.of(CONFIG);
+    var half = MemoryPlan.of(withHeap("50%"));
+
+    assertThat(whole.heap()).isEqualTo(Runtime.getRuntime().maxMemory());
+    assertThat(half.heap()).isEqualTo(whole.heap() / 2);
+    assertThat(half.direct()).isLessThan(whole.direct());
+    assertThat(MemoryPlan.of(withHeap("256 MiB")).indexLimit()).isEqualTo(plan(256).indexLimit());
+    assertThat(MemoryPlan.of(withHeap("9000 GiB")).heap()).isEqualTo(whole.heap());
+    assertThatThrownBy(() -> MemoryPlan.of(withHeap("16 MiB")))
+        .hasMessageContaining("raise sampo.limits.heap");
+  }
+
+  private static Config withHeap(String part) {
+    return CONFIG.withValue("sampo.limits.heap", ConfigValueFactory.fromAnyRef(part));
+  }
+
+  @Test
   void theHeapOfTheChartServesManyClientsWithMemoryBorrowedFromCalls() {
     var plan = launched(512);
     var memory = clients(plan, 0);

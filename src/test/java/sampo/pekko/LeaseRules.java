@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import sampo.client.ClientSettings;
 import sampo.client.ClientTime;
 import sampo.client.SampoClient;
+import sampo.etcd.etcdserverpb.PutRequest;
 
 /// The tests of the lease of Pekko Coordination, for any cluster.
 @Timeout(120)
@@ -34,6 +37,9 @@ abstract class LeaseRules {
 
   /// The name of the lease, which differs from test to test.
   private String name = "";
+
+  /// All leases of a test share their sessions, as those of an actor system do.
+  private final LeaseSessions sessions = new LeaseSessions(application);
 
   private SampoClient client;
 
@@ -61,12 +67,16 @@ abstract class LeaseRules {
   }
 
   private SampoLease lease(String owner, String timeout) {
+    return lease(name, owner, timeout);
+  }
+
+  private SampoLease lease(String name, String owner, String timeout) {
     var config =
         ConfigFactory.parseString("heartbeat-timeout = 2 h, lease-operation-timeout = " + timeout)
             .withFallback(
                 application.settings().config().getConfig("pekko.coordination.lease.sampo"))
             .withFallback(application.settings().config().getConfig("pekko.coordination.lease"));
-    return new SampoLease(LeaseSettings.apply(config, name, owner), client, application);
+    return new SampoLease(LeaseSettings.apply(config, name, owner), client, application, sessions);
   }
 
   private <T> T get(CompletionStage<T> stage) {
@@ -105,6 +115,38 @@ abstract class LeaseRules {
     await().untilAsserted(() -> assertThat(losses).containsExactly(Optional.empty()));
     assertThat(get(lease("two").acquire())).isTrue();
     assertThat(losses).hasSize(1);
+  }
+
+  @Test
+  void leasesThatShareASessionAreLostAndReleasedOneByOne() {
+    var leases = Stream.of("a", "b", "c").map(last -> lease(name + last, "one", "60 s")).toList();
+    leases.forEach(lease -> assertThat(get(lease.acquire(noteLoss()))).isTrue());
+    long session = get(client.get("pekko/leases/" + name + "a")).getKvs(0).getLease();
+    assertThat(get(client.leaseTimeToLive(session, true)).getKeysCount()).isEqualTo(3);
+
+    get(client.put("pekko/leases/" + name + "a", "somebody"));
+    get(leases.get(1).release());
+
+    await().untilAsserted(() -> assertThat(losses).containsExactly(Optional.empty()));
+    assertThat(leases).map(SampoLease::checkLease).containsExactly(false, false, true);
+    assertThat(get(client.leaseTimeToLive(session, true)).getKeysCount()).isEqualTo(1);
+    get(leases.get(2).release());
+    assertThat(get(client.leaseTimeToLive(session, false)).getTTL()).isEqualTo(-1);
+  }
+
+  /// Such a key is left by a put whose response was lost, or that arrives late. The session of
+  /// another lease would keep it for good.
+  @Test
+  void aKeyOfTheSessionWithoutAnOwnerIsDeleted() {
+    var kept = lease("one");
+    get(kept.acquire());
+    var pair = get(client.get("pekko/leases/" + name)).getKvs(0);
+    var orphan = ByteString.copyFromUtf8("pekko/leases/" + name + "-late");
+
+    get(client.put(PutRequest.newBuilder().setKey(orphan).setLease(pair.getLease()).build()));
+
+    await().until(() -> get(client.get(orphan)).getKvsCount() == 0);
+    assertThat(kept.checkLease()).isTrue();
   }
 
   @Test

@@ -35,9 +35,6 @@ public final class Logging {
   /// The number of lines that wait for an output which does not take them. Further ones are lost.
   private static final int MAX_WAITING = 10_000;
 
-  /// This logger would report every failed connection to a peer that is down.
-  static final String FAILED_CONNECTIONS = "org.apache.pekko.stream.Materializer";
-
   /// Netty wants a hardware address only for the ids of channels, and does well without one.
   static final String HARDWARE_ADDRESS = "io.netty.util.internal.MacAddressUtil";
 
@@ -62,7 +59,6 @@ public final class Logging {
       logs.reset();
       replaceAppenders(logs, new LogSettings(null, null, List.of()));
       logs.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
-      logs.getLogger(FAILED_CONNECTIONS).setLevel(Level.ERROR);
       logs.getLogger(HARDWARE_ADDRESS).setLevel(Level.ERROR);
       var given = System.getProperty(LEVEL, System.getenv(LEVEL));
       for (String own : List.of("sampo", "actors")) {

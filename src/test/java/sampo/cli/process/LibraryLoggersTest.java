@@ -9,6 +9,8 @@ import io.netty.util.internal.MacAddressUtil;
 import io.netty.util.internal.logging.InternalLogger;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.logging.Logger;
@@ -18,17 +20,21 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.event.Logging.Warning;
+import org.apache.pekko.event.slf4j.Slf4jLoggingFilter;
+import org.apache.pekko.stream.Materializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
+import sampo.peerport.RemotingLogFilter;
+import sampo.remoting.QuietConnections;
 import sampo.tools.client.Dial;
 
 /// The loggers whose levels Sampo raises are those that the libraries use.
 final class LibraryLoggersTest {
 
   @Test
-  void pekkoReportsAPeerThatIsDownToTheMutedLogger() {
+  void pekkoReportsAPeerThatIsDownToTheLoggerThatMembersAndClientsMute() {
     Queue<String> loggers = new ConcurrentLinkedQueue<>();
     var listener =
         Behaviors.<Warning>receiveMessage(
@@ -37,11 +43,13 @@ final class LibraryLoggersTest {
               return Behaviors.same();
             });
     // The log of the tests mutes this logger too, and Pekko then creates no event.
-    var muted = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(Logging.FAILED_CONNECTIONS);
+    var muted = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(Materializer.class);
     var level = muted.getLevel();
     muted.setLevel(Level.WARN);
     try (var systems = PeerSystems.of(7, 2)) {
-      var member = systems.start(1, Behaviors.empty());
+      Map<String, Object> unmuted =
+          Map.of("pekko.logging-filter", Slf4jLoggingFilter.class.getName());
+      var member = systems.start(1, Behaviors.empty(), unmuted);
       var ref = Adapter.toClassic(member.systemActorOf(listener, "listener", Props.empty()));
       member.classicSystem().eventStream().subscribe(ref, Warning.class);
 
@@ -50,7 +58,15 @@ final class LibraryLoggersTest {
           .actorSelection(systems.address(2) + "/user")
           .tell("a message", ActorRef.noSender());
 
-      await().untilAsserted(() -> assertThat(loggers).contains(Logging.FAILED_CONNECTIONS));
+      await().untilAsserted(() -> assertThat(loggers).contains(Materializer.class.getName()));
+      var classic = member.classicSystem();
+      for (var filter :
+          List.of(
+              new RemotingLogFilter(classic.settings(), classic.eventStream()),
+              new QuietConnections(classic.settings(), classic.eventStream()))) {
+        assertThat(filter.isWarningEnabled(Materializer.class, "peer")).isFalse();
+        assertThat(filter.isErrorEnabled(Materializer.class, "peer")).isTrue();
+      }
     } finally {
       muted.setLevel(level);
     }

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
@@ -30,12 +32,21 @@ import sampo.etcd.etcdserverpb.TxnResponse;
 /// [#toRequest]. Not thread-safe.
 public final class Transaction {
 
-  private final SampoClient client;
+  /// Null within [#request].
+  private final @Nullable SampoClient client;
+
   private final TxnRequest.Builder request = TxnRequest.newBuilder();
   private boolean isOtherwise;
 
-  Transaction(SampoClient client) {
+  Transaction(@Nullable SampoClient client) {
     this.client = client;
+  }
+
+  /// Builds a request without a client.
+  ///
+  /// @param steps adds conditions and operations, and calls neither [#run] nor [#commit]
+  public static TxnRequest request(UnaryOperator<Transaction> steps) {
+    return steps.apply(new Transaction(null)).toRequest();
   }
 
   /// Requires that a key does not exist.
@@ -113,7 +124,11 @@ public final class Transaction {
     return ifCreated(leadership.key(), leadership.fencingToken());
   }
 
-  private Transaction ifCreated(ByteString key, long revision) {
+  /// Requires that a key was created at this revision, and not deleted since then. For the key of a
+  /// lock and its fencing token, that is [#ifHeld(HeldLock)].
+  ///
+  /// @param revision 0 if the key must not exist
+  public Transaction ifCreated(ByteString key, long revision) {
     return require(
         key,
         Compare.CompareTarget.CREATE,
@@ -225,13 +240,16 @@ public final class Transaction {
 
   /// Runs the transaction, as [SampoClient#txn].
   public CompletionStage<TxnResponse> run() {
+    if (client == null) {
+      throw new IllegalStateException("this transaction only builds a request, and cannot run");
+    }
     return client.txn(toRequest());
   }
 
   /// As [#run], with a result that decodes the keys that were read.
   public CompletionStage<Result> commit() {
     var sent = toRequest();
-    return client.txn(sent).thenApply(response -> new Result(sent, response));
+    return run().thenApply(response -> new Result(sent, response));
   }
 
   /// The outcome of a transaction.

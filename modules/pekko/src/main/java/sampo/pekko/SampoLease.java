@@ -7,7 +7,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -15,36 +14,23 @@ import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
-import org.apache.pekko.stream.ActorAttributes;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 import sampo.client.SampoClient;
 import sampo.client.Session;
-import sampo.client.WatchUpdate;
-import sampo.etcd.etcdserverpb.Compare;
-import sampo.etcd.etcdserverpb.PutRequest;
-import sampo.etcd.etcdserverpb.RequestOp;
-import sampo.etcd.etcdserverpb.TxnRequest;
-import sampo.etcd.etcdserverpb.TxnResponse;
-import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.pekko.OwnedKeys.Holding;
 import sampo.remoting.SchedulerTime;
-import scala.util.Try;
 
 /// A lease of Pekko Coordination on Sampo: at most one owner holds it at a time. The split-brain
 /// resolver, cluster singletons and sharding use it if their configuration names
 /// `pekko.coordination.lease.sampo`.
 ///
-/// 1. The owner opens a [Session], whose time to live is `heartbeat-timeout`.
+/// 1. The leases of an actor system share a [Session], whose time to live is `heartbeat-timeout`.
 /// 2. A transaction puts the key of the lease, with the name of the owner, if there is no such key.
 /// 3. The lease is held as long as the session is alive by the local clock and nobody changes the
 ///    key. The session ends for its owner before the members can delete the key, so no two owners
 ///    hold the lease at the same time.
+/// 4. When the actor system terminates, its leases are released after its actors have stopped.
 public final class SampoLease extends Lease {
-
-  /// A lease that is held.
-  ///
-  /// @param fence the revision at which the owner got the key
-  private record Holding(Session session, long fence) {}
 
   /// An attempt to get the lease.
   private static final class Attempt {
@@ -60,6 +46,8 @@ public final class SampoLease extends Lease {
   private final LeaseSettings settings;
   private final SampoClient client;
   private final ActorSystem<?> system;
+  private final LeaseSessions sessions;
+  private final ByteString prefix;
   private final ByteString key;
   private final ByteString owner;
   private final AtomicReference<@Nullable Holding> holding = new AtomicReference<>();
@@ -72,17 +60,24 @@ public final class SampoLease extends Lease {
   }
 
   private SampoLease(LeaseSettings settings, ClientSystem shared) {
-    this(settings, shared.client(), shared.system());
+    this(settings, shared.client(), shared.system(), shared.leases());
   }
 
-  /// @param system runs the watch of the key
+  /// A lease that shares its session with no other.
   SampoLease(LeaseSettings settings, SampoClient client, ActorSystem<?> system) {
+    this(settings, client, system, new LeaseSessions(system));
+  }
+
+  /// @param system has the timers, and runs the callbacks
+  SampoLease(
+      LeaseSettings settings, SampoClient client, ActorSystem<?> system, LeaseSessions sessions) {
+    this.sessions = sessions;
     this.settings = settings;
     this.client = client.withTimeout(settings.timeoutSettings().getOperationTimeout());
     this.system = system;
     this.callbacks = system.dispatchers().lookup(DispatcherSelector.blocking());
-    this.key =
-        ByteString.copyFromUtf8(settings.leaseConfig().getString("prefix") + settings.leaseName());
+    this.prefix = ByteString.copyFromUtf8(settings.leaseConfig().getString("prefix"));
+    this.key = prefix.concat(ByteString.copyFromUtf8(settings.leaseName()));
     this.owner = ByteString.copyFromUtf8(settings.ownerName());
   }
 
@@ -95,7 +90,7 @@ public final class SampoLease extends Lease {
   @Override
   public boolean checkLease() {
     var held = holding.get();
-    return held != null && held.session.isAlive();
+    return held != null && held.isHeld();
   }
 
   @Override
@@ -161,7 +156,7 @@ public final class SampoLease extends Lease {
       holding.set(isWanted ? taken.orElse(null) : null);
     }
     if (taken.isPresent() && isWanted) {
-      awaitLoss(taken.get(), lost);
+      taken.get().lost().thenAccept(failure -> lose(taken.get(), failure, lost));
       if (!attempt.result.complete(true)) {
         var unused = release();
       }
@@ -181,82 +176,19 @@ public final class SampoLease extends Lease {
     }
   }
 
-  /// Whether nobody has the key. Only then is it worth opening a session.
+  /// Whether nobody has the key. Only then is it worth a write.
   private CompletionStage<Boolean> isFree() {
     return client.get(key).thenApply(found -> found.getKvsCount() == 0);
   }
 
-  /// Opens a session and puts the key.
-  ///
   /// @return empty if another owner was faster
   private CompletionStage<Optional<Holding>> take() {
-    return client
-        .openSession(settings.timeoutSettings().getHeartbeatTimeout())
-        .thenCompose(
-            session ->
-                put(session)
-                    .handle((put, failure) -> taken(session, put, failure))
-                    .thenCompose(stage -> stage));
-  }
-
-  private static CompletionStage<Optional<Holding>> taken(
-      Session session, @Nullable TxnResponse put, @Nullable Throwable failure) {
-    if (put != null && put.getSucceeded()) {
-      return CompletableFuture.completedStage(
-          Optional.of(new Holding(session, put.getHeader().getRevision())));
-    }
-    // After a failure the key may be there. It ends with its session.
-    var unused = session.close();
-    return failure == null
-        ? CompletableFuture.completedStage(Optional.empty())
-        : CompletableFuture.failedStage(failure);
-  }
-
-  /// Puts the key if it is absent. A key with the name of this owner counts as that of another one:
-  /// an earlier process of the owner may still run, cut off from the others.
-  private CompletionStage<TxnResponse> put(Session session) {
-    var absent =
-        Compare.newBuilder()
-            .setKey(key)
-            .setTarget(Compare.CompareTarget.CREATE)
-            .setResult(Compare.CompareResult.EQUAL)
-            .setCreateRevision(0);
-    var put = PutRequest.newBuilder().setKey(key).setValue(owner).setLease(session.lease());
-    return client.txn(
-        TxnRequest.newBuilder()
-            .addCompare(absent)
-            .addSuccess(RequestOp.newBuilder().setRequestPut(put))
-            .build());
-  }
-
-  /// Calls `lost` when the session ends or somebody changes the key.
-  private void awaitLoss(Holding held, Consumer<Optional<Throwable>> lost) {
-    var unusedEnd = held.session.ended().thenRun(() -> lose(held, Optional.empty(), lost));
-    var changes = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(held.fence + 1);
-    client
-        .watch(changes.build())
-        .takeWhile(update -> holding.get() == held)
-        .filter(update -> isLostBy(update, held.fence))
-        .take(1)
-        .to(Sink.onComplete(end -> lose(held, failureOf(end), lost)))
-        .withAttributes(ActorAttributes.dispatcher("sampo.client.dispatcher"))
-        .run(system);
-  }
-
-  private static Optional<Throwable> failureOf(Try<Done> end) {
-    return end.isFailure() ? Optional.of(end.failed().get()) : Optional.empty();
-  }
-
-  /// After a compaction the watch lists the key instead of its changes.
-  private static boolean isLostBy(WatchUpdate update, long fence) {
-    return update instanceof WatchUpdate.Events
-        || (update instanceof WatchUpdate.Listed listed
-            && listed.pairs().stream().noneMatch(pair -> pair.getModRevision() == fence));
+    return sessions.take(
+        client, prefix, key, owner, settings.timeoutSettings().getHeartbeatTimeout());
   }
 
   private void lose(Holding held, Optional<Throwable> failure, Consumer<Optional<Throwable>> lost) {
     if (holding.compareAndSet(held, null)) {
-      var unused = held.session.close();
       callbacks.execute(() -> lost.accept(failure));
     }
   }
@@ -264,8 +196,8 @@ public final class SampoLease extends Lease {
   /// Gives the lease back, if this owner holds it. An attempt to get it that is in progress ends
   /// without the lease, before the returned stage completes.
   ///
-  /// @return true; fails with a [LeaseException] if no member answers. Then the lease ends after
-  ///   `heartbeat-timeout`.
+  /// @return true; fails with a [LeaseException] if no member answers. Then the lease ends when one
+  ///   does again, at the latest after `heartbeat-timeout`.
   @Override
   public CompletionStage<Boolean> release() {
     Attempt attempt;
@@ -285,7 +217,7 @@ public final class SampoLease extends Lease {
   }
 
   private CompletionStage<Boolean> giveBack(Holding held) {
-    return held.session.close().handle((revoked, failure) -> released(failure));
+    return held.release().handle((revoked, failure) -> released(failure));
   }
 
   private boolean released(@Nullable Throwable failure) {

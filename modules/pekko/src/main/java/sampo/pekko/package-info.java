@@ -5,7 +5,9 @@
 /// - [SampoJoinDecider]: nodes that form one cluster, for Pekko Cluster Bootstrap.
 /// - [SampoHealthCheck]: a readiness check, for Pekko Management.
 /// - `sampo.pekko.state`: a durable state store, for Pekko Persistence.
+/// - `sampo.pekko.ask`: a typed protocol for actors.
 /// - [ClientSystem]: the client that these parts share.
+/// - `LeaseSessions`, `OwnedKeys`, `KeyOwners`: the session and the watch that leases share.
 /// - `KeptKeys`: keys that exist as long as a process runs.
 @NullMarked
 package sampo.pekko;

@@ -4,18 +4,17 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.remoting.SchedulerTime;
+import sampo.remoting.SealedConfig;
 
 /// The actor system of a client whose application does not know Pekko. It ends with the client, and
 /// only then. Its threads do not keep the JVM alive.
@@ -52,8 +51,7 @@ public final class OwnSystem implements AutoCloseable {
         ActorSystem.create(
             Behaviors.empty(),
             "sampo-client-" + COUNT.incrementAndGet(),
-            BootstrapSetup.create(
-                Optional.of(SystemConfig.loader()), Optional.of(config), Optional.empty()));
+            SealedConfig.bootstrap(config));
   }
 
   public ActorSystem<Void> system() {

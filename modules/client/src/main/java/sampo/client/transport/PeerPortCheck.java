@@ -11,7 +11,6 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -25,6 +24,7 @@ import javax.net.ssl.SSLException;
 import org.apache.pekko.actor.Address;
 import sampo.client.transport.MemberConnection.Outlook;
 import sampo.client.transport.MemberConnection.Unreachable;
+import sampo.remoting.PortProbe;
 
 /// Finds out why a member does not answer over remoting, which tells nobody: it logs the reason in
 /// this process or in the other one, and drops the message.
@@ -36,10 +36,6 @@ import sampo.client.transport.MemberConnection.Unreachable;
 /// 4. What is left is a member that knows itself by another address: remoting drops messages to any
 ///    but the advertised one.
 final class PeerPortCheck {
-
-  private static final byte[] REQUEST =
-      "GET /version HTTP/1.1\r\nHost: sampo\r\nConnection: close\r\n\r\n"
-          .getBytes(StandardCharsets.US_ASCII);
 
   /// More restarts than a wrong port can cause while somebody looks for the reason.
   private static final int MANY = 10_000;
@@ -94,7 +90,7 @@ final class PeerPortCheck {
         return Optional.empty();
       }
       try (var socket = connect(host)) {
-        socket.getOutputStream().write(REQUEST);
+        socket.getOutputStream().write(PortProbe.bytes());
         int first = read(socket.getInputStream());
         if (first == 'H') {
           return lasting("is a client port: wanted is the peer port, which is 2380 by default");

@@ -1,0 +1,306 @@
+package sampo.pekko;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.jspecify.annotations.Nullable;
+import sampo.client.SampoClient;
+import sampo.client.Session;
+import sampo.client.WatchUpdate;
+import sampo.etcd.etcdserverpb.PutRequest;
+import sampo.etcd.etcdserverpb.RangeRequest;
+import sampo.etcd.etcdserverpb.TxnResponse;
+import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.remoting.SchedulerTime;
+
+/// The keys of any number of [SampoLease]s, with one session and one watch. While nothing changes,
+/// they cost the requests of one lease. Thread-safe.
+///
+/// 1. The first put opens the session and the watch.
+/// 2. A key is held until the session ends by the local clock, or the watch shows a change of it.
+/// 3. The session would keep a key without an owner for good: one whose put or deletion had no
+///    response. Each update of the watch therefore deletes such keys.
+/// 4. When no key is held or being put, the session is closed, and this object is over.
+final class OwnedKeys {
+
+  /// The owners of a lost session have this part of its time to live to stop their work.
+  private static final int TIME_TO_STOP = 10;
+
+  /// The keys that share a session and a watch.
+  ///
+  /// @param end as etcd's `range_end`; empty for one key
+  record Scope(ByteString key, ByteString end, Duration ttl) {}
+
+  /// A key that was put for an owner.
+  final class Holding {
+    private final Session session;
+    private final ByteString key;
+    private final long revision;
+    private final CompletableFuture<Optional<Throwable>> lost = new CompletableFuture<>();
+
+    private Holding(Session session, ByteString key, long revision) {
+      this.session = session;
+      this.key = key;
+      this.revision = revision;
+    }
+
+    /// Whether no other owner can have the key, unless somebody has just deleted it.
+    boolean isHeld() {
+      return !lost.isDone() && session.isAlive();
+    }
+
+    /// Completes when the key is lost, with the failure of the watch if that is the cause. It runs
+    /// on a thread of the client.
+    CompletionStage<Optional<Throwable>> lost() {
+      return lost;
+    }
+
+    /// Deletes the key. After a failure, it is deleted later or ends with the session.
+    CompletionStage<?> release() {
+      synchronized (OwnedKeys.this) {
+        owners.release(key, revision);
+      }
+      return endIfIdle() ? session.close() : delete(key, revision);
+    }
+  }
+
+  private final SampoClient client;
+  private final ActorSystem<?> system;
+  private final Scope scope;
+  private final CompletableFuture<Session> opened = new CompletableFuture<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final SharedKillSwitch stopWatch = KillSwitches.shared("sampo-leases");
+
+  // Guarded by this. Nothing that completes a stage of an owner runs under that lock.
+  private final KeyOwners<Holding> owners = new KeyOwners<>();
+  private final Set<ByteString> deleting = new HashSet<>();
+  private @Nullable Session session;
+  private boolean isOver;
+
+  /// @param system runs the watch
+  OwnedKeys(SampoClient client, ActorSystem<?> system, Scope scope) {
+    this.client = client;
+    this.system = system;
+    this.scope = scope;
+  }
+
+  /// Keeps the session for one call of [#put].
+  ///
+  /// @return false if this object is over, or its session
+  synchronized boolean reserve(ByteString key) {
+    if (isOver || (session != null && !session.isAlive())) {
+      return false;
+    }
+    owners.beginPut(key);
+    return true;
+  }
+
+  /// Opens the session and the watch. The read before them has the revision at which the watch
+  /// begins, and fails if the user may not watch the scope.
+  void open() {
+    var range = RangeRequest.newBuilder().setKey(scope.key).setRangeEnd(scope.end);
+    client
+        .get(range.setCountOnly(true).build())
+        .thenCompose(
+            read ->
+                client
+                    .openSession(scope.ttl)
+                    .thenAccept(own -> begin(own, read.getHeader().getRevision())))
+        .exceptionally(
+            failure -> {
+              end(Optional.of(failure));
+              opened.completeExceptionally(failure);
+              return null;
+            });
+  }
+
+  private void begin(Session own, long revision) {
+    boolean isWanted;
+    synchronized (this) {
+      session = own;
+      isWanted = !isOver;
+    }
+    if (isWanted) {
+      own.ended().thenRun(() -> sessionEnded(own));
+      watch(own, revision);
+    } else {
+      var unused = own.close();
+    }
+    opened.complete(own);
+  }
+
+  private void watch(Session own, long revision) {
+    var changes = WatchCreateRequest.newBuilder().setKey(scope.key).setRangeEnd(scope.end);
+    client
+        .watch(changes.setStartRevision(revision + 1).build())
+        .via(stopWatch.flow())
+        .map(update -> apply(update, own))
+        .to(
+            Sink.onComplete(
+                last -> {
+                  if (last.isFailure() && end(Optional.of(last.failed().get()))) {
+                    closeLater(own);
+                  }
+                }))
+        .withAttributes(ActorAttributes.dispatcher("sampo.client.dispatcher"))
+        .run(system);
+  }
+
+  /// Puts a key if it is absent, after [#reserve]. A key with the name of this owner counts as that
+  /// of another one: an earlier process of the owner may still run, cut off from the others.
+  ///
+  /// @return empty if another owner was faster
+  CompletionStage<Optional<Holding>> put(SampoClient caller, ByteString key, ByteString owner) {
+    return opened
+        .thenCompose(
+            own -> {
+              var put = PutRequest.newBuilder().setKey(key).setValue(owner).setLease(own.lease());
+              return caller
+                  .transaction()
+                  .ifCreated(key, 0)
+                  .put(put.build())
+                  .run()
+                  .thenApply(response -> own(own, key, response));
+            })
+        .whenComplete(
+            (holding, failure) -> {
+              synchronized (this) {
+                owners.endPut(key);
+              }
+              closeIfIdle();
+            });
+  }
+
+  private Optional<Holding> own(Session own, ByteString key, TxnResponse put) {
+    if (!put.getSucceeded()) {
+      return Optional.empty();
+    }
+    var holding = new Holding(own, key, put.getHeader().getRevision());
+    Optional<Holding> loser;
+    synchronized (this) {
+      loser = isOver ? Optional.of(holding) : owners.own(key, holding.revision, holding);
+    }
+    loser.ifPresent(one -> one.lost.complete(Optional.empty()));
+    return Optional.of(holding).filter(Holding::isHeld);
+  }
+
+  private WatchUpdate apply(WatchUpdate update, Session own) {
+    List<Holding> losers;
+    Map<ByteString, Long> garbage;
+    synchronized (this) {
+      losers = owners.apply(update, own.lease());
+      garbage = owners.garbage();
+      garbage.keySet().removeIf(deleting::contains);
+    }
+    losers.forEach(holding -> holding.lost.complete(Optional.empty()));
+    garbage.forEach(this::delete);
+    closeIfIdle();
+    return update;
+  }
+
+  private CompletionStage<?> delete(ByteString key, long revision) {
+    synchronized (this) {
+      deleting.add(key);
+    }
+    return client
+        .transaction()
+        .ifRevision(key, revision)
+        .delete(key)
+        .run()
+        .whenComplete(
+            (response, failure) -> {
+              synchronized (this) {
+                deleting.remove(key);
+                if (failure == null) {
+                  owners.deleted(key, revision);
+                }
+              }
+            });
+  }
+
+  private boolean endIfIdle() {
+    synchronized (this) {
+      if (isOver || !owners.isIdle()) {
+        return false;
+      }
+      isOver = true;
+    }
+    stop();
+    return true;
+  }
+
+  private void closeIfIdle() {
+    if (endIfIdle()) {
+      var unused = closeSession();
+    }
+  }
+
+  private void sessionEnded(Session own) {
+    if (end(Optional.empty())) {
+      closeLater(own);
+    }
+  }
+
+  /// The lease may outlive its session, for example because a new leader has extended it.
+  private void closeLater(Session own) {
+    SchedulerTime.of(system)
+        .schedule(scope.ttl.dividedBy(TIME_TO_STOP), system.executionContext(), own::close);
+  }
+
+  /// Takes all keys from their owners.
+  ///
+  /// @return false if this object was over
+  private boolean end(Optional<Throwable> failure) {
+    List<Holding> losers;
+    synchronized (this) {
+      if (isOver) {
+        return false;
+      }
+      isOver = true;
+      losers = owners.clear();
+    }
+    losers.forEach(holding -> holding.lost.complete(failure));
+    stop();
+    return true;
+  }
+
+  private void stop() {
+    stopWatch.shutdown();
+    ended.complete(null);
+  }
+
+  /// Whether [#open] has succeeded.
+  boolean hasOpened() {
+    return opened.isDone() && !opened.isCompletedExceptionally();
+  }
+
+  /// Completes when this object is over.
+  CompletionStage<Void> ended() {
+    return ended;
+  }
+
+  /// Takes all keys from their owners, and deletes them.
+  CompletionStage<?> close() {
+    end(Optional.empty());
+    return closeSession();
+  }
+
+  private CompletionStage<?> closeSession() {
+    Session own;
+    synchronized (this) {
+      own = session;
+    }
+    return own == null ? CompletableFuture.completedStage(null) : own.close();
+  }
+}

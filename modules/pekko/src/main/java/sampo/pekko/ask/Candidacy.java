@@ -1,0 +1,150 @@
+package sampo.pekko.ask;
+
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import sampo.client.Leadership;
+import sampo.client.RenewingSession;
+import sampo.client.RunningWatch;
+import sampo.client.SampoClient;
+import sampo.client.WatchUpdate;
+import sampo.etcd.etcdserverpb.WatchCreateRequest;
+import sampo.util.threads.Failures;
+
+/// One actor's claim to a lock or an election, which have the same keys.
+///
+/// 1. It waits in the queue of the name, through any number of sessions.
+/// 2. It tells the owner when that has the name, and watches its key.
+/// 3. When the session ends or the key changes, it tells the owner, and goes on with step 1.
+/// 4. When it is stopped, it leaves the queue. The owner is told first, so that no later
+///    [Store.Acquired] of the name reaches it before this [Store.Lost].
+final class Candidacy {
+
+  sealed interface Message {}
+
+  /// The owner has sent [Store.Acquire].
+  record Stand() implements Message {}
+
+  private record Won(Leadership leadership) implements Message {}
+
+  private record Deposed(Leadership leadership) implements Message {}
+
+  private record Failed(Throwable cause) implements Message {}
+
+  private final ActorRef<Message> self;
+  private final SampoClient client;
+  private final RenewingSession session;
+  private final Store.Acquire command;
+
+  private Candidacy(
+      ActorRef<Message> self, SampoClient client, RenewingSession session, Store.Acquire command) {
+    this.self = self;
+    this.client = client;
+    this.session = session;
+    this.command = command;
+  }
+
+  static Behavior<Message> create(
+      SampoClient client, RenewingSession session, Store.Acquire command) {
+    return Behaviors.setup(
+        context -> new Candidacy(context.getSelf(), client, session, command).idle());
+  }
+
+  private Behavior<Message> idle() {
+    return Behaviors.receive(Message.class)
+        .onMessage(Stand.class, stand -> waiting())
+        .onAnyMessage(outdated -> Behaviors.same())
+        .build();
+  }
+
+  private Behavior<Message> waiting() {
+    var campaign = session.campaign(command.name(), command.value()).toCompletableFuture();
+    campaign.whenComplete(
+        (won, failure) -> {
+          if (!campaign.isCancelled()) {
+            self.tell(failure == null ? new Won(won) : new Failed(Failures.cause(failure)));
+          }
+        });
+    return Behaviors.receive(Message.class)
+        .onMessage(Won.class, won -> owning(won.leadership))
+        .onMessage(Failed.class, this::rejected)
+        .onAnyMessage(outdated -> Behaviors.same())
+        .onSignal(PostStop.class, stop -> withdraw(campaign))
+        .build();
+  }
+
+  private Behavior<Message> rejected(Failed failed) {
+    command.owner().tell(new Store.Rejected(command, failed.cause));
+    return idle();
+  }
+
+  /// The campaign may be won already, with its message still in the mailbox.
+  private static Behavior<Message> withdraw(CompletableFuture<Leadership> campaign) {
+    campaign.cancel(false);
+    campaign.thenAccept(Leadership::resign);
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> owning(Leadership leadership) {
+    var watch = watch(leadership);
+    leadership.lost().thenRun(() -> self.tell(new Deposed(leadership)));
+    announce(leadership);
+    return Behaviors.receive(Message.class)
+        .onMessage(Stand.class, again -> announce(leadership))
+        .onMessage(
+            Deposed.class,
+            deposed -> deposed.leadership == leadership,
+            deposed -> {
+              giveUp(leadership, watch);
+              return waiting();
+            })
+        .onAnyMessage(outdated -> Behaviors.same())
+        .onSignal(PostStop.class, stop -> giveUp(leadership, watch))
+        .build();
+  }
+
+  private Behavior<Message> announce(Leadership leadership) {
+    command
+        .owner()
+        .tell(new Store.Acquired(command.name(), leadership.key(), leadership.fencingToken()));
+    return Behaviors.same();
+  }
+
+  /// A watch that fails could miss a deletion, and so ends the ownership too.
+  private RunningWatch watch(Leadership leadership) {
+    long token = leadership.fencingToken();
+    var key = WatchCreateRequest.newBuilder().setKey(leadership.key()).setStartRevision(token + 1);
+    var losses = client.watch(key.build()).filter(update -> isLostBy(update, token));
+    var watch = client.subscribe(losses, loss -> self.tell(new Deposed(leadership)));
+    watch
+        .ended()
+        .exceptionally(
+            failure -> {
+              self.tell(new Deposed(leadership));
+              return null;
+            });
+    return watch;
+  }
+
+  /// After a compaction the watch lists the key instead of its changes.
+  private static boolean isLostBy(WatchUpdate update, long token) {
+    if (update instanceof WatchUpdate.Events changes) {
+      return changes.events().stream()
+          .anyMatch(event -> event.getKv().getCreateRevision() != token);
+    }
+    return update instanceof WatchUpdate.Listed listed
+        && listed.pairs().stream().noneMatch(pair -> pair.getCreateRevision() == token);
+  }
+
+  /// The key of a lost session is left to expire, so that the owner has the time to stop.
+  private Behavior<Message> giveUp(Leadership leadership, RunningWatch watch) {
+    watch.close();
+    command.owner().tell(new Store.Lost(command.name()));
+    if (leadership.isHeld()) {
+      var unused = leadership.resign();
+    }
+    return Behaviors.same();
+  }
+}

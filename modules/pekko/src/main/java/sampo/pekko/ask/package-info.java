@@ -1,0 +1,11 @@
+/// Sampo for actors: a typed protocol for the ask pattern, on the client of
+/// [sampo.pekko.ClientSystem].
+///
+/// - [SampoStore]: the extension, which gives the actor.
+/// - [Store]: its messages.
+/// - `StoreActor`: turns requests into calls of the client. Its children are a `Subscription` for
+///   each subscriber and prefix, and a `Candidacy` for each owner and name.
+@NullMarked
+package sampo.pekko.ask;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,174 @@
+package sampo.cluster;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sampo.config.InvalidSettings;
+
+/// The section `sampo.cluster`, which `sampo-pekko.conf` documents.
+///
+/// @param members the peer address of each name
+/// @param name that of this node; empty if its host tells
+record ClusterSettings(
+    NavigableMap<String, Address> members,
+    String name,
+    String dataDir,
+    String peerSecretFile,
+    List<String> flags) {
+
+  private static final String SECTION = "sampo.cluster";
+  private static final Set<String> KNOWN =
+      Set.of("members", "name", "data-dir", "peer-secret-file", "flags");
+
+  private static final Pattern ADDRESS =
+      Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+]):(\\d{1,5})");
+  private static final Pattern IP_ADDRESS = Pattern.compile("[\\d.]+|\\[.*]");
+
+  /// A peer address.
+  record Address(String host, int port) {
+    @Override
+    public String toString() {
+      return host + ":" + port;
+    }
+  }
+
+  /// @throws InvalidSettings if a setting is unknown or wrong, or no member is named
+  static ClusterSettings of(Config config) {
+    try {
+      var section = config.getConfig(SECTION);
+      for (String key : section.root().keySet()) {
+        if (!KNOWN.contains(key)) {
+          throw new InvalidSettings(
+              "%s.%s is no setting: there are %s"
+                  .formatted(SECTION, key, KNOWN.stream().sorted().toList()));
+        }
+      }
+      return new ClusterSettings(
+          members(section),
+          section.getString("name").strip(),
+          section.getString("data-dir"),
+          section.getString("peer-secret-file"),
+          section.getStringList("flags"));
+    } catch (ConfigException wrong) {
+      throw new InvalidSettings(SECTION + ": " + wrong.getMessage());
+    }
+  }
+
+  private static NavigableMap<String, Address> members(Config section) {
+    var members = new TreeMap<String, Address>();
+    section
+        .getObject("members")
+        .unwrapped()
+        .forEach((name, value) -> members.put(name, address(name, value)));
+    if (members.isEmpty()) {
+      throw new InvalidSettings(
+          SECTION
+              + ".members is empty: name each member, as in members { m1 = \"10.0.0.1:2380\" }");
+    }
+    if (Set.copyOf(members.values()).size() < members.size()) {
+      throw new InvalidSettings(SECTION + ".members has an address twice: " + members);
+    }
+    return members;
+  }
+
+  private static Address address(String name, Object value) {
+    var parts = ADDRESS.matcher(String.valueOf(value).strip());
+    int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
+    if (port < 2 || port > 65_535) {
+      throw new InvalidSettings(
+          ("%s.members.%s is \"%s\": write host:peer-port in quotes, as in \"10.0.0.1:2380\", and"
+                  + " quote a name that has a dot")
+              .formatted(SECTION, name, value));
+    }
+    return new Address(parts.group(1), port);
+  }
+
+  /// The name of the member that this node runs.
+  ///
+  /// @param host that of the node's Pekko remoting, if it has any
+  /// @throws InvalidSettings if neither the name nor the host tells
+  Optional<String> ownMember(Optional<String> host) {
+    if (!name.isEmpty()) {
+      return Optional.of(name).filter(members::containsKey);
+    }
+    String remedy =
+        ": set %s.name to one of %s, or to another name on a node that is only a client"
+            .formatted(SECTION, members.keySet());
+    String own =
+        host.orElseThrow(
+            () ->
+                new InvalidSettings(
+                    "this actor system has no remoting, so no host tells its member" + remedy));
+    var names =
+        members.keySet().stream().filter(one -> addressOf(one).host.equalsIgnoreCase(own)).toList();
+    if (names.size() > 1) {
+      throw new InvalidSettings("several members have this node's host " + own + remedy);
+    }
+    return names.stream().findFirst();
+  }
+
+  private Address addressOf(String member) {
+    return Objects.requireNonNull(members.get(member));
+  }
+
+  /// The flags of a member. Its client port is the one below its peer port, and only at the
+  /// loopback address: the application uses the peer port, which the secret protects.
+  ///
+  /// @param token keeps the members of different applications apart
+  /// @throws InvalidSettings if there is no data directory
+  List<String> flagsOf(String member, String token) {
+    var own = addressOf(member);
+    var derived = new LinkedHashMap<String, String>();
+    derived.put("name", member);
+    derived.put("data-dir", dataDir);
+    derived.put("initial-advertise-peer-urls", "http://" + own);
+    // As in etcd, a member listens only at an IP address.
+    String bound =
+        IP_ADDRESS.matcher(own.host).matches() || own.host.equals("localhost")
+            ? own.host
+            : "0.0.0.0";
+    derived.put("listen-peer-urls", "http://" + new Address(bound, own.port));
+    if (!isGiven("listen-client-urls")) {
+      derived.put("listen-client-urls", "http://127.0.0.1:" + (own.port - 1));
+      derived.put("advertise-client-urls", "http://127.0.0.1:" + (own.port - 1));
+    }
+    derived.put("initial-cluster", initialCluster());
+    derived.put("initial-cluster-token", token);
+    derived.put("initial-cluster-state", "auto");
+    if (!peerSecretFile.isEmpty()) {
+      derived.put("peer-secret-file", peerSecretFile);
+    }
+    derived.keySet().removeIf(this::isGiven);
+    if (derived.containsKey("data-dir") && dataDir.isBlank()) {
+      throw new InvalidSettings(
+          "%s.data-dir is empty: name a directory for the member %s that outlasts this process"
+              .formatted(SECTION, member));
+    }
+    return Stream.concat(derived.entrySet().stream().map(ClusterSettings::flag), flags.stream())
+        .toList();
+  }
+
+  private static String flag(Map.Entry<String, String> flag) {
+    return "--" + flag.getKey() + "=" + flag.getValue();
+  }
+
+  private boolean isGiven(String flag) {
+    return flags.stream().anyMatch(word -> word.matches("(?s)--?" + flag + "(=.*)?"));
+  }
+
+  private String initialCluster() {
+    return members.entrySet().stream()
+        .map(member -> member.getKey() + "=http://" + member.getValue())
+        .collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,109 @@
+package sampo.cluster;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.ExtensionIdProvider;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.config.ApplicationConf;
+import sampo.config.InvalidSettings;
+import sampo.config.flags.Flags;
+import sampo.pekko.ClientSystem;
+
+/// The Pekko extension that runs this node's member of `sampo.cluster.members`, as long as the
+/// application's actor system. On a node that is not named there, it starts nothing.
+///
+/// The members start by the rules of any member with `--initial-cluster-state=auto`. They know
+/// nothing of the application's Pekko cluster: a node that leaves it or is downed stays a member.
+public final class SampoCluster implements Extension {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(SampoCluster.class);
+
+  /// The name of the extension in `pekko.library-extensions`.
+  public static final class Id extends AbstractExtensionId<SampoCluster>
+      implements ExtensionIdProvider {
+
+    private static final Id INSTANCE = new Id();
+
+    /// Called by Pekko through reflection.
+    public Id() {}
+
+    @Override
+    public SampoCluster createExtension(ExtendedActorSystem application) {
+      return new SampoCluster(application);
+    }
+
+    @Override
+    public Id lookup() {
+      return INSTANCE;
+    }
+  }
+
+  private final @Nullable LocalMember member;
+
+  private SampoCluster(ExtendedActorSystem application) {
+    var config = application.settings().config();
+    var cluster = ClusterSettings.of(config);
+    var name = cluster.ownMember(application.provider().getDefaultAddress().getHost());
+    if (name.isEmpty()) {
+      LOGGER.info("this node is only a client of the members {}", cluster.members());
+      this.member = null;
+      return;
+    }
+    var flags = cluster.flagsOf(name.get(), application.name());
+    var settings = Flags.parse(flags.toArray(String[]::new));
+    warnOfUnseenSettings(config);
+    var client = ClientSystem.get(application);
+    // Only with this extension does SIGTERM terminate an actor system that is in no Pekko cluster.
+    CoordinatedShutdown.get(application);
+    this.member = LocalMember.start(settings);
+    client.afterRelease(member::stop);
+  }
+
+  /// All members of a JVM have the settings of its default configuration.
+  private static void warnOfUnseenSettings(Config application) {
+    var seen = ApplicationConf.load();
+    List<String> unseen =
+        application
+            .withOnlyPath("sampo")
+            .withoutPath("sampo.client")
+            .withoutPath("sampo.cluster")
+            .withoutPath("sampo.pekko")
+            .entrySet()
+            .stream()
+            .filter(
+                one ->
+                    !seen.hasPath(one.getKey())
+                        || !seen.getValue(one.getKey()).equals(one.getValue()))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+    if (!unseen.isEmpty()) {
+      LOGGER.warn(
+          "these settings of the actor system have no effect on its member: {}. Set them in"
+              + " application.conf, in the file of -Dconfig.file, or as system properties",
+          unseen);
+    }
+  }
+
+  /// The extension of an actor system. The first call starts the member, unless
+  /// `sampo-cluster.conf` has done so.
+  ///
+  /// @throws InvalidSettings if `sampo.cluster` is wrong
+  public static SampoCluster get(ClassicActorSystemProvider application) {
+    return Id.INSTANCE.get(application);
+  }
+
+  /// The member of this node; empty if the node is only a client.
+  public Optional<LocalMember> member() {
+    return Optional.ofNullable(member);
+  }
+}

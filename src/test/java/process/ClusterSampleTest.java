@@ -1,0 +1,67 @@
+package process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import build.Modules;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import process.fixture.Folders;
+import process.fixture.Processes;
+import process.shop.ShopRun;
+import torture.Sandbox;
+
+/// `samples/cluster` as processes, through the faults of [ShopRun]. Only this class finds an entity
+/// that runs twice or loses its state, and a warning at a normal restart, in a Pekko cluster whose
+/// store fails together with its nodes.
+@Tag("process")
+final class ClusterSampleTest {
+
+  private static final Path SAMPLE = Path.of("samples/cluster/src/main").toAbsolutePath();
+
+  @Test
+  @Timeout(960)
+  void nothingRunsTwiceAndNoAcknowledgedStateIsLost() throws IOException {
+    Assumptions.assumeTrue(Sandbox.isAllowed(), "no network namespaces on this machine");
+    Path directory = Folders.create("ClusterSample-");
+    var classPath = compile(Files.createDirectory(directory.resolve("classes")));
+
+    var command = Sandbox.command(ShopRun.class, List.of(directory.toString(), classPath));
+    var run = Processes.run(Map.of(), "", command, Duration.ofMinutes(15));
+
+    System.out.println(run);
+    assertThat(run.exitCode()).as("%s, logs in %s", run, directory).isZero();
+    Folders.delete(directory);
+  }
+
+  /// @return the class path of the sample, which has no class or setting of the tests
+  private static String compile(Path classes) throws IOException {
+    var libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator));
+    var classPath =
+        Stream.of(
+                Stream.of(classes, SAMPLE.resolve("resources")).map(Path::toString),
+                Modules.CLASSES.stream().map(own -> own.toAbsolutePath().toString()),
+                libraries.filter(Modules::isLibrary))
+            .flatMap(entries -> entries)
+            .collect(Collectors.joining(File.pathSeparator));
+    var words = new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-d", classes.toString()));
+    try (var sources = Files.list(SAMPLE.resolve("java/sample"))) {
+      sources.forEach(source -> words.add(source.toString()));
+    }
+    var compiler = ToolProvider.getSystemJavaCompiler();
+    assertThat(compiler.run(null, null, null, words.toArray(String[]::new))).isZero();
+    return classPath;
+  }
+}

@@ -1,0 +1,92 @@
+package sampo.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import sampo.config.InvalidSettings;
+import sampo.config.Settings;
+import sampo.config.flags.Flags;
+
+final class ClusterSettingsTest {
+
+  private static final String THREE =
+      """
+      members { m1 = "10.0.0.1:2380", m2 = " Shop-1.shop:2380 ", m3 = "[fd00::3]:4380" }
+      data-dir = data
+      """;
+
+  private static ClusterSettings of(String more) {
+    return ClusterSettings.of(
+        ConfigFactory.parseString(THREE + more)
+            .atPath("sampo.cluster")
+            .withFallback(ConfigFactory.defaultReference()));
+  }
+
+  private static Settings member(String more, String name) {
+    return Flags.parse(of(more).flagsOf(name, "shop").toArray(String[]::new));
+  }
+
+  @Test
+  void aNodeRunsTheMemberOfItsNameOrElseOfItsHost() {
+    assertThat(of("").ownMember(Optional.of("10.0.0.1"))).hasValue("m1");
+    assertThat(of("").ownMember(Optional.of("shop-1.shop"))).hasValue("m2");
+    assertThat(of("").ownMember(Optional.of("10.0.0.4"))).isEmpty();
+    assertThat(of("name = m3").ownMember(Optional.of("10.0.0.1"))).hasValue("m3");
+    assertThat(of("name = m4").ownMember(Optional.of("10.0.0.1"))).isEmpty();
+    assertThatThrownBy(() -> of("").ownMember(Optional.empty()))
+        .hasMessageContaining("set sampo.cluster.name");
+  }
+
+  @Test
+  void aMemberServesEtcdsClientsOnlyOnItsOwnMachine() {
+    var named = member("", "m2");
+
+    assertThat(named.listenPeerUrls()).hasToString("[http://0.0.0.0:2380]");
+    assertThat(named.listenClientUrls()).hasToString("[http://127.0.0.1:2379]");
+    assertThat(named.initialClusterState()).isEqualTo(Settings.ClusterState.AUTO);
+    assertThat(named.initialCluster().members()).hasSize(3);
+    assertThat(member("", "m1").listenPeerUrls()).hasToString("[http://10.0.0.1:2380]");
+    assertThat(member("", "m3").listenClientUrls()).hasToString("[http://127.0.0.1:4379]");
+  }
+
+  @Test
+  void flagsReplaceThoseThatFollowFromTheSettings() {
+    var given =
+        member(
+            """
+            flags = ["--listen-client-urls", "http://10.0.0.1:1", "--advertise-client-urls=http://a:1"]
+            """,
+            "m1");
+
+    assertThat(given.listenClientUrls()).hasToString("[http://10.0.0.1:1]");
+    assertThat(given.advertiseClientUrls()).hasToString("[http://a:1]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          member = m1                           | sampo.cluster.member is no setting
+          members.m1 = "10.0.0.1"               | write host:peer-port
+          members.m1 = "http://10.0.0.1:2380"   | write host:peer-port
+          members.m1 = "10.0.0.1:99999"         | write host:peer-port
+          members.shop.4 = "10.0.0.4:2380"      | quote a name that has a dot
+          members.m4 = "10.0.0.1:2380"          | has an address twice
+          members.m4 = "10.0.0.1:2390"          | several members have this node's host
+          members = ["10.0.0.1:2380"]           | LIST rather than OBJECT
+          members = null, members {}            | members is empty
+          data-dir = " "                        | data-dir is empty
+          flags = ["--quota"]                   | --quota
+          """)
+  void aWrongSettingIsNamed(String setting, String message) {
+    assertThatThrownBy(() -> member(setting, of(setting).ownMember(Optional.of("10.0.0.1")).get()))
+        .isInstanceOf(InvalidSettings.class)
+        .hasMessageContaining(message);
+  }
+}
