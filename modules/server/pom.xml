@@ -698,7 +698,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <sourceFileIncludes>sampo/*.java,sampo/config/**,sampo/junit/*.java,sampo/service/Kv.java,sampo/service/Leases.java,sampo/service/request/Caller.java,sampo/raft/MemberId.java,actors/RaftStatus.java,actors/RoleName.java</sourceFileIncludes>
+          <sourceFileIncludes>sampo/*.java,sampo/cluster/*.java,sampo/config/**,sampo/junit/*.java,sampo/service/Kv.java,sampo/service/Leases.java,sampo/service/request/Caller.java,sampo/raft/MemberId.java,actors/RaftStatus.java,actors/RoleName.java</sourceFileIncludes>
           <!-- The documented classes use others, which are not on the class path of Javadoc. -->
           <additionalOptions>-sourcepath '${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/protobuf'</additionalOptions>
         </configuration>

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -30,6 +31,10 @@ import torture.Sandbox;
 final class ClusterSampleTest {
 
   private static final Path SAMPLE = Path.of("samples/cluster/src/main").toAbsolutePath();
+
+  /// Modules of Pekko that only the tests have, partly in older versions.
+  private static final Pattern UNUSED =
+      Pattern.compile("pekko-(discovery|management|http|[\\w-]*testkit)[^/]*\\.jar$");
 
   @Test
   @Timeout(960)
@@ -53,7 +58,7 @@ final class ClusterSampleTest {
         Stream.of(
                 Stream.of(classes, SAMPLE.resolve("resources")).map(Path::toString),
                 Modules.CLASSES.stream().map(own -> own.toAbsolutePath().toString()),
-                libraries.filter(Modules::isLibrary))
+                libraries.filter(Modules::isLibrary).filter(UNUSED.asPredicate().negate()))
             .flatMap(entries -> entries)
             .collect(Collectors.joining(File.pathSeparator));
     var words = new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-d", classes.toString()));

@@ -25,6 +25,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sampo.raft.MemberId;
 
 /// Joins this member's actor system to the Pekko cluster of all members. Nothing in Sampo needs
@@ -42,6 +44,8 @@ import sampo.raft.MemberId;
 /// Raft: a member that was only cut off goes on, and joins the Pekko cluster again at its next
 /// start.
 public final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
   private static final String TIMEOUT = "pekko.cluster.seed-node-timeout";
 
@@ -72,6 +76,9 @@ public final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
 
   /// The unreachable nodes that others wait for, each with the number of intervals since then.
   private Map<UniqueAddress, Integer> blocking = Map.of();
+
+  /// The unreachable nodes that the log has named.
+  private Set<UniqueAddress> warned = Set.of();
 
   /// The leader through which the last join was tried.
   private @Nullable MemberId triedLeader;
@@ -122,6 +129,7 @@ public final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
       join(cluster);
       timers.startSingleTimer(Message.CHECK, interval);
     } else {
+      warnOfUnreachable(cluster);
       releaseWaiting(cluster);
       timers.startSingleTimer(
           Message.CHECK, Duration.ofNanos(interval.toNanos() * INTERVALS_WHEN_JOINED));
@@ -142,6 +150,21 @@ public final class ClusterJoiner extends AbstractMatchingBehavior<Message> {
       intervalsSinceTry = 0;
       cluster.manager().tell(new JoinSeedNodes(leaderFirst(addresses.members(), known)));
     }
+  }
+
+  /// Pekko's own warning is muted, because it also names a member that has announced its stop.
+  private void warnOfUnreachable(Cluster cluster) {
+    var unreachable =
+        cluster.state().getUnreachable().stream()
+            .filter(node -> node.status().equals(MemberStatus.up()))
+            .map(Member::uniqueAddress)
+            .collect(Collectors.toSet());
+    for (var node : unreachable) {
+      if (!warned.contains(node)) {
+        LOGGER.warn("the member at {} is unreachable", node.address().hostPort());
+      }
+    }
+    warned = unreachable;
   }
 
   /// Nodes of removed members do not come back, so that nobody waits for them.

@@ -145,6 +145,10 @@ record ClusterSettings(
     derived.put("initial-cluster", initialCluster());
     derived.put("initial-cluster-token", token);
     derived.put("initial-cluster-state", "auto");
+    // A request that waits while the application starts or collects garbage is no fault of the
+    // store.
+    derived.put("warning-apply-duration", "1s");
+    derived.put("warning-unary-request-duration", "3s");
     if (!peerSecretFile.isEmpty()) {
       derived.put("peer-secret-file", peerSecretFile);
     }

@@ -1,8 +1,6 @@
 package sampo.components;
 
 import com.typesafe.config.Config;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import sampo.config.AuthSettings;
 import sampo.config.InvalidSettings;
 import sampo.config.ThreadCount;
@@ -21,8 +19,6 @@ import sampo.util.time.Time;
 /// @param permissions decides what a caller may do
 public record MemberAuth(AuthStore store, Permissions permissions) {
 
-  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
-
   /// @throws InvalidSettings if `--auth-token` names keys that cannot be used
   static MemberAuth open(AuthSettings settings, Config file, Time time) {
     var simple =
@@ -40,13 +36,6 @@ public record MemberAuth(AuthStore store, Permissions permissions) {
       };
     } catch (IllegalArgumentException unusable) {
       throw new InvalidSettings(String.valueOf(unusable.getMessage()));
-    }
-  }
-
-  /// Warns of simple tokens. The words are those of etcd. Kubernetes' tests wait for them.
-  public static void warnOfWeakTokens(AuthSettings settings) {
-    if (settings.token() instanceof AuthSettings.Token.Simple) {
-      LOGGER.warn("simple token is not cryptographically signed");
     }
   }
 

@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 import sampo.components.CloseStack;
 import sampo.components.DiskSpace;
 import sampo.components.MemberActors;
-import sampo.components.MemberAuth;
 import sampo.components.MemberComponents;
 import sampo.components.MemberStatus;
 import sampo.components.NodeConfig;
@@ -119,7 +118,6 @@ public final class Core {
           given,
           named == null ? null : Membership.of(named),
           parts.state().members().nameOf(config.settings().memberId()));
-      MemberAuth.warnOfWeakTokens(given.security().auth());
       background.add(folder.received());
       return start(folder, parts, contacts, background);
     } catch (RuntimeException failed) {

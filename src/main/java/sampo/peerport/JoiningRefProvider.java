@@ -26,6 +26,10 @@ public final class JoiningRefProvider extends RemoteActorRefProvider {
     super(systemName, settings, eventStream, dynamicAccess);
   }
 
+  /// A member that waits to start needs no Pekko cluster.
+  @Override
+  public void warnIfUseUnsafeWithoutCluster() {}
+
   @Override
   public InternalActorRef actorOf(
       ActorSystemImpl system,

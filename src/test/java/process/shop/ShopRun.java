@@ -39,6 +39,7 @@ public final class ShopRun {
   private final Customers customers;
   private final List<String> violations = new ArrayList<>();
   private final long begun = System.nanoTime();
+  private boolean hasFaults;
 
   private ShopRun(Path directory, String classPath) {
     nodes =
@@ -85,13 +86,11 @@ public final class ShopRun {
           .skip(marks.get(node.index))
           .filter(line -> WARNING_OF_SAMPO.matcher(line).matches())
           .forEach(line -> violations.add("node %d has logged: %s".formatted(node.index, line)));
-      if (node.lives.size() != (members.contains(node) ? 2 : 1)) {
-        violations.add("node %d has ended during the rolling restart".formatted(node.index));
-      }
     }
   }
 
   private void fail() throws IOException, InterruptedException {
+    hasFaults = true;
     var owner = reporterAmong(nodes);
     owner.kill();
     awaitService("the kill of the singleton's node", without(List.of(owner)));
@@ -138,13 +137,12 @@ public final class ShopRun {
     }
   }
 
-  /// Waits until these nodes are ready, and counters and singleton work. On a busy machine the
-  /// resolver may down more nodes than it must, so those are started again, as a supervisor would.
+  /// Waits until these nodes are ready, and counters and singleton work.
   private void awaitService(String after, List<ShopNode> serving) {
     await(
         "ready nodes after " + after,
         () -> {
-          start(serving.stream().filter(node -> !node.isRunning()).toList());
+          supervise(serving);
           for (var node : serving) {
             if (customers.send(node, "GET", "/ready").isEmpty()) {
               return false;
@@ -156,12 +154,22 @@ public final class ShopRun {
     await(
         "working counters and a singleton after " + after,
         () -> {
-          start(serving.stream().filter(node -> !node.isRunning()).toList());
+          supervise(serving);
           return customers.areBeyond(before)
               && runs().of("reporter").stream().anyMatch(run -> run.to().equals(Instant.MAX));
         });
     System.out.printf(
         "%3d s: all serve after %s%n", (System.nanoTime() - begun) / 1_000_000_000, after);
+  }
+
+  /// After a fault on a busy machine, the resolver may down more nodes than it must. Before the
+  /// first fault, no node may end unasked.
+  private void supervise(List<ShopNode> serving) throws IOException {
+    var ended = serving.stream().filter(node -> !node.isRunning()).toList();
+    if (!ended.isEmpty() && !hasFaults) {
+      throw new IllegalStateException("a node has ended: " + ended.getFirst().lives.getLast().log);
+    }
+    start(ended);
   }
 
   /// Asks the store, through the ask pattern, until it names the node on which the singleton runs.

@@ -131,6 +131,9 @@ final class PekkoClusterTest {
     Member other = others.getFirst();
     other.pause();
     await("one is unreachable").atMost(TIMEOUT).until(() -> unreachable().size() == 1);
+    await("the log names it")
+        .atMost(TIMEOUT)
+        .until(() -> others.getLast().log().contains("WARN  sampo.node - the member at"));
     assertThat(up()).as("nobody is downed").isEqualTo(ALL);
     other.resume();
     awaitAllUp();

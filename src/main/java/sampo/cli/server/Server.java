@@ -22,6 +22,7 @@ import sampo.cli.process.SystemdNotice;
 import sampo.cli.syntax.FlagSyntax;
 import sampo.cli.syntax.VersionText;
 import sampo.config.ApplicationConf;
+import sampo.config.AuthSettings;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.flags.Configuration;
@@ -139,6 +140,10 @@ public final class Server implements Callable<Integer> {
     Settings recovered = MemberStartup.runWithRecovery(settings, program);
     GrpcLog.install();
     SampoNode member = start.start(recovered);
+    if (settings.security().auth().token() instanceof AuthSettings.Token.Simple) {
+      // The words are those of etcd. Kubernetes' tests wait for them.
+      LOGGER.warn("simple token is not cryptographically signed");
+    }
     var _ = member.whenReady().thenRunAsync(() -> MemberStartup.onReady(settings));
     return member;
   }

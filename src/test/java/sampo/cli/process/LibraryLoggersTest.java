@@ -19,8 +19,11 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterLogMarker;
 import org.apache.pekko.event.Logging.Warning;
 import org.apache.pekko.event.slf4j.Slf4jLoggingFilter;
+import org.apache.pekko.remote.artery.Association;
 import org.apache.pekko.stream.Materializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +68,10 @@ final class LibraryLoggersTest {
               new RemotingLogFilter(classic.settings(), classic.eventStream()),
               new QuietConnections(classic.settings(), classic.eventStream()))) {
         assertThat(filter.isWarningEnabled(Materializer.class, "peer")).isFalse();
+        assertThat(filter.isWarningEnabled(Association.class, "peer")).isFalse();
+        var down = ClusterLogMarker.unreachable(member.address());
+        assertThat(filter.isWarningEnabled(Cluster.class, "peer", down)).isFalse();
+        assertThat(filter.isWarningEnabled(Cluster.class, "peer")).isTrue();
         assertThat(filter.isErrorEnabled(Materializer.class, "peer")).isTrue();
       }
     } finally {
