@@ -46,7 +46,7 @@ lock_descriptor() {
   fi
 }
 
-is_file_locked() { ! lock_descriptor -n 7 7<"$1"; }
+is_file_locked() { ! lock_descriptor -n 7 7<>"$1"; } # NFS locks only a file that is open for writing
 
 # Installs the Debian packages of missing programs if the user has the permission.
 #
@@ -269,7 +269,7 @@ await_training() {
   [[ -w $target/.aot-lock ]] || return 0
   is_file_locked "$target/.aot-lock" || return 0
   say "waiting for the training of the JVM"
-  lock_descriptor 7 7<"$target/.aot-lock"
+  lock_descriptor 7 7<>"$target/.aot-lock"
 }
 
 # The training needs Linux and its programs.

@@ -558,6 +558,7 @@
         <directory>../../src/main/resources</directory>
         <excludes>
           <exclude>sampo/version.properties</exclude>
+          <exclude>dashboard/**</exclude>
         </excludes>
       </resource>
       <resource>
@@ -574,6 +575,11 @@
           <include>application.conf</include>
         </includes>
         <targetPath>sampo/config</targetPath>
+      </resource>
+      <!-- An application may have a directory dashboard of its own. -->
+      <resource>
+        <directory>../../src/main/resources/dashboard</directory>
+        <targetPath>sampo/dashboard</targetPath>
       </resource>
     </resources>
     <testResources>

@@ -2,6 +2,8 @@ package sampo.cluster;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import java.net.InetAddress;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -96,8 +100,10 @@ record ClusterSettings(
   /// The name of the member that this node runs.
   ///
   /// @param host that of the node's Pekko remoting, if it has any
+  /// @param resolve the addresses of a host. Pekko's default host is an address, also where the
+  ///   members have names.
   /// @throws InvalidSettings if neither the name nor the host tells
-  Optional<String> ownMember(Optional<String> host) {
+  Optional<String> ownMember(Optional<String> host, Function<String, List<InetAddress>> resolve) {
     if (!name.isEmpty()) {
       return Optional.of(name).filter(members::containsKey);
     }
@@ -109,12 +115,19 @@ record ClusterSettings(
             () ->
                 new InvalidSettings(
                     "this actor system has no remoting, so no host tells its member" + remedy));
-    var names =
-        members.keySet().stream().filter(one -> addressOf(one).host.equalsIgnoreCase(own)).toList();
+    var names = membersAt(own::equalsIgnoreCase);
+    if (names.isEmpty()) {
+      var addresses = resolve.apply(own);
+      names = membersAt(other -> !Collections.disjoint(addresses, resolve.apply(other)));
+    }
     if (names.size() > 1) {
       throw new InvalidSettings("several members have this node's host " + own + remedy);
     }
     return names.stream().findFirst();
+  }
+
+  private List<String> membersAt(Predicate<String> host) {
+    return members.keySet().stream().filter(one -> host.test(addressOf(one).host)).toList();
   }
 
   private Address addressOf(String member) {
@@ -127,6 +140,11 @@ record ClusterSettings(
   /// @param token keeps the members of different applications apart
   /// @throws InvalidSettings if there is no data directory
   List<String> flagsOf(String member, String token) {
+    if (isGiven("peer-secret-file")) {
+      throw new InvalidSettings(
+          "%s.flags has --peer-secret-file, which the client needs too: set %s.peer-secret-file"
+              .formatted(SECTION, SECTION));
+    }
     var own = addressOf(member);
     var derived = new LinkedHashMap<String, String>();
     derived.put("name", member);
@@ -142,16 +160,7 @@ record ClusterSettings(
       derived.put("listen-client-urls", "http://127.0.0.1:" + (own.port - 1));
       derived.put("advertise-client-urls", "http://127.0.0.1:" + (own.port - 1));
     }
-    derived.put("initial-cluster", initialCluster());
-    derived.put("initial-cluster-token", token);
-    derived.put("initial-cluster-state", "auto");
-    // A request that waits while the application starts or collects garbage is no fault of the
-    // store.
-    derived.put("warning-apply-duration", "1s");
-    derived.put("warning-unary-request-duration", "3s");
-    if (!peerSecretFile.isEmpty()) {
-      derived.put("peer-secret-file", peerSecretFile);
-    }
+    addShared(derived, token);
     derived.keySet().removeIf(this::isGiven);
     if (derived.containsKey("data-dir") && dataDir.isBlank()) {
       throw new InvalidSettings(
@@ -160,6 +169,18 @@ record ClusterSettings(
     }
     return Stream.concat(derived.entrySet().stream().map(ClusterSettings::flag), flags.stream())
         .toList();
+  }
+
+  private void addShared(Map<String, String> flags, String token) {
+    flags.put("initial-cluster", initialCluster());
+    flags.put("initial-cluster-token", token);
+    flags.put("initial-cluster-state", "auto");
+    // A request that waits while the application starts or collects garbage is no fault.
+    flags.put("warning-apply-duration", "1s");
+    flags.put("warning-unary-request-duration", "3s");
+    if (!peerSecretFile.isEmpty()) {
+      flags.put("peer-secret-file", peerSecretFile);
+    }
   }
 
   private static String flag(Map.Entry<String, String> flag) {

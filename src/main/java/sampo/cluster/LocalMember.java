@@ -60,7 +60,7 @@ public final class LocalMember {
   ///   it stops first, and with a [CancellationException] if the actor system terminates during the
   ///   startup
   public CompletionStage<SampoNode> whenReady() {
-    return started.thenCompose(node -> node.whenReady().thenApply(_ -> node));
+    return detached(started.thenCompose(node -> node.whenReady().thenApply(_ -> node)));
   }
 
   /// Completes when the member has stopped with its actor system, or was closed.
@@ -68,13 +68,21 @@ public final class LocalMember {
   /// @return fails with [InvalidSettings] if the member cannot start, and with [SampoNode.Stopped]
   ///   if anything else has stopped it, such as its disk or its removal from the cluster
   public CompletionStage<Void> whenStopped() {
-    return started
-        .thenCompose(SampoNode::whenStopped)
-        .exceptionallyCompose(
-            failure ->
-                started.isCancelled()
-                    ? CompletableFuture.completedStage(null)
-                    : CompletableFuture.failedStage(failure));
+    return detached(
+        started
+            .thenCompose(SampoNode::whenStopped)
+            .exceptionallyCompose(
+                failure ->
+                    started.isCancelled()
+                        ? CompletableFuture.completedStage(null)
+                        : CompletableFuture.failedStage(failure)));
+  }
+
+  /// A callback may wait for the end of the actor system, which waits for the threads of the
+  /// member.
+  private static <T> CompletionStage<T> detached(CompletionStage<T> stage) {
+    return stage.whenCompleteAsync(
+        (_, _) -> {}, callbacks -> Threads.named("member-callback").newThread(callbacks).start());
   }
 
   /// Ends the startup or the member, and waits for that.

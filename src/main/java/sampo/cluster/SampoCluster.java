@@ -1,6 +1,8 @@
 package sampo.cluster;
 
 import com.typesafe.config.Config;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,9 +54,13 @@ public final class SampoCluster implements Extension {
   private SampoCluster(ExtendedActorSystem application) {
     var config = application.settings().config();
     var cluster = ClusterSettings.of(config);
-    var name = cluster.ownMember(application.provider().getDefaultAddress().getHost());
+    var host = application.provider().getDefaultAddress().getHost();
+    var name = cluster.ownMember(host, SampoCluster::resolve);
     if (name.isEmpty()) {
-      LOGGER.info("this node is only a client of the members {}", cluster.members());
+      LOGGER.info(
+          "this node ({}) is only a client of the members {}",
+          cluster.name().isEmpty() ? host.orElse("") : cluster.name(),
+          cluster.members());
       this.member = null;
       return;
     }
@@ -68,6 +74,15 @@ public final class SampoCluster implements Extension {
     client.afterRelease(member::stop);
   }
 
+  /// The host of another member may be unknown while that is down.
+  private static List<InetAddress> resolve(String host) {
+    try {
+      return List.of(InetAddress.getAllByName(host));
+    } catch (UnknownHostException unknown) {
+      return List.of();
+    }
+  }
+
   /// All members of a JVM have the settings of its default configuration.
   private static void warnOfUnseenSettings(Config application) {
     var seen = ApplicationConf.load();
@@ -79,6 +94,7 @@ public final class SampoCluster implements Extension {
             .withoutPath("sampo.pekko")
             .entrySet()
             .stream()
+            .filter(one -> !"application.conf".equals(one.getValue().origin().resource()))
             .filter(
                 one ->
                     !seen.hasPath(one.getKey())

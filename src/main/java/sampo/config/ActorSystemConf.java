@@ -29,7 +29,9 @@ final class ActorSystemConf {
   /// The settings in these sections that change only sizes, threads, timeouts and the library.
   private static final Pattern TUNING =
       Pattern.compile(
-          "persistence\\..*\\.(volume-bytes|stash-capacity|[a-z]+-dispatcher"
+          "persistence\\.(journal\\.leveldb|journal-plugin-fallback|snapshot-store\\.local"
+              + "|snapshot-store-plugin-fallback|typed)"
+              + "\\.(volume-bytes|stash-capacity|[a-z]+-dispatcher"
               + "|recovery-event-timeout|circuit-breaker\\.[a-z-]+|native)");
 
   /// The classes of Sampo, and those of the modules of Pekko that a member uses.
@@ -53,7 +55,11 @@ final class ActorSystemConf {
     var pekko = permitted(sampo.getConfig(SECTION), defaults.getConfig(SECTION)).atKey("pekko");
     var member = sampo.withFallback(pekko).withFallback(libraries).resolve();
     if (!pekko.hasPath(EXTENSIONS)) {
-      var own = member.getStringList(EXTENSIONS).stream().filter(OWN_CLASS.asMatchPredicate());
+      var own =
+          member.getStringList(EXTENSIONS).stream()
+              .filter(OWN_CLASS.asMatchPredicate())
+              // An extension of Sampo is for an application, and may start another member.
+              .filter(name -> !name.startsWith("sampo."));
       member = member.withValue(EXTENSIONS, ConfigValueFactory.fromIterable(own.toList()));
     }
     return withoutEventAdapters(withOwnSerializers(member));

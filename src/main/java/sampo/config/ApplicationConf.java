@@ -6,7 +6,12 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.net.URL;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Enumeration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,6 +28,24 @@ public final class ApplicationConf {
   private record Loaded(Config properties, WeakReference<ClassLoader> loader, Config member) {}
 
   private static final AtomicReference<@Nullable Loaded> LAST = new AtomicReference<>();
+
+  /// Puts Sampo's own `application.conf` behind those of the application. Otherwise its defaults
+  /// would hide their settings if its jar comes first on the class path.
+  private static final class ApplicationFirst extends ClassLoader {
+
+    ApplicationFirst(ClassLoader application) {
+      super(application);
+    }
+
+    @Override
+    public Enumeration<URL> getResources(String name) throws IOException {
+      var all = Collections.list(super.getResources(name));
+      String copy = String.valueOf(ApplicationConf.class.getResource("application.conf"));
+      String own = copy.replaceFirst("sampo/config/(application.conf)$", "$1");
+      all.sort(Comparator.comparing(found -> found.toString().equals(own)));
+      return Collections.enumeration(all);
+    }
+  }
 
   private ApplicationConf() {}
 
@@ -78,7 +101,7 @@ public final class ApplicationConf {
   private static Config sectionOf(ClassLoader application, Config defaults) {
     var sampo =
         ConfigFactory.defaultOverrides(application)
-            .withFallback(ConfigFactory.defaultApplication(application))
+            .withFallback(ConfigFactory.defaultApplication(new ApplicationFirst(application)))
             .withFallback(ConfigFactory.defaultReferenceUnresolved(application))
             .withFallback(defaults)
             .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))

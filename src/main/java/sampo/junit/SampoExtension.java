@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 import sampo.client.ClientException;
 import sampo.client.SampoClient;
+import sampo.remoting.SealedConfig;
 
 /// Starts and stops the member of a test class; see [Sampo].
 final class SampoExtension
@@ -34,14 +35,15 @@ final class SampoExtension
         ActorSystem.create(
             Behaviors.empty(),
             "tests",
-            ConfigFactory.parseMap(
-                    Map.of(
-                        "pekko.daemonic",
-                        true,
-                        "pekko.remote.artery.canonical.hostname",
-                        "127.0.0.1"))
-                .withFallback(
-                    SampoClient.configOf(ConfigFactory.load().withoutPath("sampo.client"))));
+            SealedConfig.of(
+                ConfigFactory.parseMap(
+                        Map.of(
+                            "pekko.daemonic",
+                            true,
+                            "pekko.remote.artery.canonical.hostname",
+                            "127.0.0.1"))
+                    .withFallback(
+                        SampoClient.configOf(ConfigFactory.load().withoutPath("sampo.client")))));
   }
 
   /// The member and the client of one test class.

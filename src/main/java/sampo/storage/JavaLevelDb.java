@@ -9,6 +9,7 @@ import org.iq80.leveldb.impl.DbConstants;
 import org.iq80.leveldb.impl.DbImpl;
 import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.iq80.leveldb.util.Slices;
+import org.slf4j.LoggerFactory;
 
 /// Opens a database with the Java implementation of LevelDB, for platforms without the native
 /// library. It is slower. Each implementation opens the files of the other ([Preflight]).
@@ -17,6 +18,12 @@ public final class JavaLevelDb {
   static {
     // Writes through memory maps fail with an `Error` on a full disk.
     LibraryOption.give("leveldb.mmap", "false", Iq80DBFactory::new);
+    if (Iq80DBFactory.USE_MMAP) {
+      LoggerFactory.getLogger("sampo.node")
+          .warn(
+              "this JVM has used LevelDB in Java with memory maps before the member, so a full disk"
+                  + " can end it with an Error: start it with -Dleveldb.mmap=false");
+    }
   }
 
   private JavaLevelDb() {}

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /// The load on the sample: each counter has one caller, which increments it through any node. So
@@ -53,7 +54,7 @@ final class Customers {
                     .formatted(id, value.get(), before, attempts));
           }
         }
-        Thread.sleep(INTERVAL);
+        LockSupport.parkNanos(INTERVAL.toNanos());
       }
     } catch (InterruptedException ended) {
       Thread.currentThread().interrupt();

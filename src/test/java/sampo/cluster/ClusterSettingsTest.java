@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,9 +23,16 @@ final class ClusterSettingsTest {
       data-dir = data
       """;
 
+  private static final Function<String, List<InetAddress>> DNS =
+      host ->
+          host.equals("Shop-1.shop") || host.equals("10.0.0.2")
+              ? List.of(InetAddress.ofLiteral("10.0.0.2"))
+              : List.of();
+
   private static ClusterSettings of(String more) {
     return ClusterSettings.of(
         ConfigFactory.parseString(THREE + more)
+            .resolve()
             .atPath("sampo.cluster")
             .withFallback(ConfigFactory.defaultReference()));
   }
@@ -33,12 +43,13 @@ final class ClusterSettingsTest {
 
   @Test
   void aNodeRunsTheMemberOfItsNameOrElseOfItsHost() {
-    assertThat(of("").ownMember(Optional.of("10.0.0.1"))).hasValue("m1");
-    assertThat(of("").ownMember(Optional.of("shop-1.shop"))).hasValue("m2");
-    assertThat(of("").ownMember(Optional.of("10.0.0.4"))).isEmpty();
-    assertThat(of("name = m3").ownMember(Optional.of("10.0.0.1"))).hasValue("m3");
-    assertThat(of("name = m4").ownMember(Optional.of("10.0.0.1"))).isEmpty();
-    assertThatThrownBy(() -> of("").ownMember(Optional.empty()))
+    assertThat(of("").ownMember(Optional.of("10.0.0.1"), DNS)).hasValue("m1");
+    assertThat(of("").ownMember(Optional.of("shop-1.shop"), DNS)).hasValue("m2");
+    assertThat(of("").ownMember(Optional.of("10.0.0.4"), DNS)).isEmpty();
+    assertThat(of("").ownMember(Optional.of("10.0.0.2"), DNS)).hasValue("m2");
+    assertThat(of("name = m3").ownMember(Optional.of("10.0.0.1"), DNS)).hasValue("m3");
+    assertThat(of("name = m4").ownMember(Optional.of("10.0.0.1"), DNS)).isEmpty();
+    assertThatThrownBy(() -> of("").ownMember(Optional.empty(), DNS))
         .hasMessageContaining("set sampo.cluster.name");
   }
 
@@ -59,7 +70,8 @@ final class ClusterSettingsTest {
     var given =
         member(
             """
-            flags = ["--listen-client-urls", "http://10.0.0.1:1", "--advertise-client-urls=http://a:1"]
+            flags = ["--listen-client-urls", "http://10.0.0.1:1"]
+            flags += "--advertise-client-urls=http://a:1"
             """,
             "m1");
 
@@ -82,10 +94,12 @@ final class ClusterSettingsTest {
           members = ["10.0.0.1:2380"]           | LIST rather than OBJECT
           members = null, members {}            | members is empty
           data-dir = " "                        | data-dir is empty
+          flags = ["--peer-secret-file=s"]      | set sampo.cluster.peer-secret-file
           flags = ["--quota"]                   | --quota
           """)
   void aWrongSettingIsNamed(String setting, String message) {
-    assertThatThrownBy(() -> member(setting, of(setting).ownMember(Optional.of("10.0.0.1")).get()))
+    assertThatThrownBy(
+            () -> member(setting, of(setting).ownMember(Optional.of("10.0.0.1"), DNS).get()))
         .isInstanceOf(InvalidSettings.class)
         .hasMessageContaining(message);
   }

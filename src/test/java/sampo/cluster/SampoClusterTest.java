@@ -103,10 +103,13 @@ final class SampoClusterTest {
     return SampoCluster.get(node).member().orElseThrow();
   }
 
-  private static long keys(SampoNode member) {
-    var all = ByteString.copyFrom(new byte[1]);
-    return done(member.kv().range(RangeRequest.newBuilder().setKey(all).setRangeEnd(all).build()))
-        .getCount();
+  /// The number of keys from one on.
+  private static long keys(SampoNode member, String first) {
+    var range =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(first))
+            .setRangeEnd(ByteString.copyFrom(new byte[1]));
+    return done(member.kv().range(range.build())).getCount();
   }
 
   /// The only member is that of the node, so it can have released nothing after its stop.
@@ -115,7 +118,9 @@ final class SampoClusterTest {
     var node = node("m1", "");
     var running = done(member(node).whenReady());
     var lease = LeaseProvider.get(node).getLease("job", "pekko.coordination.lease.sampo", "one");
-    assertThat(done(lease.acquire())).isTrue();
+    var keysAtLoss = new CompletableFuture<Long>();
+    assertThat(done(lease.acquire(_ -> keysAtLoss.complete(keys(running, "pekko/"))))).isTrue();
+    var waitsForTheEnd = member(node).whenStopped().thenRun(() -> done(node.getWhenTerminated()));
     TestProbe<Store.OwnerEvent> owner = TestProbe.create(node);
     SampoStore.get(node).ref().tell(new Store.Acquire("lock", owner.ref()));
     owner.expectMessageClass(Store.Acquired.class);
@@ -131,15 +136,17 @@ final class SampoClusterTest {
             .build(),
         "worker",
         Props.empty());
-    assertThat(keys(running)).isEqualTo(2);
+    assertThat(keys(running, "lock/")).isEqualTo(2);
 
     done(CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.unknownReason()));
     done(node.getWhenTerminated());
 
     assertThat(heldAtStop).isCompletedWithValue(true);
+    assertThat(keysAtLoss).isCompletedWithValue(1L);
     assertThat(lease.checkLease()).isFalse();
+    done(waitsForTheEnd);
     assertThat(running.whenStopped().toCompletableFuture()).isCompletedWithValue(null);
-    assertThat(keys(done(member(node("m1", "")).whenReady()))).isZero();
+    assertThat(keys(done(member(node("m1", "")).whenReady()), "lock/")).isZero();
   }
 
   @Test
@@ -166,7 +173,8 @@ final class SampoClusterTest {
       assertThatThrownBy(() -> done(member(node).whenStopped()))
           .hasCauseInstanceOf(InvalidSettings.class)
           .hasMessageContaining(Integer.toString(port));
-      assertThat(member(node).whenReady().toCompletableFuture()).isCompletedExceptionally();
+      assertThatThrownBy(() -> done(member(node).whenReady()))
+          .hasCauseInstanceOf(InvalidSettings.class);
       assertThat(node.getWhenTerminated().toCompletableFuture()).isNotDone();
     }
   }
@@ -181,7 +189,7 @@ final class SampoClusterTest {
 
     assertThatThrownBy(() -> done(member.whenReady()))
         .hasCauseInstanceOf(CancellationException.class);
-    assertThat(member.whenStopped().toCompletableFuture()).isCompletedWithValue(null);
+    done(member.whenStopped());
   }
 
   @Test

@@ -60,6 +60,16 @@ final class ApplicationConfTest {
     Thread.currentThread().setContextClassLoader(before);
   }
 
+  @Test
+  void theSettingsOfTheApplicationCountAlsoIfSampoComesFirstOnTheClassPath() throws IOException {
+    try (var behind = new URLClassLoader(new URL[] {resources.toUri().toURL()}, before)) {
+      Thread.currentThread().setContextClassLoader(behind);
+
+      assertThat(ApplicationConf.load().getString("sampo.limits.connection-threads"))
+          .isEqualTo("3");
+    }
+  }
+
   /// Users copy the file, or parts of it, into their application.
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5})

@@ -133,7 +133,9 @@ final class PekkoClusterTest {
     await("one is unreachable").atMost(TIMEOUT).until(() -> unreachable().size() == 1);
     await("the log names it")
         .atMost(TIMEOUT)
-        .until(() -> others.getLast().log().contains("WARN  sampo.node - the member at"));
+        .until(
+            () ->
+                others.getLast().log().stream().anyMatch(line -> line.endsWith("is unreachable")));
     assertThat(up()).as("nobody is downed").isEqualTo(ALL);
     other.resume();
     awaitAllUp();

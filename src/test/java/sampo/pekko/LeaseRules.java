@@ -150,6 +150,29 @@ abstract class LeaseRules {
   }
 
   @Test
+  void aNodeThatEndsKeepsItsLeaseUntilTheOwnerHasStoppedAndThenTakesNone() {
+    var told = new CompletableFuture<Void>();
+    var stopped = new CompletableFuture<Void>();
+    var lease = lease("one");
+    get(
+        lease.acquire(
+            _ -> {
+              told.complete(null);
+              stopped.join();
+            }));
+
+    var closed = sessions.close();
+    get(told);
+    assertThat(get(client.get("pekko/leases/" + name)).getKvsCount()).isOne();
+    assertThat(closed).isNotDone();
+    stopped.complete(null);
+    get(closed);
+
+    assertThatThrownBy(() -> get(lease.acquire())).hasCauseInstanceOf(LeaseException.class);
+    assertThat(get(client.get("pekko/leases/" + name)).getKvsCount()).isZero();
+  }
+
+  @Test
   void anOwnerThatReleasesItsLeaseIsNotToldOfALoss() {
     var lease = lease("one");
     get(lease.acquire(noteLoss()));

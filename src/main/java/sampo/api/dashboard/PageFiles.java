@@ -23,7 +23,7 @@ import sampo.api.http.Response;
 /// of all of them, so browsers keep these files until the program changes.
 final class PageFiles {
 
-  private static final String OWN = "/dashboard/";
+  private static final String OWN = "/sampo/dashboard/";
   private static final String LIBRARIES = "/META-INF/resources/webjars/";
   private static final String SCRIPT = "text/javascript; charset=utf-8";
   private static final String STYLE = "text/css; charset=utf-8";

@@ -144,6 +144,31 @@ final class StoreTest {
   }
 
   @Test
+  void aWriteIsNotRejectedIfTheClientEndsBeforeItsRetry() {
+    put("a", "0");
+    var held = new HeldRequest(member, AskProtocol.Kind.PUT);
+    CompletionStage<Store.WriteReply> write = send(replyTo -> new Store.Put("a", "1", replyTo));
+    held.respond(EtcdError.TIMEOUT);
+    // The time stands still, so the write stays in its backoff. The read follows its response.
+    client.get("a").toCompletableFuture().join();
+
+    client.close();
+
+    assertThat(write.toCompletableFuture().join()).isInstanceOf(Store.OutcomeUnknown.class);
+  }
+
+  @Test
+  void aRejectedCandidateCanStandWithAnotherValue() {
+    TestProbe<Store.OwnerEvent> leader = TestProbe.create(system);
+    store.tell(new Store.Acquire("leader", "x".repeat(1 << 20), leader.ref()));
+    leader.expectMessageClass(Store.Rejected.class);
+
+    store.tell(new Store.Acquire("leader", "small", leader.ref()));
+
+    leader.expectMessageClass(Store.Acquired.class);
+  }
+
+  @Test
   void aSlowSubscriberMakesNoRequestsAndThenGetsEveryChangeOnce() {
     var polls = new AtomicInteger();
     client.observe(

@@ -155,8 +155,19 @@ final class CallOutcome<R> {
   private void end(Function<Stage, RuntimeException> why) {
     Stage was = stage.getAndSet(Idle.OVER);
     if (was != Idle.OVER) {
-      result.completeExceptionally(why.apply(was));
+      result.completeExceptionally(withEarlierAttempts(why.apply(was)));
     }
+  }
+
+  /// The other failures of the client say that nothing was changed, which holds only for the last
+  /// attempt of a write.
+  private RuntimeException withEarlierAttempts(RuntimeException failure) {
+    return mayBeApplied
+            && failure instanceof ClientException
+            && !(failure instanceof ClientException.OutcomeUnknown)
+        ? outcomeUnknown(
+            "an attempt may have been applied, and then " + failure.getMessage(), failure)
+        : failure;
   }
 
   private RuntimeException timedOut(Stage was) {

@@ -85,11 +85,15 @@ final class KeyOwners<O> {
     return fences.isEmpty() && puts.isEmpty();
   }
 
+  List<O> all() {
+    return fences.values().stream().map(Fence::owner).toList();
+  }
+
   /// Forgets all keys.
   ///
   /// @return their owners
   List<O> clear() {
-    var owners = fences.values().stream().map(Fence::owner).toList();
+    var owners = all();
     fences.clear();
     orphans.clear();
     return owners;

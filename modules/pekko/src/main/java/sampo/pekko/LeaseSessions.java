@@ -29,8 +29,9 @@ final class LeaseSessions {
   private final ActorSystem<?> system;
   private final Set<ByteString> unreadable = ConcurrentHashMap.newKeySet();
 
-  /// Guarded by this.
+  // Guarded by this.
   private final Map<Scope, OwnedKeys> open = new HashMap<>();
+  private boolean isClosed;
 
   /// @param system runs the watches
   LeaseSessions(ActorSystem<?> system) {
@@ -41,6 +42,7 @@ final class LeaseSessions {
   ///
   /// @param key begins with `prefix`
   /// @return empty if another owner was faster
+  /// @throws IllegalStateException after [#close], because nobody would release the key
   CompletionStage<Optional<Holding>> take(
       SampoClient client, ByteString prefix, ByteString key, ByteString owner, Duration ttl) {
     if (prefix.isEmpty() || unreadable.contains(prefix)) {
@@ -66,6 +68,9 @@ final class LeaseSessions {
   private OwnedKeys reserve(SampoClient client, Scope scope, ByteString key) {
     OwnedKeys keys;
     synchronized (this) {
+      if (isClosed) {
+        throw new IllegalStateException("the actor system has terminated");
+      }
       var known = open.get(scope);
       if (known != null && known.reserve(key)) {
         return known;
@@ -87,6 +92,7 @@ final class LeaseSessions {
   CompletableFuture<Void> close() {
     List<OwnedKeys> all;
     synchronized (this) {
+      isClosed = true;
       all = List.copyOf(open.values());
     }
     return CompletableFuture.allOf(

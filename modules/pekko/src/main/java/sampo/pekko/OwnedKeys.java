@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.KillSwitches;
@@ -48,6 +49,7 @@ final class OwnedKeys {
     private final ByteString key;
     private final long revision;
     private final CompletableFuture<Optional<Throwable>> lost = new CompletableFuture<>();
+    private final CompletableFuture<Void> told = new CompletableFuture<>();
 
     private Holding(Session session, ByteString key, long revision) {
       this.session = session;
@@ -60,10 +62,10 @@ final class OwnedKeys {
       return !lost.isDone() && session.isAlive();
     }
 
-    /// Completes when the key is lost, with the failure of the watch if that is the cause. It runs
-    /// on a thread of the client.
-    CompletionStage<Optional<Throwable>> lost() {
-      return lost;
+    /// @param tell is called on a thread of the client when the key is lost, with the failure of
+    ///   the watch if that is the cause. Its result completes when the owner has stopped its work.
+    void onLoss(Function<Optional<Throwable>, CompletionStage<Void>> tell) {
+      lost.thenCompose(tell).whenComplete((stopped, failure) -> told.complete(null));
     }
 
     /// Deletes the key. After a failure, it is deleted later or ends with the session.
@@ -290,10 +292,16 @@ final class OwnedKeys {
     return ended;
   }
 
-  /// Takes all keys from their owners, and deletes them.
+  /// Takes all keys from their owners, and deletes them once those have stopped their work.
   CompletionStage<?> close() {
+    List<Holding> held;
+    synchronized (this) {
+      held = owners.all();
+    }
     end(Optional.empty());
-    return closeSession();
+    return CompletableFuture.allOf(
+            held.stream().map(one -> one.told).toArray(CompletableFuture<?>[]::new))
+        .thenCompose(stopped -> closeSession().thenRun(() -> {}));
   }
 
   private CompletionStage<?> closeSession() {

@@ -29,7 +29,8 @@ import sampo.remoting.SchedulerTime;
 /// 3. The lease is held as long as the session is alive by the local clock and nobody changes the
 ///    key. The session ends for its owner before the members can delete the key, so no two owners
 ///    hold the lease at the same time.
-/// 4. When the actor system terminates, its leases are released after its actors have stopped.
+/// 4. When the actor system terminates, its leases are released after its actors have stopped, and
+///    their callbacks have returned. None can be acquired from then on.
 public final class SampoLease extends Lease {
 
   /// An attempt to get the lease.
@@ -106,11 +107,12 @@ public final class SampoLease extends Lease {
   ///   with a [LeaseException] if the owner is unknown
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> lost) {
-    if (checkLease()) {
-      return CompletableFuture.completedStage(true);
-    }
     var mine = new Attempt();
     synchronized (this) {
+      // An attempt that began beside the end of another would take its own key for another owner's.
+      if (checkLease()) {
+        return CompletableFuture.completedStage(true);
+      }
       var others = acquiring;
       if (others != null) {
         return others.isReleased
@@ -153,10 +155,12 @@ public final class SampoLease extends Lease {
     synchronized (this) {
       acquiring = null;
       isWanted = !attempt.isReleased && !attempt.result.isDone();
-      holding.set(isWanted ? taken.orElse(null) : null);
+      if (isWanted) {
+        taken.ifPresent(holding::set);
+      }
     }
     if (taken.isPresent() && isWanted) {
-      taken.get().lost().thenAccept(failure -> lose(taken.get(), failure, lost));
+      taken.get().onLoss(failure -> lose(taken.get(), failure, lost));
       if (!attempt.result.complete(true)) {
         var unused = release();
       }
@@ -187,10 +191,22 @@ public final class SampoLease extends Lease {
         client, prefix, key, owner, settings.timeoutSettings().getHeartbeatTimeout());
   }
 
-  private void lose(Holding held, Optional<Throwable> failure, Consumer<Optional<Throwable>> lost) {
-    if (holding.compareAndSet(held, null)) {
-      callbacks.execute(() -> lost.accept(failure));
-    }
+  private CompletionStage<Void> lose(
+      Holding held, Optional<Throwable> failure, Consumer<Optional<Throwable>> lost) {
+    return holding.compareAndSet(held, null)
+        ? CompletableFuture.runAsync(() -> lost.accept(failure), callbacks)
+            .whenComplete(
+                (told, thrown) -> {
+                  if (thrown != null) {
+                    system
+                        .log()
+                        .error(
+                            "the callback of lost lease {} has failed",
+                            settings.leaseName(),
+                            thrown);
+                  }
+                })
+        : CompletableFuture.completedStage(null);
   }
 
   /// Gives the lease back, if this owner holds it. An attempt to get it that is in progress ends

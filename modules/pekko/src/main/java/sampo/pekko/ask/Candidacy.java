@@ -24,8 +24,8 @@ final class Candidacy {
 
   sealed interface Message {}
 
-  /// The owner has sent [Store.Acquire].
-  record Stand() implements Message {}
+  /// The owner has sent a command. It counts only while no earlier one does.
+  record Stand(Store.Acquire command) implements Message {}
 
   private record Won(Leadership leadership) implements Message {}
 
@@ -36,7 +36,7 @@ final class Candidacy {
   private final ActorRef<Message> self;
   private final SampoClient client;
   private final RenewingSession session;
-  private final Store.Acquire command;
+  private Store.Acquire command;
 
   private Candidacy(
       ActorRef<Message> self, SampoClient client, RenewingSession session, Store.Acquire command) {
@@ -54,7 +54,12 @@ final class Candidacy {
 
   private Behavior<Message> idle() {
     return Behaviors.receive(Message.class)
-        .onMessage(Stand.class, stand -> waiting())
+        .onMessage(
+            Stand.class,
+            stand -> {
+              command = stand.command;
+              return waiting();
+            })
         .onAnyMessage(outdated -> Behaviors.same())
         .build();
   }

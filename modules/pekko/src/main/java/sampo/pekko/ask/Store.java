@@ -220,7 +220,7 @@ public final class Store {
   /// @param fencingToken higher than that of all earlier owners
   public record Acquired(String name, ByteString key, long fencingToken) implements OwnerEvent {}
 
-  /// The actor no longer has the name: it has released it, its key was deleted, or no renewal has
-  /// succeeded for nine tenths of `sampo.pekko.time-to-live`.
+  /// The actor no longer has the name: it has released it, its key was deleted or can no longer be
+  /// read, or no renewal has succeeded for nine tenths of `sampo.pekko.time-to-live`.
   public record Lost(String name) implements OwnerEvent {}
 }

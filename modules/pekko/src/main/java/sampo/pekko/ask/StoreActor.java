@@ -157,7 +157,7 @@ final class StoreActor {
         .computeIfAbsent(
             acquire.name(),
             name -> context.spawnAnonymous(Candidacy.create(client, session.get(), acquire)))
-        .tell(new Candidacy.Stand());
+        .tell(new Candidacy.Stand(acquire));
     return Behaviors.same();
   }
 
