@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.event.EventStream;
 import org.apache.pekko.event.LogMarker;
+import org.apache.pekko.event.slf4j.Slf4jLoggingFilter;
 import org.jspecify.annotations.Nullable;
 import sampo.monitoring.metrics.RateLimit;
 import sampo.remoting.QuietConnections;
@@ -16,7 +17,10 @@ import sampo.remoting.QuietConnections;
 /// Pekko logs each message that it cannot read, and each connection that it cannot accept. So every
 /// process that can connect could fill the log of a member. Pekko creates this filter by the class
 /// name in `application.conf`.
-public final class RemotingLogFilter extends QuietConnections {
+///
+/// Pekko's warnings that another process is down are muted, because that is normal while it
+/// restarts. `ClusterJoiner` names a member that has gone without a stop.
+public final class RemotingLogFilter extends Slf4jLoggingFilter {
 
   /// The packages of remoting, of its sockets, and of the serializers.
   private static final List<String> LIMITED =
@@ -27,6 +31,9 @@ public final class RemotingLogFilter extends QuietConnections {
   /// report that as a wrong configuration, because it has no Pekko cluster yet.
   private static final List<String> MUTED_WHILE_WAITING =
       List.of("org.apache.pekko.remote.artery.Deserializer", JoiningRefProvider.class.getName());
+
+  /// The marker of the failure detector of the members' Pekko cluster.
+  private static final String UNREACHABLE = "pekkoUnreachable";
 
   private final Map<Class<?>, RateLimit> limits = new ConcurrentHashMap<>();
   private final boolean isWaiting;
@@ -44,7 +51,9 @@ public final class RemotingLogFilter extends QuietConnections {
 
   @Override
   public boolean isWarningEnabled(Class<?> logClass, String logSource) {
-    return super.isWarningEnabled(logClass, logSource) && allows(logClass);
+    return !QuietConnections.warnsOfConnections(logClass)
+        && super.isWarningEnabled(logClass, logSource)
+        && allows(logClass);
   }
 
   @Override
@@ -54,7 +63,12 @@ public final class RemotingLogFilter extends QuietConnections {
 
   @Override
   public boolean isWarningEnabled(Class<?> logClass, String logSource, @Nullable LogMarker marker) {
-    return super.isWarningEnabled(logClass, logSource, marker) && allows(logClass);
+    // A quarantine has a marker, and is logged.
+    boolean isMuted =
+        marker == null
+            ? QuietConnections.warnsOfConnections(logClass)
+            : marker.name().equals(UNREACHABLE);
+    return !isMuted && super.isWarningEnabled(logClass, logSource, marker) && allows(logClass);
   }
 
   private boolean allows(Class<?> logClass) {

@@ -76,7 +76,7 @@ final class SampoClusterTest {
   private ActorSystem<Void> node(String name, String more) {
     var text =
         """
-        include "sampo-cluster.conf"
+        include required(classpath("sampo-cluster.conf"))
         sampo.cluster {
           members.m1 = "127.0.0.1:%d"
           name = %s

@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterLogMarker;
 import org.apache.pekko.event.Logging.Warning;
+import org.apache.pekko.event.LoggingFilter;
 import org.apache.pekko.event.slf4j.Slf4jLoggingFilter;
 import org.apache.pekko.remote.artery.Association;
 import org.apache.pekko.stream.Materializer;
@@ -63,17 +64,16 @@ final class LibraryLoggersTest {
 
       await().untilAsserted(() -> assertThat(loggers).contains(Materializer.class.getName()));
       var classic = member.classicSystem();
-      for (var filter :
-          List.of(
-              new RemotingLogFilter(classic.settings(), classic.eventStream()),
-              new QuietConnections(classic.settings(), classic.eventStream()))) {
+      var ofMembers = new RemotingLogFilter(classic.settings(), classic.eventStream());
+      var ofClients = new QuietConnections(classic.settings(), classic.eventStream());
+      for (LoggingFilter filter : List.<LoggingFilter>of(ofMembers, ofClients)) {
         assertThat(filter.isWarningEnabled(Materializer.class, "peer")).isFalse();
         assertThat(filter.isWarningEnabled(Association.class, "peer")).isFalse();
-        var down = ClusterLogMarker.unreachable(member.address());
-        assertThat(filter.isWarningEnabled(Cluster.class, "peer", down)).isFalse();
         assertThat(filter.isWarningEnabled(Cluster.class, "peer")).isTrue();
         assertThat(filter.isErrorEnabled(Materializer.class, "peer")).isTrue();
       }
+      var down = ClusterLogMarker.unreachable(member.address());
+      assertThat(ofMembers.isWarningEnabled(Cluster.class, "peer", down)).isFalse();
     } finally {
       muted.setLevel(level);
     }

@@ -108,6 +108,8 @@ public final class ClientSystem implements Extension {
             Map.of(
                 "sampo.client.contact-points",
                 members.stream().map(member -> String.valueOf(member).strip()).toList(),
+                "sampo.client.try-other-host-names",
+                false,
                 "sampo.client.peer-secret-file",
                 secret.isEmpty() ? config.getString("sampo.cluster.peer-secret-file") : secret))
         .withFallback(config);

@@ -104,7 +104,9 @@ public final class RemotingMember implements MemberConnection.Transport {
               if (reason.isPresent()) {
                 return reason;
               }
-              tryOtherNames(timeout);
+              if (config.getBoolean("sampo.client.try-other-host-names")) {
+                tryOtherNames(timeout);
+              }
               return Optional.of(new MemberConnection.Unreachable(noWayBack(timeout)));
             })
         .exceptionally(unclear -> Optional.empty());
@@ -167,7 +169,8 @@ public final class RemotingMember implements MemberConnection.Transport {
                 new MemberConnection.Unreachable(
                     "is not that of a Sampo member, or of one whose secret or TLS this application"
                         + " lacks (sampo.client.peer-secret-file). A contact point needs the peer"
-                        + " port, which is 2380 by default"));
+                        + " port, which is 2380 by default. A member that is still starting"
+                        + " responds like this too"));
   }
 
   @Override
