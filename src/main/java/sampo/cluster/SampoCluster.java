@@ -1,8 +1,6 @@
 package sampo.cluster;
 
 import com.typesafe.config.Config;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.ApplicationConf;
+import sampo.config.HostAddresses;
 import sampo.config.InvalidSettings;
 import sampo.config.flags.Flags;
 import sampo.pekko.ClientSystem;
@@ -55,7 +54,7 @@ public final class SampoCluster implements Extension {
     var config = application.settings().config();
     var cluster = ClusterSettings.of(config);
     var host = application.provider().getDefaultAddress().getHost();
-    var name = cluster.ownMember(host, SampoCluster::resolve);
+    var name = cluster.ownMember(host, HostAddresses::of);
     if (name.isEmpty()) {
       LOGGER.info(
           "this node ({}) is only a client of the members {}",
@@ -72,15 +71,6 @@ public final class SampoCluster implements Extension {
     CoordinatedShutdown.get(application);
     this.member = LocalMember.start(settings);
     client.afterRelease(member::stop);
-  }
-
-  /// The host of another member may be unknown while that is down.
-  private static List<InetAddress> resolve(String host) {
-    try {
-      return List.of(InetAddress.getAllByName(host));
-    } catch (UnknownHostException unknown) {
-      return List.of();
-    }
   }
 
   /// All members of a JVM have the settings of its default configuration.

@@ -1,7 +1,6 @@
 package sampo.config;
 
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Comparator;
 import java.util.List;
 
@@ -19,23 +18,17 @@ final class ListenPeerUrls {
       return urls;
     }
     boolean hasChoice = urls.stream().filter(url -> url.port() == advertised.port()).count() != 1;
-    List<InetAddress> wanted = hasChoice ? resolve(advertised) : List.of();
+    List<InetAddress> wanted = hasChoice ? HostAddresses.of(advertised.host()) : List.of();
     Comparator<HttpUrl> order =
         Comparator.<HttpUrl, Boolean>comparing(url -> url.port() != advertised.port())
             .thenComparing(url -> url.secure() != advertised.secure())
             .thenComparing(
                 url ->
-                    resolve(url).stream()
+                    HostAddresses.of(url.host()).stream()
                         .noneMatch(a -> a.isAnyLocalAddress() || wanted.contains(a)))
-            .thenComparing(url -> resolve(url).stream().allMatch(InetAddress::isLoopbackAddress));
+            .thenComparing(
+                url ->
+                    HostAddresses.of(url.host()).stream().allMatch(InetAddress::isLoopbackAddress));
     return urls.stream().sorted(order).toList();
-  }
-
-  private static List<InetAddress> resolve(HttpUrl url) {
-    try {
-      return List.of(InetAddress.getAllByName(url.host()));
-    } catch (UnknownHostException notYet) {
-      return List.of();
-    }
   }
 }

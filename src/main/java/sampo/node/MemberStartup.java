@@ -1,8 +1,6 @@
 package sampo.node;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +8,7 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.config.HostAddresses;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.config.Settings.ClusterState;
@@ -186,7 +185,7 @@ public final class MemberStartup {
         case Decision.Wait wait -> {
           var own = settings.initialAdvertisePeerUrls().getFirst();
           if (wait.cause() == Decision.Cause.NOT_ADDED) {
-            var added = AddedUrl.find(own, responses.values(), MemberStartup::resolve);
+            var added = AddedUrl.find(own, responses.values(), HostAddresses::of);
             if (added.isPresent()) {
               return settings.advertising(List.of(added.get()));
             }
@@ -196,14 +195,6 @@ public final class MemberStartup {
           time.sleep(INTERVAL);
         }
       }
-    }
-  }
-
-  private static List<InetAddress> resolve(String host) {
-    try {
-      return List.of(InetAddress.getAllByName(host));
-    } catch (UnknownHostException unknown) {
-      return List.of();
     }
   }
 

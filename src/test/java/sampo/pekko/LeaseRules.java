@@ -76,7 +76,8 @@ abstract class LeaseRules {
             .withFallback(
                 application.settings().config().getConfig("pekko.coordination.lease.sampo"))
             .withFallback(application.settings().config().getConfig("pekko.coordination.lease"));
-    return new SampoLease(LeaseSettings.apply(config, name, owner), client, application, sessions);
+    return new SampoLease(
+        LeaseSettings.apply(config, name, owner), client, application, sessions, Optional.empty());
   }
 
   private <T> T get(CompletionStage<T> stage) {

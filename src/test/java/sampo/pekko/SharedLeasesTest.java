@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -60,7 +61,7 @@ final class SharedLeasesTest {
     var leases =
         IntStream.range(0, count)
             .mapToObj(i -> LeaseSettings.apply(config, "shard-" + i, "one"))
-            .map(one -> new SampoLease(one, client, application, sessions))
+            .map(one -> new SampoLease(one, client, application, sessions, Optional.empty()))
             .toList();
     var results = leases.stream().map(one -> one.acquire(_ -> losses.incrementAndGet())).toList();
     assertThat(results).map(this::get).containsOnly(true);

@@ -3,107 +3,193 @@ package sampo.pekko;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.singleton.ClusterSingletonManager;
+import org.apache.pekko.cluster.singleton.ClusterSingletonManagerSettings;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.Leave;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.client.Application;
 import sampo.client.TinyCluster;
 import sampo.client.TinyMember;
 
-/// A cluster singleton under a lease, in a Pekko cluster that has split into two. Without the lease
+/// A cluster singleton under a lease. Two nodes that have not joined each other stand for a Pekko
+/// cluster that has split, or for a node that does not wait for the handover: without the lease
 /// each of them would run the singleton.
 @Timeout(120)
 final class SingletonLeaseTest {
 
+  private static final String STOP = "stop";
+  private static final String END = "end";
+
   private final TinyCluster cluster = new TinyCluster();
   private final TinyMember member = cluster.start();
+  private final Applications applications = new Applications();
 
-  /// The names of the nodes on which the singleton runs.
-  private final Set<String> running = ConcurrentHashMap.newKeySet();
+  /// The singletons that run, by their nodes.
+  private final Map<Address, ActorRef<String>> running = new ConcurrentHashMap<>();
 
-  private final ActorSystem<Void> east = node("east");
-  private final ActorSystem<Void> west = node("west");
+  private final AtomicInteger overlaps = new AtomicInteger();
+
+  /// A singleton that was asked to stop, and goes on until it gets [#END].
+  private final CompletableFuture<ActorRef<String>> stopping = new CompletableFuture<>();
+
+  private volatile boolean stopsSlowly;
 
   @AfterEach
   void stop() {
-    east.terminate();
-    west.terminate();
+    stopsSlowly = false;
+    running.values().forEach(singleton -> singleton.tell(END));
+    applications.close();
     cluster.close();
+    assertThat(overlaps).hasValue(0);
   }
 
-  private ActorSystem<Void> node(String name) {
-    var config =
-        ConfigFactory.parseMap(
-                Map.of(
-                    "pekko.actor.provider",
-                    "cluster",
-                    "pekko.remote.artery.canonical.hostname",
-                    "127.0.0.1",
-                    "pekko.remote.artery.canonical.port",
-                    0,
-                    "pekko.cluster.jmx.multi-mbeans-in-same-jvm",
-                    "on",
-                    "pekko.cluster.singleton.lease-retry-interval",
-                    "200 ms",
-                    "pekko.coordination.lease.sampo.heartbeat-timeout",
-                    "10 m",
-                    "pekko.coordination.lease.sampo.lease-operation-timeout",
-                    "60 s",
-                    "pekko.coordinated-shutdown.phases.cluster-exiting.timeout",
-                    "60 s",
-                    "pekko.loggers",
-                    List.of("org.apache.pekko.event.slf4j.Slf4jLogger"),
-                    "sampo.client.contact-points",
-                    List.of(member.address())))
-            .withFallback(ConfigFactory.parseMap(Application.LONG_TIMEOUTS))
-            .withFallback(Applications.documented("The lease of a Pekko cluster"))
-            .withFallback(ConfigFactory.defaultReference())
-            .resolve();
-    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop", config);
-    var joined = Cluster.get(system);
-    joined.manager().tell(Join.create(joined.selfMember().address()));
-    var _ = ClusterSingleton.get(system).init(SingletonActor.of(singleton(name), "billing"));
-    return system;
+  /// @param retry the pause after a refusal of the lease
+  private ActorSystem<Void> node(String retry, String operationTimeout) {
+    var settings = new HashMap<String, Object>(Application.LONG_TIMEOUTS);
+    settings.put("pekko.cluster.singleton.lease-retry-interval", retry);
+    settings.put("pekko.coordination.lease.sampo.heartbeat-timeout", "1 h");
+    settings.put("pekko.coordination.lease.sampo.lease-operation-timeout", operationTimeout);
+    settings.put("pekko.coordinated-shutdown.phases.cluster-exiting.timeout", "60 s");
+    settings.put("sampo.client.contact-points", List.of(member.address()));
+    return applications.start(settings, Applications.documented("The lease of a Pekko cluster"));
   }
 
-  private Behavior<Void> singleton(String node) {
+  private static void form(ActorSystem<Void> node) {
+    Cluster.get(node).manager().tell(Join.create(node.address()));
+  }
+
+  private static void leave(ActorSystem<Void> node) {
+    Cluster.get(node).manager().tell(Leave.create(node.address()));
+  }
+
+  /// @param api with the classic one, the name of the manager does not tell that of the singleton
+  private void manage(ActorSystem<Void> node, String api) {
+    if (api.equals("typed")) {
+      var billing = SingletonActor.of(singleton(node), "billing").withStopMessage(STOP);
+      var _ = ClusterSingleton.get(node).init(billing);
+    } else {
+      var classic = (ExtendedActorSystem) node.classicSystem();
+      var settings = ClusterSingletonManagerSettings.create(classic).withSingletonName("bill%20s");
+      var billing = Adapter.props(() -> singleton(node));
+      classic.systemActorOf(ClusterSingletonManager.props(billing, STOP, settings), "a%2Fb");
+    }
+  }
+
+  private Behavior<String> singleton(ActorSystem<Void> node) {
     return Behaviors.setup(
-        _ -> {
-          running.add(node);
-          return Behaviors.receive(Void.class)
+        context -> {
+          running.put(node.address(), context.getSelf());
+          overlaps.addAndGet(running.size() - 1);
+          return Behaviors.receive(String.class)
+              .onMessage(
+                  String.class,
+                  message -> message.equals(STOP) && stopsSlowly,
+                  _ -> {
+                    stopping.complete(context.getSelf());
+                    return Behaviors.same();
+                  })
+              .onAnyMessage(_ -> Behaviors.stopped())
               .onSignal(
                   PostStop.class,
                   _ -> {
-                    running.remove(node);
+                    running.remove(node.address());
                     return Behaviors.same();
                   })
               .build();
         });
   }
 
+  private ActorSystem<Void> alone(String api, String operationTimeout) {
+    var node = node("200 ms", operationTimeout);
+    form(node);
+    manage(node, api);
+    await().until(() -> Applications.membersUp(node) == 1);
+    return node;
+  }
+
+  private void awaitOnlyOn(ActorSystem<Void> node) {
+    await().untilAsserted(() -> assertThat(running).containsOnlyKeys(node.address()));
+  }
+
+  private void assertStaysOn(ActorSystem<Void> node) {
+    await()
+        .during(Duration.ofSeconds(2))
+        .failFast("two singletons run", () -> overlaps.get() > 0)
+        .untilAsserted(() -> assertThat(running).containsOnlyKeys(node.address()));
+  }
+
   @Test
   void theSingletonRunsOnOneSideOnlyAndMovesWhenThatSideStops() {
-    await().until(() -> !running.isEmpty());
-    await().during(Duration.ofSeconds(2)).untilAsserted(() -> assertThat(running).hasSize(1));
-    var first = running.iterator().next();
-    var other = first.equals("east") ? "west" : "east";
+    var east = alone("typed", "60 s");
+    awaitOnlyOn(east);
+    var west = alone("typed", "2 s");
+    assertStaysOn(east);
 
-    (first.equals("east") ? east : west).terminate();
+    east.terminate();
 
-    await().untilAsserted(() -> assertThat(running).containsExactly(other));
+    awaitOnlyOn(west);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"typed", "classic"})
+  void aNodeThatLeavesKeepsTheLeaseUntilItsSingletonHasStopped(String api) {
+    stopsSlowly = true;
+    var east = alone(api, "60 s");
+    awaitOnlyOn(east);
+    var west = alone(api, "60 s");
+
+    leave(east);
+
+    await().until(stopping::isDone);
+    assertStaysOn(east);
+    stopping.join().tell(END);
+    awaitOnlyOn(west);
+  }
+
+  @Test
+  void aNodeThatAsksJustBeforeTheReleaseNeedsNoSecondAttempt() {
+    var east = alone("typed", "60 s");
+    awaitOnlyOn(east);
+    var west = node("1 h", "10 m");
+    var asked = new CompletableFuture<Void>();
+    ClientSystem.get(west)
+        .client()
+        .observe(
+            operation ->
+                _ -> {
+                  if (operation.equals("RANGE")) {
+                    asked.complete(null);
+                  }
+                });
+    form(west);
+    manage(west, "typed");
+    await().until(asked::isDone);
+
+    leave(east);
+
+    awaitOnlyOn(west);
   }
 }

@@ -14,9 +14,13 @@ import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 import sampo.client.SampoClient;
 import sampo.client.Session;
+import sampo.client.WatchUpdate;
+import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.pekko.OwnedKeys.Holding;
 import sampo.remoting.SchedulerTime;
 
@@ -31,6 +35,8 @@ import sampo.remoting.SchedulerTime;
 ///    hold the lease at the same time.
 /// 4. When the actor system terminates, its leases are released after its actors have stopped, and
 ///    their callbacks have returned. None can be acquired from then on.
+/// 5. The key of a singleton's lease stays until that actor has stopped, although Pekko releases
+///    the lease earlier. So an attempt to get such a lease waits a while for the key to go.
 public final class SampoLease extends Lease {
 
   /// An attempt to get the lease.
@@ -48,6 +54,7 @@ public final class SampoLease extends Lease {
   private final SampoClient client;
   private final ActorSystem<?> system;
   private final LeaseSessions sessions;
+  private final Optional<SingletonManager> manager;
   private final ByteString prefix;
   private final ByteString key;
   private final ByteString owner;
@@ -57,22 +64,32 @@ public final class SampoLease extends Lease {
 
   /// Called by Pekko through reflection.
   public SampoLease(LeaseSettings settings, ExtendedActorSystem application) {
-    this(settings, ClientSystem.get(application));
+    this(
+        settings,
+        ClientSystem.get(application),
+        SingletonManager.owning(settings.leaseName(), application));
   }
 
-  private SampoLease(LeaseSettings settings, ClientSystem shared) {
-    this(settings, shared.client(), shared.system(), shared.leases());
+  private SampoLease(
+      LeaseSettings settings, ClientSystem shared, Optional<SingletonManager> manager) {
+    this(settings, shared.client(), shared.system(), shared.leases(), manager);
   }
 
   /// A lease that shares its session with no other.
   SampoLease(LeaseSettings settings, SampoClient client, ActorSystem<?> system) {
-    this(settings, client, system, new LeaseSessions(system));
+    this(settings, client, system, new LeaseSessions(system), Optional.empty());
   }
 
   /// @param system has the timers, and runs the callbacks
+  /// @param manager the owner, if the lease is a singleton's
   SampoLease(
-      LeaseSettings settings, SampoClient client, ActorSystem<?> system, LeaseSessions sessions) {
+      LeaseSettings settings,
+      SampoClient client,
+      ActorSystem<?> system,
+      LeaseSessions sessions,
+      Optional<SingletonManager> manager) {
     this.sessions = sessions;
+    this.manager = manager;
     this.settings = settings;
     this.client = client.withTimeout(settings.timeoutSettings().getOperationTimeout());
     this.system = system;
@@ -129,7 +146,7 @@ public final class SampoLease extends Lease {
             () ->
                 mine.result.completeExceptionally(
                     new LeaseTimeoutException(about("has no answer"))));
-    isFree()
+    isFree(mine)
         .thenCompose(free -> free ? take() : CompletableFuture.completedStage(Optional.empty()))
         .whenComplete(
             (taken, failure) -> {
@@ -181,8 +198,27 @@ public final class SampoLease extends Lease {
   }
 
   /// Whether nobody has the key. Only then is it worth a write.
-  private CompletionStage<Boolean> isFree() {
-    return client.get(key).thenApply(found -> found.getKvsCount() == 0);
+  private CompletionStage<Boolean> isFree(Attempt attempt) {
+    return client
+        .get(key)
+        .thenCompose(
+            found ->
+                found.getKvsCount() == 0 || manager.isEmpty()
+                    ? CompletableFuture.completedStage(found.getKvsCount() == 0)
+                    : changesSoon(found.getHeader().getRevision())
+                        .thenApply(changed -> changed && !attempt.result.isDone()));
+  }
+
+  /// The next manager asks as soon as the singleton has stopped, while its key is being deleted. A
+  /// refusal would leave the cluster without the singleton for Pekko's `lease-retry-interval`.
+  private CompletionStage<Boolean> changesSoon(long revision) {
+    return client
+        .watch(WatchCreateRequest.newBuilder().setKey(key).setStartRevision(revision + 1).build())
+        .filter(WatchUpdate.Events.class::isInstance)
+        .takeWithin(settings.timeoutSettings().getOperationTimeout().dividedBy(2))
+        .withAttributes(ActorAttributes.dispatcher("sampo.client.dispatcher"))
+        .runWith(Sink.headOption(), system)
+        .thenApply(Optional::isPresent);
   }
 
   /// @return empty if another owner was faster
@@ -210,7 +246,8 @@ public final class SampoLease extends Lease {
   }
 
   /// Gives the lease back, if this owner holds it. An attempt to get it that is in progress ends
-  /// without the lease, before the returned stage completes.
+  /// without the lease, before the returned stage completes. The lease of a singleton is given back
+  /// when that has stopped.
   ///
   /// @return true; fails with a [LeaseException] if no member answers. Then the lease ends when one
   ///   does again, at the latest after `heartbeat-timeout`.
@@ -229,7 +266,12 @@ public final class SampoLease extends Lease {
       attempt.result.complete(false);
       return attempt.ended;
     }
-    return held == null ? CompletableFuture.completedStage(true) : giveBack(held);
+    if (held == null) {
+      return CompletableFuture.completedStage(true);
+    }
+    return manager.isEmpty()
+        ? giveBack(held)
+        : manager.get().singletonStopped(system).thenCompose(stopped -> giveBack(held));
   }
 
   private CompletionStage<Boolean> giveBack(Holding held) {
