@@ -36,7 +36,8 @@ final class LibraryInternalsTest {
       Pattern.compile(
           """
           import\\ (io.grpc|io.netty|org.apache.pekko|org.iq80|org.fusesource)[\\w.]*
-            \\.(internal\\.|impl\\.|artery\\.|Internal(?!Api)|\\w*ActorRefProvider|PromiseActorRef)
+            \\.(internal\\.|impl\\.|artery\\.|Internal(?!Api)
+              |\\w*ActorRefProvider|PromiseActorRef|ActorRefWithCell)
           | \\.setAccessible\\( | \\.privateLookupIn\\( | "sun\\.\\w+\\.
           """,
           Pattern.COMMENTS);

@@ -91,6 +91,20 @@ final class SharedLeasesTest {
     await().untilAsserted(() -> assertThat(losses).hasValue(1000));
   }
 
+  /// The end of the application's member, of its client or of the JVM follows that wait.
+  @Test
+  void theTerminationWaitsForAReleaseThatIsInFlight() {
+    var lease = acquire(SampoClient.create(application, settings), 1).getFirst();
+    member.close();
+    var released = lease.release().toCompletableFuture();
+
+    var closed = sessions.close();
+
+    assertThat(closed).isNotDone();
+    time.jump(Duration.ofMinutes(11));
+    await().until(() -> released.isDone() && closed.isDone());
+  }
+
   @Test
   void aUserWhoMayReadOnlyTheKeysOfItsLeasesGetsThemAndLosesThem() {
     allowOnly("pekko/leases/shard-", "pekko/leases/shard.");

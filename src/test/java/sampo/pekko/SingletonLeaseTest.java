@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -42,6 +43,8 @@ final class SingletonLeaseTest {
 
   private static final String STOP = "stop";
   private static final String END = "end";
+  private static final String CLASSIC_MANAGER = "a%2Fb";
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final TinyCluster cluster = new TinyCluster();
   private final TinyMember member = cluster.start();
@@ -77,10 +80,6 @@ final class SingletonLeaseTest {
     return applications.start(settings, Applications.documented("The lease of a Pekko cluster"));
   }
 
-  private static void form(ActorSystem<Void> node) {
-    Cluster.get(node).manager().tell(Join.create(node.address()));
-  }
-
   private static void leave(ActorSystem<Void> node) {
     Cluster.get(node).manager().tell(Leave.create(node.address()));
   }
@@ -94,7 +93,8 @@ final class SingletonLeaseTest {
       var classic = (ExtendedActorSystem) node.classicSystem();
       var settings = ClusterSingletonManagerSettings.create(classic).withSingletonName("bill%20s");
       var billing = Adapter.props(() -> singleton(node));
-      classic.systemActorOf(ClusterSingletonManager.props(billing, STOP, settings), "a%2Fb");
+      classic.systemActorOf(
+          ClusterSingletonManager.props(billing, STOP, settings), CLASSIC_MANAGER);
     }
   }
 
@@ -122,12 +122,27 @@ final class SingletonLeaseTest {
         });
   }
 
-  private ActorSystem<Void> alone(String api, String operationTimeout) {
-    var node = node("200 ms", operationTimeout);
-    form(node);
+  /// Starts a cluster of one node, and waits until its manager has read the key of the lease.
+  private ActorSystem<Void> alone(String api, String retry, String operationTimeout) {
+    var node = node(retry, operationTimeout);
+    var asked = new CompletableFuture<Void>();
+    ClientSystem.get(node)
+        .client()
+        .observe(
+            operation ->
+                _ -> {
+                  if (operation.equals("RANGE")) {
+                    asked.complete(null);
+                  }
+                });
+    Cluster.get(node).manager().tell(Join.create(node.address()));
     manage(node, api);
-    await().until(() -> Applications.membersUp(node) == 1);
+    await().until(asked::isDone);
     return node;
+  }
+
+  private ActorSystem<Void> alone(String api) {
+    return alone(api, "200 ms", "60 s");
   }
 
   private void awaitOnlyOn(ActorSystem<Void> node) {
@@ -143,9 +158,9 @@ final class SingletonLeaseTest {
 
   @Test
   void theSingletonRunsOnOneSideOnlyAndMovesWhenThatSideStops() {
-    var east = alone("typed", "60 s");
+    var east = alone("typed");
     awaitOnlyOn(east);
-    var west = alone("typed", "2 s");
+    var west = alone("typed", "200 ms", "2 s");
     assertStaysOn(east);
 
     east.terminate();
@@ -157,9 +172,9 @@ final class SingletonLeaseTest {
   @ValueSource(strings = {"typed", "classic"})
   void aNodeThatLeavesKeepsTheLeaseUntilItsSingletonHasStopped(String api) {
     stopsSlowly = true;
-    var east = alone(api, "60 s");
+    var east = alone(api);
     awaitOnlyOn(east);
-    var west = alone(api, "60 s");
+    var west = alone(api);
 
     leave(east);
 
@@ -171,25 +186,28 @@ final class SingletonLeaseTest {
 
   @Test
   void aNodeThatAsksJustBeforeTheReleaseNeedsNoSecondAttempt() {
-    var east = alone("typed", "60 s");
+    var east = alone("typed");
     awaitOnlyOn(east);
-    var west = node("1 h", "10 m");
-    var asked = new CompletableFuture<Void>();
-    ClientSystem.get(west)
-        .client()
-        .observe(
-            operation ->
-                _ -> {
-                  if (operation.equals("RANGE")) {
-                    asked.complete(null);
-                  }
-                });
-    form(west);
-    manage(west, "typed");
-    await().until(asked::isDone);
+    var west = alone("typed", "1 h", "10 m");
 
     leave(east);
 
     awaitOnlyOn(west);
+  }
+
+  @Test
+  void aManagerThatHasStoppedWhileItWaitedDoesNotTakeTheLease() {
+    var east = alone("classic");
+    awaitOnlyOn(east);
+    var west = alone("classic", "1 h", "10 m");
+    var manager = west.classicSystem().actorSelection("/system/" + CLASSIC_MANAGER);
+    manager.tell(PoisonPill.getInstance(), null);
+    await()
+        .untilAsserted(
+            () -> assertThat(manager.resolveOne(PATIENCE)).failsWithin(PATIENCE.multipliedBy(2)));
+
+    Applications.stop(east);
+
+    awaitOnlyOn(alone("classic"));
   }
 }

@@ -3,6 +3,7 @@ package sampo.pekko;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,9 @@ final class LeaseSessions {
   // Guarded by this.
   private final Map<Scope, OwnedKeys> open = new HashMap<>();
   private boolean isClosed;
+
+  /// Also those that only await the end of their session, which [#close] must not cut off.
+  private final Set<OwnedKeys> unended = new HashSet<>();
 
   /// @param system runs the watches
   LeaseSessions(ActorSystem<?> system) {
@@ -78,6 +82,7 @@ final class LeaseSessions {
       keys = new OwnedKeys(client, system, scope);
       keys.reserve(key);
       open.put(scope, keys);
+      unended.add(keys);
     }
     keys.ended().thenRun(() -> forget(scope, keys));
     keys.open();
@@ -86,6 +91,7 @@ final class LeaseSessions {
 
   private synchronized void forget(Scope scope, OwnedKeys keys) {
     open.remove(scope, keys);
+    unended.remove(keys);
   }
 
   /// Takes all leases from their owners, and releases them.
@@ -93,7 +99,7 @@ final class LeaseSessions {
     List<OwnedKeys> all;
     synchronized (this) {
       isClosed = true;
-      all = List.copyOf(open.values());
+      all = List.copyOf(unended);
     }
     return CompletableFuture.allOf(
         all.stream()

@@ -73,7 +73,7 @@ final class OwnedKeys {
       synchronized (OwnedKeys.this) {
         owners.release(key, revision);
       }
-      return endIfIdle() ? session.close() : delete(key, revision);
+      return endIfIdle() ? closeAndEnd() : delete(key, revision);
     }
   }
 
@@ -238,14 +238,18 @@ final class OwnedKeys {
       }
       isOver = true;
     }
-    stop();
+    stopWatch.shutdown();
     return true;
   }
 
   private void closeIfIdle() {
     if (endIfIdle()) {
-      var unused = closeSession();
+      var unused = closeAndEnd();
     }
+  }
+
+  private CompletionStage<?> closeAndEnd() {
+    return closeSession().whenComplete((revoked, failure) -> ended.complete(null));
   }
 
   private void sessionEnded(Session own) {
@@ -273,13 +277,9 @@ final class OwnedKeys {
       losers = owners.clear();
     }
     losers.forEach(holding -> holding.lost.complete(failure));
-    stop();
-    return true;
-  }
-
-  private void stop() {
     stopWatch.shutdown();
     ended.complete(null);
+    return true;
   }
 
   /// Whether [#open] has succeeded.
@@ -287,7 +287,7 @@ final class OwnedKeys {
     return opened.isDone() && !opened.isCompletedExceptionally();
   }
 
-  /// Completes when this object is over.
+  /// Completes when this object is over, and the release of its last key is no longer in flight.
   CompletionStage<Void> ended() {
     return ended;
   }

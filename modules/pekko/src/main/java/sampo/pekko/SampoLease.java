@@ -15,6 +15,7 @@ import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 import sampo.client.SampoClient;
@@ -35,8 +36,8 @@ import sampo.remoting.SchedulerTime;
 ///    hold the lease at the same time.
 /// 4. When the actor system terminates, its leases are released after its actors have stopped, and
 ///    their callbacks have returned. None can be acquired from then on.
-/// 5. The key of a singleton's lease stays until that actor has stopped, although Pekko releases
-///    the lease earlier. So an attempt to get such a lease waits a while for the key to go.
+/// 5. Pekko releases the lease of a singleton before it stops that actor. The key stays until then,
+///    or until the session ends. So an attempt to get such a lease waits a while for the key to go.
 public final class SampoLease extends Lease {
 
   /// An attempt to get the lease.
@@ -205,20 +206,25 @@ public final class SampoLease extends Lease {
             found ->
                 found.getKvsCount() == 0 || manager.isEmpty()
                     ? CompletableFuture.completedStage(found.getKvsCount() == 0)
-                    : changesSoon(found.getHeader().getRevision())
-                        .thenApply(changed -> changed && !attempt.result.isDone()));
+                    : changesSoon(found.getHeader().getRevision(), attempt)
+                        .thenApply(changed -> changed && manager.get().isRunning()));
   }
 
   /// The next manager asks as soon as the singleton has stopped, while its key is being deleted. A
   /// refusal would leave the cluster without the singleton for Pekko's `lease-retry-interval`.
-  private CompletionStage<Boolean> changesSoon(long revision) {
+  ///
+  /// @return false also if the attempt is given up, or the watch fails: the key was taken when read
+  private CompletionStage<Boolean> changesSoon(long revision, Attempt attempt) {
+    var givenUp = KillSwitches.shared("sampo-lease");
+    attempt.result.whenComplete((result, failure) -> givenUp.shutdown());
     return client
         .watch(WatchCreateRequest.newBuilder().setKey(key).setStartRevision(revision + 1).build())
+        .via(givenUp.flow())
         .filter(WatchUpdate.Events.class::isInstance)
         .takeWithin(settings.timeoutSettings().getOperationTimeout().dividedBy(2))
         .withAttributes(ActorAttributes.dispatcher("sampo.client.dispatcher"))
         .runWith(Sink.headOption(), system)
-        .thenApply(Optional::isPresent);
+        .handle((change, failure) -> failure == null && change.isPresent());
   }
 
   /// @return empty if another owner was faster

@@ -44,14 +44,23 @@ record SingletonManager(ExtendedActorSystem application, ActorPath path) {
         .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 
+  /// A manager whose node is downed while it asks for the lease stops without releasing that.
+  boolean isRunning() {
+    return actor().isPresent();
+  }
+
   /// The application chooses the name of the singleton, and only Pekko's internals list children.
   /// The manager's other child has a generated name.
   private Optional<ActorRef> singleton() {
-    if (!(application.provider().resolveActorRef(path) instanceof ActorRefWithCell manager)) {
-      return Optional.empty();
-    }
-    return CollectionConverters.asJavaCollection(manager.children()).stream()
+    return actor().stream()
+        .flatMap(manager -> CollectionConverters.asJavaCollection(manager.children()).stream())
         .filter(child -> !child.path().name().startsWith("$"))
         .findAny();
+  }
+
+  private Optional<ActorRefWithCell> actor() {
+    return application.provider().resolveActorRef(path) instanceof ActorRefWithCell manager
+        ? Optional.of(manager)
+        : Optional.empty();
   }
 }
