@@ -13,13 +13,15 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import process.fixture.Folders;
 import torture.Namespaces;
+import torture.Network;
 import torture.Sandbox;
 
 /// The life of the sample's cluster, under load. Runs in a [Sandbox], whose end is the end of all
 /// nodes. After each step all counters must go on, and the singleton must run.
 ///
 /// 1. Three nodes start, each with a member. A fourth, which is only a client, joins them.
-/// 2. The nodes with members are restarted in turn. Sampo may log no warning up to here.
+/// 2. The nodes with members are restarted in turn. Sampo may log no warning up to here. From here
+///    to the end of step 4, the network between the nodes is slow.
 /// 3. The node of the singleton is killed, and starts again with its data.
 /// 4. One node with a member and the client are cut off from the other two, which is half of the
 ///    Pekko cluster. The side with the quorum survives.
@@ -28,6 +30,8 @@ import torture.Sandbox;
 public final class ShopRun {
 
   private static final Duration STEP = Duration.ofMinutes(3);
+
+  private static final Network.Link SLOW = new Network.Link(Duration.ofMillis(20), 20_000, 0);
 
   /// Sampo's own loggers, and those of Pekko in any actor system but the application's.
   private static final Pattern WARNING_OF_SAMPO =
@@ -73,6 +77,10 @@ public final class ShopRun {
     awaitService("the first startup", members);
     start(List.of(nodes.getLast()));
     awaitService("the scale-out", nodes);
+    if (network.abilities().contains(Network.Ability.DELAY)) {
+      network.slow(SLOW, false);
+    }
+    network.limitations().forEach(System.out::println);
     var marks = nodes.stream().map(node -> node.lives.getLast().lines().size()).toList();
     for (var node : members) {
       node.beginStop();

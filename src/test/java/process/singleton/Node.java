@@ -41,6 +41,7 @@ final class Node {
           heartbeat-timeout = 6 s
           heartbeat-interval = 1 s
         }
+        coordination.lease.sampo-resolver.heartbeat-timeout = 6 s
         cluster {
           failure-detector.acceptable-heartbeat-pause = 2 s
           split-brain-resolver {

@@ -48,6 +48,7 @@ import sampo.etcd.etcdserverpb.MemberRemoveRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.fixture.LongTimeouts;
 import sampo.fixture.Nodes;
+import sampo.pekko.SampoLease;
 import sampo.pekko.ask.SampoStore;
 import sampo.pekko.ask.Store;
 import sampo.remoting.PortProbe;
@@ -110,6 +111,22 @@ final class SampoClusterTest {
             .setKey(ByteString.copyFromUtf8(first))
             .setRangeEnd(ByteString.copyFrom(new byte[1]));
     return done(member.kv().range(range.build())).getCount();
+  }
+
+  /// Otherwise the side with the quorum is refused the lease after a partition, and downs itself.
+  @Test
+  void theResolverLeaseOfANodeThatIsCutOffIsFreeBeforeTheNextDecision() {
+    var node = node("m1", "");
+    done(member(node).whenReady());
+    var resolver = node.settings().config().getConfig("pekko.cluster.split-brain-resolver");
+    var path = resolver.getString("lease-majority.lease-implementation");
+
+    var lease = LeaseProvider.get(node).getLease("shop-pekko-sbr", path, "one");
+
+    assertThat(lease.getSettings().timeoutSettings().getHeartbeatTimeout())
+        .isLessThanOrEqualTo(resolver.getDuration("stable-after").dividedBy(2));
+    assertThat(lease.getSettings().leaseConfig().getString("lease-class"))
+        .isEqualTo(SampoLease.class.getName());
   }
 
   /// The only member is that of the node, so it can have released nothing after its stop.

@@ -13,54 +13,56 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import scala.jdk.javaapi.CollectionConverters;
 
-/// The `ClusterSingletonManager` that owns a [SampoLease].
+/// A cluster singleton whose `ClusterSingletonManager` owns a [SampoLease].
 ///
 /// A manager releases its lease as soon as its node is no longer the oldest, and stops its
 /// singleton only later. The next node does not always wait for that stop, so the lease has to.
-record SingletonManager(ExtendedActorSystem application, ActorPath path) {
+///
+/// @param manager the path of that manager
+record LeasedSingleton(ExtendedActorSystem application, ActorPath manager) {
 
   /// @return empty unless the name is `SYSTEM-singleton-PATH`, as that of a manager's lease
-  static Optional<SingletonManager> owning(String lease, ExtendedActorSystem application) {
+  static Optional<LeasedSingleton> of(String lease, ExtendedActorSystem application) {
     var root = application.provider().rootPath();
     var start = application.name() + "-singleton-" + root;
     if (!lease.startsWith(start)) {
       return Optional.empty();
     }
     var names = List.of(lease.substring(start.length()).split("/"));
-    return Optional.of(new SingletonManager(application, root.descendant(names)));
+    return Optional.of(new LeasedSingleton(application, root.descendant(names)));
   }
 
   /// Completes when the singleton that runs now has stopped, and at once if none runs.
   ///
   /// @param watcher ends only after the application's actors
-  CompletionStage<?> singletonStopped(ActorSystem<?> watcher) {
+  CompletionStage<?> stopped(ActorSystem<?> watcher) {
     return singleton()
         .<CompletionStage<?>>map(
             running ->
                 Source.never()
                     .watch(running)
                     .runWith(Sink.ignore(), watcher)
-                    .exceptionally(stopped -> null))
+                    .exceptionally(terminated -> null))
         .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 
   /// A manager whose node is downed while it asks for the lease stops without releasing that.
-  boolean isRunning() {
-    return actor().isPresent();
+  boolean isManaged() {
+    return managerRef().isPresent();
   }
 
   /// The application chooses the name of the singleton, and only Pekko's internals list children.
   /// The manager's other child has a generated name.
   private Optional<ActorRef> singleton() {
-    return actor().stream()
-        .flatMap(manager -> CollectionConverters.asJavaCollection(manager.children()).stream())
+    return managerRef().stream()
+        .flatMap(parent -> CollectionConverters.asJavaCollection(parent.children()).stream())
         .filter(child -> !child.path().name().startsWith("$"))
         .findAny();
   }
 
-  private Optional<ActorRefWithCell> actor() {
-    return application.provider().resolveActorRef(path) instanceof ActorRefWithCell manager
-        ? Optional.of(manager)
+  private Optional<ActorRefWithCell> managerRef() {
+    return application.provider().resolveActorRef(manager) instanceof ActorRefWithCell found
+        ? Optional.of(found)
         : Optional.empty();
   }
 }

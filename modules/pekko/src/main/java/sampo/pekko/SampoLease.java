@@ -55,7 +55,7 @@ public final class SampoLease extends Lease {
   private final SampoClient client;
   private final ActorSystem<?> system;
   private final LeaseSessions sessions;
-  private final Optional<SingletonManager> manager;
+  private final Optional<LeasedSingleton> singleton;
   private final ByteString prefix;
   private final ByteString key;
   private final ByteString owner;
@@ -68,12 +68,12 @@ public final class SampoLease extends Lease {
     this(
         settings,
         ClientSystem.get(application),
-        SingletonManager.owning(settings.leaseName(), application));
+        LeasedSingleton.of(settings.leaseName(), application));
   }
 
   private SampoLease(
-      LeaseSettings settings, ClientSystem shared, Optional<SingletonManager> manager) {
-    this(settings, shared.client(), shared.system(), shared.leases(), manager);
+      LeaseSettings settings, ClientSystem shared, Optional<LeasedSingleton> singleton) {
+    this(settings, shared.client(), shared.system(), shared.leases(), singleton);
   }
 
   /// A lease that shares its session with no other.
@@ -82,15 +82,15 @@ public final class SampoLease extends Lease {
   }
 
   /// @param system has the timers, and runs the callbacks
-  /// @param manager the owner, if the lease is a singleton's
+  /// @param singleton that runs under the lease, if any
   SampoLease(
       LeaseSettings settings,
       SampoClient client,
       ActorSystem<?> system,
       LeaseSessions sessions,
-      Optional<SingletonManager> manager) {
+      Optional<LeasedSingleton> singleton) {
     this.sessions = sessions;
-    this.manager = manager;
+    this.singleton = singleton;
     this.settings = settings;
     this.client = client.withTimeout(settings.timeoutSettings().getOperationTimeout());
     this.system = system;
@@ -204,10 +204,10 @@ public final class SampoLease extends Lease {
         .get(key)
         .thenCompose(
             found ->
-                found.getKvsCount() == 0 || manager.isEmpty()
+                found.getKvsCount() == 0 || singleton.isEmpty()
                     ? CompletableFuture.completedStage(found.getKvsCount() == 0)
                     : changesSoon(found.getHeader().getRevision(), attempt)
-                        .thenApply(changed -> changed && manager.get().isRunning()));
+                        .thenApply(changed -> changed && singleton.get().isManaged()));
   }
 
   /// The next manager asks as soon as the singleton has stopped, while its key is being deleted. A
@@ -275,9 +275,9 @@ public final class SampoLease extends Lease {
     if (held == null) {
       return CompletableFuture.completedStage(true);
     }
-    return manager.isEmpty()
+    return singleton.isEmpty()
         ? giveBack(held)
-        : manager.get().singletonStopped(system).thenCompose(stopped -> giveBack(held));
+        : singleton.get().stopped(system).thenCompose(stopped -> giveBack(held));
   }
 
   private CompletionStage<Boolean> giveBack(Holding held) {

@@ -8,7 +8,7 @@
 /// - `sampo.pekko.ask`: a typed protocol for actors.
 /// - [ClientSystem]: the client that these parts share.
 /// - `LeaseSessions`, `OwnedKeys`, `KeyOwners`: the session and the watch that leases share.
-/// - `SingletonManager`: tells a lease when its singleton has stopped.
+/// - `LeasedSingleton`: tells a lease when its singleton has stopped.
 /// - `KeptKeys`: keys that exist as long as a process runs.
 @NullMarked
 package sampo.pekko;
