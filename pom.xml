@@ -41,6 +41,9 @@
     <module>modules/client</module>
     <module>modules/pekko</module>
     <module>modules/java</module>
+    <module>modules/grpc</module>
+    <module>modules/junit</module>
+    <module>modules/spring</module>
     <module>modules/server</module>
   </modules>
 
@@ -107,6 +110,7 @@
     <jsdiff.version>5.1.0</jsdiff.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <guava.version>33.8.0-jre</guava.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <junit.version>5.14.5</junit.version>

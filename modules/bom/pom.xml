@@ -29,12 +29,27 @@
       </dependency>
       <dependency>
         <groupId>sampo</groupId>
+        <artifactId>sampo-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>sampo</groupId>
         <artifactId>sampo-java</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>sampo</groupId>
+        <artifactId>sampo-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>sampo</groupId>
         <artifactId>sampo-pekko</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>sampo</groupId>
+        <artifactId>sampo-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -35,6 +35,12 @@
       <artifactId>jspecify</artifactId>
       <version>${jspecify.version}</version>
     </dependency>
+    <!-- the views of a cache, which share what has not changed -->
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+      <version>${pcollections.version}</version>
+    </dependency>
     <!-- for etcd, and for the clients' port of members (sampo.client.endpoints) -->
     <dependency>
       <groupId>io.grpc</groupId>

@@ -44,7 +44,7 @@ final class ImportRulesTest {
           cli
           sampo pekko tools
           node client
-          health autobackup
+          health autobackup coordination
           components
           datadir
           startup peerport

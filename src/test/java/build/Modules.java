@@ -3,12 +3,15 @@ package build;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The directories of the modules that have sources, for tests that read sources or class files.
 public final class Modules {
 
   private static final List<Path> ROOTS =
-      List.of(Path.of(""), Path.of("modules", "client"), Path.of("modules", "pekko"));
+      Stream.of("", "modules/client", "modules/pekko", "modules/junit", "modules/spring")
+          .map(Path::of)
+          .toList();
 
   public static final List<Path> MAIN_SOURCES = all("src/main/java");
   public static final List<Path> TEST_SOURCES = all("src/test/java");
@@ -18,13 +21,12 @@ public final class Modules {
   private Modules() {}
 
   private static List<Path> all(String path) {
-    return ROOTS.stream().map(root -> root.resolve(path)).toList();
+    return ROOTS.stream().map(root -> root.resolve(path)).filter(Files::exists).toList();
   }
 
   /// A file or directory of the first module that has it, such as `src/main/java/sampo/client`.
   public static Path find(String path) {
     return all(path).stream()
-        .filter(Files::exists)
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("no module has " + path));
   }
