@@ -80,6 +80,8 @@
 
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
+    <!-- that of Pekko -->
+    <config.version>1.4.9</config.version>
     <!-- the oldest versions that sampo.pekko works with; an application has those of its Pekko -->
     <pekko.discovery.version>1.1.3</pekko.discovery.version>
     <pekko.management.version>1.1.1</pekko.management.version>

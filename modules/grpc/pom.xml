@@ -20,5 +20,11 @@
       <artifactId>sampo-client</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- sampo-client leaves it to Pekko to bring this. -->
+    <dependency>
+      <groupId>com.typesafe</groupId>
+      <artifactId>config</artifactId>
+      <version>${config.version}</version>
+    </dependency>
   </dependencies>
 </project>
