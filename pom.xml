@@ -42,9 +42,10 @@
     <module>modules/pekko</module>
     <module>modules/java</module>
     <module>modules/grpc</module>
-    <module>modules/junit</module>
     <module>modules/spring</module>
     <module>modules/server</module>
+    <module>modules/program</module>
+    <module>modules/junit</module>
   </modules>
 
   <properties>
@@ -57,7 +58,7 @@
     <!-- sampo-client and sampo-pekko run on the Java of the application. -->
     <application.release>17</application.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <!-- Only the server, which is last, fails if it has no test with the name of -Dtest. -->
+    <!-- Only the server, whose tests are last, fails if it has no test with the name of -Dtest. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <library.failures.ignore>false</library.failures.ignore>
 

@@ -49,6 +49,11 @@
       </dependency>
       <dependency>
         <groupId>sampo</groupId>
+        <artifactId>sampo-program</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>sampo</groupId>
         <artifactId>sampo-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

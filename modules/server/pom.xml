@@ -17,7 +17,7 @@
   <properties>
     <surefire.failIfNoSpecifiedTests>true</surefire.failIfNoSpecifiedTests>
     <!-- The classes of @Sampo that run in the JVM of an application's tests. -->
-    <junit.classes>sampo/junit/Sampo*,sampo/junit/Shared*,sampo/junit/TestMember.*,sampo/junit/Child*,sampo/junit/Jdks.*,sampo/junit/package-info.*</junit.classes>
+    <junit.classes>sampo/junit/Sampo*,sampo/junit/Shared*,sampo/junit/Test*,sampo/junit/Child*,sampo/junit/Jdks.*,sampo/junit/package-info.*</junit.classes>
   </properties>
 
   <dependencyManagement>

@@ -54,7 +54,7 @@ public record RaftSettings(
     LATE,
     /// A random part of the election timeout.
     EARLY,
-    /// None. Only a member that is alone, and that no other member knows, does without.
+    /// None. Only the members of an application's tests do without.
     AT_ONCE
   }
 

@@ -9,9 +9,7 @@ import java.util.stream.Stream;
 public final class Modules {
 
   private static final List<Path> ROOTS =
-      Stream.of("", "modules/client", "modules/pekko", "modules/junit", "modules/spring")
-          .map(Path::of)
-          .toList();
+      Stream.of("", "modules/client", "modules/pekko", "modules/spring").map(Path::of).toList();
 
   public static final List<Path> MAIN_SOURCES = all("src/main/java");
   public static final List<Path> TEST_SOURCES = all("src/test/java");

@@ -62,8 +62,8 @@ public record Settings(
     AUTO,
     /// `auto`, for any other member: it joins the cluster as soon as that runs.
     JOINING,
-    /// For a member without others, whose data end with it: it begins the cluster without a wait,
-    /// because no other member can know it. No flag says so.
+    /// For a member of a test, whose data end with its cluster: it begins the cluster without a
+    /// wait, because no earlier one can exist. No flag says so.
     TRANSIENT;
 
     /// Whether the member asks the others to add it. It also joins again if it was removed.

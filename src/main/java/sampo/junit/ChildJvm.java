@@ -2,17 +2,12 @@ package sampo.junit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.net.URISyntaxException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.util.threads.Threads;
 
-/// The child process that runs members for the tests of this JVM, with their class path and a JDK
-/// 25. All members share it, so only the first one waits for its startup.
+/// The child process that runs members for the tests of this JVM, with a JDK 25 and a
+/// [ChildProgram]. All members share it, so only the first one waits for its startup.
 ///
 /// 1. This JVM writes a line `ID REQUEST ARGUMENT` to the standard input of `MemberHost`.
 /// 2. The child prints [#RESPONSE] with `ID true RESULT` or `ID false MESSAGE`. Its other lines are
@@ -36,12 +31,17 @@ import sampo.util.threads.Threads;
 ///    then stops its members and exits.
 final class ChildJvm {
 
-  /// The argument of all requests but the first is the client URL of a member.
+  /// The argument of the first request is the number of members. The others are the methods of
+  /// [TestMember], and their argument begins with the client URL of a member.
   enum Request {
     START,
     DELETE_KEYS,
     DELETE_KEYS_WITHOUT_LEASE,
-    STOP
+    REVOKE,
+    CATCH_UP,
+    STOP,
+    RESTART,
+    CLOSE
   }
 
   static final String RESPONSE = "sampo-junit-response ";
@@ -56,9 +56,6 @@ final class ChildJvm {
           "-XX:+UseSerialGC",
           "-Dstdout.encoding=UTF-8",
           "-Dstderr.encoding=UTF-8");
-
-  /// The system properties that would also configure a member in this JVM.
-  private static final String INHERITED = "(sampo|config)\\..*|SAMPO_LOG|java\\.io\\.tmpdir";
 
   /// These variables may select another collector, or an agent whose port this JVM has taken.
   private static final List<String> NOT_INHERITED =
@@ -91,59 +88,38 @@ final class ChildJvm {
 
   static ChildJvm start(Path jdk) {
     try {
-      // The class path may be too long for a command line.
-      var arguments = Files.createTempFile("sampo-junit-", ".args");
-      arguments.toFile().deleteOnExit();
-      Files.write(arguments, arguments(), Charset.forName(System.getProperty("native.encoding")));
-      var command = new ProcessBuilder(jdk.resolve("bin/java").toString(), "@" + arguments);
-      command.environment().keySet().removeAll(NOT_INHERITED);
-      var jvm = new ChildJvm(command.redirectErrorStream(true).start());
-      Threads.named("sampo-junit-output").newThread(() -> jvm.read(arguments)).start();
-      return jvm;
+      var program = ChildProgram.find();
+      try {
+        return start(jdk, program);
+      } catch (IOException failed) {
+        program.close();
+        throw failed;
+      }
     } catch (IOException failed) {
       throw new UncheckedIOException("cannot start a member with the JDK in " + jdk, failed);
     }
   }
 
+  private static ChildJvm start(Path jdk, ChildProgram program) throws IOException {
+    // The class path may be too long for a command line.
+    var arguments = Files.createTempFile("sampo-junit-", ".args");
+    arguments.toFile().deleteOnExit();
+    var encoding = Charset.forName(System.getProperty("native.encoding"));
+    Files.write(arguments, arguments(program), encoding);
+    var command = new ProcessBuilder(jdk.resolve("bin/java").toString(), "@" + arguments);
+    command.environment().keySet().removeAll(NOT_INHERITED);
+    var jvm = new ChildJvm(command.redirectErrorStream(true).start());
+    jvm.process.onExit().thenRun(program::close);
+    Threads.named("sampo-junit-output").newThread(() -> jvm.read(arguments)).start();
+    return jvm;
+  }
+
   /// The lines of an argument file of the `java` command.
-  private static List<String> arguments() {
-    var arguments = new ArrayList<>(OPTIONS);
-    for (String name : System.getProperties().stringPropertyNames()) {
-      if (name.matches(INHERITED)) {
-        arguments.add("-D" + name + "=" + System.getProperty(name));
-      }
-    }
-    arguments.addAll(List.of("-cp", classPath(), "sampo.junit.MemberHost"));
-    return arguments.stream()
+  private static List<String> arguments(ChildProgram program) {
+    return Stream.concat(OPTIONS.stream(), program.arguments().stream())
         .map(text -> text.replace("\\", "\\\\").replace("\"", "\\\""))
         .map(text -> '"' + text.replace("\n", "\\n").replace("\r", "\\r") + '"')
         .toList();
-  }
-
-  /// The class path of the tests. Some launchers have it in a class loader of their own.
-  private static String classPath() {
-    var entries = new ArrayList<String>();
-    for (var loader = ChildJvm.class.getClassLoader();
-        loader != null;
-        loader = loader.getParent()) {
-      if (loader instanceof URLClassLoader known) {
-        Stream.of(known.getURLs())
-            .filter(url -> url.getProtocol().equals("file"))
-            .forEach(url -> entries.add(path(url)));
-      }
-    }
-    entries.add(System.getProperty("jdk.module.path", ""));
-    entries.add(System.getProperty("java.class.path", ""));
-    entries.removeIf(String::isEmpty);
-    return String.join(File.pathSeparator, entries);
-  }
-
-  private static String path(URL file) {
-    try {
-      return Path.of(file.toURI()).toString();
-    } catch (URISyntaxException notEncoded) {
-      return file.getPath();
-    }
   }
 
   /// Reads the output of the child until it ends.

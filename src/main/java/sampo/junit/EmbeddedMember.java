@@ -9,9 +9,12 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import sampo.SampoNode;
 import sampo.config.GivenFlags;
@@ -21,10 +24,14 @@ import sampo.config.InvalidSettings;
 import sampo.config.Libraries;
 import sampo.config.Settings;
 import sampo.config.flags.Flags;
+import sampo.etcd.EtcdError;
+import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
+import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.service.request.Caller;
 
 /// A member in this JVM, which needs Java 25. Its directory is in memory where the system has one
 /// there, and is deleted at the end, also if the JVM is told to stop before.
@@ -36,14 +43,18 @@ final class EmbeddedMember implements TestMember {
   /// The number of starts with other ports, if another process takes one at the same moment.
   private static final int ATTEMPTS = 10;
 
+  /// The number of reads that may fail because of an election.
+  private static final int READS = 10;
+
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   /// The number of keys that one transaction deletes; below the default of `--max-txn-ops`.
   private static final int BATCH = 100;
 
-  private final SampoNode node;
   private final Settings settings;
-  private final Thread atExit = Thread.ofPlatform().unstarted(this::stop);
+  private final Thread atExit = Thread.ofPlatform().unstarted(this::end);
+  private volatile SampoNode node;
+  private boolean hasEnded;
 
   private EmbeddedMember(SampoNode node, Settings settings) {
     this.node = node;
@@ -52,37 +63,50 @@ final class EmbeddedMember implements TestMember {
 
   /// Starts a member, and returns once it leads.
   static EmbeddedMember start() {
+    return start(1).getFirst();
+  }
+
+  /// Starts the members of a cluster, and returns once they serve.
+  static List<EmbeddedMember> start(int count) {
     Libraries.requireUsable();
     for (int attempt = 1; ; attempt++) {
-      var urls = freeUrls();
-      var settings = settings(createDirectory(), urls.getFirst(), urls.getLast());
+      var members = new ArrayList<EmbeddedMember>();
       try {
-        return start(settings);
-      } catch (InvalidSettings refused) {
-        if (attempt == ATTEMPTS) {
-          throw refused;
+        var urls = freeUrls(2 * count);
+        var peers = urls.subList(count, 2 * count);
+        for (int i = 0; i < count; i++) {
+          members.add(start(settings(createDirectory(), urls.get(i), peers, i)));
+        }
+        members.forEach(EmbeddedMember::catchUp);
+        return members;
+      } catch (RuntimeException failed) {
+        members.forEach(EmbeddedMember::close);
+        if (attempt == ATTEMPTS || !(failed instanceof InvalidSettings)) {
+          throw failed;
         }
       }
     }
   }
 
-  /// Starts a member. If that fails, its directory is deleted.
+  /// Starts a member, without a wait for a leader. If that fails, its directory is deleted.
   static EmbeddedMember start(Settings settings) {
-    SampoNode node;
     try {
-      node = SampoNode.start(settings);
-    } catch (InterruptedException ended) {
-      delete(settings.dataDir());
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted before the member has started", ended);
+      var member = new EmbeddedMember(startNode(settings), settings);
+      Runtime.getRuntime().addShutdownHook(member.atExit);
+      return member;
     } catch (RuntimeException failed) {
       delete(settings.dataDir());
       throw failed;
     }
-    var member = new EmbeddedMember(node, settings);
-    Runtime.getRuntime().addShutdownHook(member.atExit);
-    var _ = node.kv().range(RangeRequest.newBuilder().setKey(ALL).build()).join();
-    return member;
+  }
+
+  private static SampoNode startNode(Settings settings) {
+    try {
+      return SampoNode.start(settings);
+    } catch (InterruptedException ended) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted before the member has started", ended);
+    }
   }
 
   private static Path createDirectory() {
@@ -105,22 +129,30 @@ final class EmbeddedMember implements TestMember {
     }
   }
 
-  /// Two different ports.
-  private static List<HttpUrl> freeUrls() {
-    var loopback = InetAddress.getLoopbackAddress();
-    try (var one = new ServerSocket(0, 1, loopback);
-        var other = new ServerSocket(0, 1, loopback)) {
-      return Stream.of(one, other)
-          .map(socket -> HttpUrl.parse("http://" + HOST + ":" + socket.getLocalPort()))
-          .toList();
+  /// URLs with different ports. Each port stays taken until the last one is chosen.
+  private static List<HttpUrl> freeUrls(int count) {
+    if (count == 0) {
+      return new ArrayList<>();
+    }
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var urls = freeUrls(count - 1);
+      urls.add(HttpUrl.parse("http://" + HOST + ":" + socket.getLocalPort()));
+      return urls;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /// The defaults, with a directory and URLs of its own.
-  static Settings settings(Path directory, HttpUrl clients, HttpUrl peers) {
-    var defaults = Flags.parse("--name=test");
+  ///
+  /// @param all the peer URLs of the cluster
+  /// @param index the position of this member among them
+  static Settings settings(Path directory, HttpUrl clients, List<HttpUrl> all, int index) {
+    IntFunction<String> name = i -> all.size() == 1 ? "test" : "test-" + (i + 1);
+    var cluster = new LinkedHashMap<String, List<HttpUrl>>();
+    all.forEach(url -> cluster.put(name.apply(cluster.size()), List.of(url)));
+    var peers = all.get(index);
+    var defaults = Flags.parse("--name=" + name.apply(index));
     return new Settings(
         defaults.name(),
         directory,
@@ -128,7 +160,7 @@ final class EmbeddedMember implements TestMember {
         List.of(clients),
         List.of(peers),
         List.of(peers),
-        new InitialCluster(Map.of(defaults.name(), List.of(peers)), "test"),
+        new InitialCluster(cluster, "test"),
         Settings.ClusterState.TRANSIENT,
         defaults.heartbeatInterval(),
         defaults.electionTimeout(),
@@ -184,17 +216,62 @@ final class EmbeddedMember implements TestMember {
   }
 
   @Override
+  public boolean revoke(long lease) {
+    var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
+    try {
+      var _ = node.leases().revoke(request, Caller.inside(Runnable::run)).join();
+      return true;
+    } catch (CompletionException failed) {
+      if (failed.getCause() instanceof EtcdException rejected
+          && rejected.error() == EtcdError.LEASE_NOT_FOUND) {
+        return false;
+      }
+      throw failed;
+    }
+  }
+
+  @Override
+  public boolean catchUp() {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        var _ = node.kv().range(RangeRequest.newBuilder().setKey(ALL).build()).join();
+        var status = node.status();
+        return status.self().equals(status.leader());
+      } catch (CompletionException failed) {
+        if (attempt == READS) {
+          throw failed;
+        }
+      }
+    }
+  }
+
+  @Override
+  public void stop() {
+    node.close();
+  }
+
+  @Override
+  public synchronized boolean restart() {
+    if (hasEnded || !node.whenStopped().toCompletableFuture().isDone()) {
+      return false;
+    }
+    node = startNode(settings);
+    return true;
+  }
+
+  @Override
   public void close() {
     try {
       if (Runtime.getRuntime().removeShutdownHook(atExit)) {
-        stop();
+        end();
       }
     } catch (IllegalStateException atExitAlready) {
       // The JVM ends, and stops the member.
     }
   }
 
-  private synchronized void stop() {
+  private synchronized void end() {
+    hasEnded = true;
     node.close();
     delete(directory());
   }

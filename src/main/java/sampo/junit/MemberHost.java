@@ -3,12 +3,15 @@ package sampo.junit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.InputStreamReader;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import sampo.api.grpc.GrpcLog;
 import sampo.cli.process.Logging;
@@ -29,11 +32,14 @@ final class MemberHost {
   private MemberHost() {}
 
   /// The main thread only reads, so that it sees the end of the input while a request hangs.
-  static void main() {
+  ///
+  /// @param temporary the files to delete at the end
+  static void main(String[] temporary) {
+    Stream.of(temporary).map(File::new).forEach(File::deleteOnExit);
     var host = new MemberHost();
     var worker = Threads.pool("requests", 1);
     try {
-      // The class path is the application's, which may have another backend.
+      // The class path may be the application's, with another backend.
       if (LoggerFactory.getILoggerFactory().getClass().getName().startsWith("ch.qos.logback.")) {
         Logging.start(LogSettings.Format.CONSOLE);
       }
@@ -63,18 +69,34 @@ final class MemberHost {
     System.out.println(ChildJvm.RESPONSE + request[0] + " " + response.replaceAll("\\R", " "));
   }
 
-  private String run(Request request, String url) {
+  private Object run(Request request, String argument) {
+    var words = argument.split(" ", 2);
     switch (request) {
       case START -> {
-        var member = EmbeddedMember.start();
-        members.put(member.clientUrl().toString(), member);
-        return member.clientUrl() + " " + member.peerUrl();
+        var started = EmbeddedMember.start(Integer.parseInt(argument));
+        started.forEach(member -> members.put(member.clientUrl().toString(), member));
+        return started.stream()
+            .map(member -> member.clientUrl() + " " + member.peerUrl())
+            .collect(Collectors.joining(","));
       }
-      case DELETE_KEYS -> Objects.requireNonNull(members.get(url)).deleteKeys();
-      case DELETE_KEYS_WITHOUT_LEASE ->
-          Objects.requireNonNull(members.get(url)).deleteKeysWithoutLease();
-      case STOP -> Objects.requireNonNull(members.remove(url)).close();
+      case REVOKE -> {
+        return member(words[0]).revoke(Long.parseLong(words[1]));
+      }
+      case CATCH_UP -> {
+        return member(argument).catchUp();
+      }
+      case RESTART -> {
+        return member(argument).restart();
+      }
+      case DELETE_KEYS -> member(argument).deleteKeys();
+      case DELETE_KEYS_WITHOUT_LEASE -> member(argument).deleteKeysWithoutLease();
+      case STOP -> member(argument).stop();
+      case CLOSE -> Objects.requireNonNull(members.remove(argument)).close();
     }
     return "";
+  }
+
+  private TestMember member(String url) {
+    return Objects.requireNonNull(members.get(url), url);
   }
 }

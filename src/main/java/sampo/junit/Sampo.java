@@ -28,18 +28,19 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 ///
 /// | type | value |
 /// |---|---|
-/// | [sampo.client.SampoClient] | a client of the member, which ends with the class |
-/// | [java.net.URI] | the client URL of the member, for jetcd and other clients of etcd |
-/// | [sampo.SampoNode] | the member itself, if it runs in the JVM of the tests |
+/// | [sampo.client.SampoClient] | a client of all members, which ends with the class |
+/// | [TestCluster] | the endpoints of all members; it stops the leader and expires sessions |
+/// | [java.net.URI] | the client URL of the first member, for jetcd and other clients of etcd |
+/// | `sampo.SampoNode` | the member itself, if it runs in the JVM of the tests |
 ///
-/// - The member starts before the first test of the class, at free ports of the loopback address,
-///   and ends after the last one. `@Nested` classes share it. Its data are in memory.
-/// - Each test begins without keys. Revisions go on, and so do users, roles and alarms: the tests
-///   of these should have a class of their own.
+/// - The members start before the first test of the class, at free ports of the loopback address,
+///   and end after the last one. `@Nested` classes share them. Their data are in memory.
+/// - Each test begins with all members running, and without keys. Revisions go on, and so do users,
+///   roles and alarms: the tests of these should have a class of their own.
 /// - The tests of the class run one after the other.
-/// - On Java 25 the member runs in the JVM of the tests. On Java 17 to 24 it runs in a child
-///   process with a JDK 25: that of the environment variable `JAVA25_HOME`, or one in the usual
-///   directories.
+/// - The members run in a child process with a JDK 25: that of the tests, that of the environment
+///   variable `JAVA25_HOME`, or one in the usual directories. With the artifact `sampo` on Java 25,
+///   a single member runs in the JVM of the tests.
 ///
 /// [SharedSampo] gives all classes one member.
 @Target(ElementType.TYPE)
@@ -48,4 +49,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Documented
 @ExtendWith(SampoExtension.class)
 @Execution(ExecutionMode.SAME_THREAD)
-public @interface Sampo {}
+public @interface Sampo {
+
+  /// The number of members, at least 1. A cluster of 3 goes on after [TestCluster#stopLeader].
+  int members() default 1;
+}

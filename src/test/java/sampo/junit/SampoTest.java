@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -109,7 +110,8 @@ final class SampoTest {
   void nothingIsLeftOfAMemberThatCannotStart(URI taken, @TempDir Path data) throws IOException {
     var folder = Files.createDirectory(data.resolve("m1"));
     var clients = HttpUrl.parse(taken.toString());
-    var settings = EmbeddedMember.settings(folder, clients, HttpUrl.parse("http://127.0.0.1:1"));
+    var settings =
+        EmbeddedMember.settings(folder, clients, List.of(HttpUrl.parse("http://127.0.0.1:1")), 0);
     assertThatThrownBy(() -> EmbeddedMember.start(settings)).isInstanceOf(InvalidSettings.class);
     assertThat(folder).doesNotExist();
   }
