@@ -11,12 +11,15 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.objectweb.asm.AnnotationVisitor;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
@@ -129,15 +132,39 @@ final class PublicClasses {
         && (access & Opcodes.ACC_SYNTHETIC) == 0;
   }
 
+  /// The elements of an annotation that its users may omit. They are abstract in the class file, so
+  /// the comparison would reject a new one, and accept one that has lost its default.
+  private static Set<String> elementsWithDefaults(ClassReader source) {
+    var names = new HashSet<String>();
+    source.accept(
+        new ClassVisitor(Opcodes.ASM9) {
+          @Override
+          public MethodVisitor visitMethod(
+              int access, String name, String type, String generic, String[] failures) {
+            return new MethodVisitor(Opcodes.ASM9) {
+              @Override
+              public AnnotationVisitor visitAnnotationDefault() {
+                names.add(name);
+                return null;
+              }
+            };
+          }
+        },
+        ClassReader.SKIP_CODE);
+    return names;
+  }
+
   private static byte[] withoutCode(ClassReader source, boolean constructors) {
     var target = new ClassWriter(0);
+    var optional = elementsWithDefaults(source);
     source.accept(
         new ClassVisitor(Opcodes.ASM9, target) {
           @Override
           public MethodVisitor visitMethod(
               int access, String name, String type, String generic, String[] failures) {
+            int kept = optional.contains(name) ? access & ~Opcodes.ACC_ABSTRACT : access;
             return isOpen(access) && (constructors || !name.equals("<init>"))
-                ? super.visitMethod(access, name, type, generic, failures)
+                ? super.visitMethod(kept, name, type, generic, failures)
                 : null;
           }
 
