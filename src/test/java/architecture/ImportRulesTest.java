@@ -85,6 +85,7 @@ final class ImportRulesTest {
           node.observe node.tasks
 
           client
+          client.recipes client.requests
           client.transport
 
           api.dashboard api.gateway api.grpc
@@ -178,8 +179,8 @@ final class ImportRulesTest {
       Map.of(
           "sampo.state.mvcc.index",
           List.of("sampo.state.mvcc", "sampo.state.mvcc.read"),
-          "sampo.client.transport",
-          List.of("sampo.client"),
+          "sampo.client.[transport|requests|recipes]",
+          List.of("sampo.client.."),
           OF_MEMBERS,
           List.of("sampo", "sampo.cli..", OF_MEMBERS),
           "sampo.service.request",

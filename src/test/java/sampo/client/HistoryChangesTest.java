@@ -9,6 +9,8 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import sampo.client.requests.ClientRequest;
+import sampo.client.requests.HistoryChanges;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.ResponseHeader;

@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import sampo.client.requests.ClientRequest;
+import sampo.client.requests.Route;
 import sampo.client.transport.CallDeadline;
 import sampo.client.transport.MemberConnection;
 import sampo.etcd.EtcdError;

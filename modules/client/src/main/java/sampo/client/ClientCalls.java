@@ -9,11 +9,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
-import sampo.api.ask.FrameLimit;
 import sampo.api.ask.wire.WriterResponse;
+import sampo.client.requests.ClientRequest;
+import sampo.client.requests.ClientWriter;
+import sampo.client.requests.HistoryChanges;
+import sampo.client.requests.InFlightLimit;
+import sampo.client.requests.Route;
+import sampo.client.transport.ClientHost;
 import sampo.client.transport.ClientThreads;
 
 /// The requests of a client that are in flight. Thread-safe.
@@ -56,23 +60,22 @@ final class ClientCalls implements AutoCloseable {
   private volatile boolean closed;
 
   /// @param route leads to any member
-  ClientCalls(ActorSystem<?> system, ClientSettings settings, Route route) {
-    this.threads = ClientThreads.of(system);
+  ClientCalls(ClientHost host, ClientSettings settings, Route route) {
+    var config = host.config();
+    this.threads = host.threads();
     this.route = route;
     this.history =
-        new HistoryChanges(
-            threads.time(), system.settings().config().getBoolean("sampo.client.check-cluster-id"));
-    this.recipes = RecipeSettings.of(system.settings().config());
+        new HistoryChanges(threads.time(), config.getBoolean("sampo.client.check-cluster-id"));
+    this.recipes = RecipeSettings.of(config);
     this.updates = new KeyUpdates(recipes.combineUpdates());
     this.limit =
         new InFlightLimit(
             settings.maxInFlight(),
-            system.settings().config().getBytes("sampo.client.max-in-flight-bytes"),
-            system.settings().config().getBytes("sampo.client.max-waiting-bytes"));
+            config.getBytes("sampo.client.max-in-flight-bytes"),
+            config.getBytes("sampo.client.max-waiting-bytes"));
     this.writer =
         settings.repeatWrites() ? new ClientWriter(() -> register(settings, route)) : null;
-    this.maxBytes =
-        settings.endpoints().isEmpty() ? FrameLimit.of(system).maxPayload() : Integer.MAX_VALUE;
+    this.maxBytes = settings.endpoints().isEmpty() ? WithPekko.maxPayload(host) : Integer.MAX_VALUE;
   }
 
   /// Ends a little before the write that waits for it, which then fails for the same reason.
@@ -100,7 +103,7 @@ final class ClientCalls implements AutoCloseable {
   <R> CompletionStage<R> startFor(ClientSettings settings, Route route, ClientRequest<R> request) {
     var observed = ObservedRequest.ofApplication(request.kind().name(), observers, threads.time());
     var heard = new CompletableFuture<R>();
-    start(settings, route, request, observed)
+    start(settings, route, request, observed, isLimited(request))
         .whenComplete(
             (response, failure) ->
                 threads
@@ -116,16 +119,35 @@ final class ClientCalls implements AutoCloseable {
   /// Starts a request of the client itself, for a watch or a session. Its stage runs on the threads
   /// of the client.
   <R> CompletionStage<R> start(ClientSettings settings, Route route, ClientRequest<R> request) {
+    return startOwn(settings, route, request, isLimited(request));
+  }
+
+  /// As [#start], for a rare request that must not wait for those of a busy application.
+  <R> CompletionStage<R> startWithoutWait(
+      ClientSettings settings, Route route, ClientRequest<R> request) {
+    return startOwn(settings, route, request, false);
+  }
+
+  private static boolean isLimited(ClientRequest<?> request) {
+    return !UNLIMITED.contains(request.kind());
+  }
+
+  private <R> CompletionStage<R> startOwn(
+      ClientSettings settings, Route route, ClientRequest<R> request, boolean isLimited) {
     var observed =
         ObservedRequest.ofClient(
             request.kind().name(), observers, threads.time(), threads.callbacks());
-    var answer = start(settings, route, request, observed);
+    var answer = start(settings, route, request, observed, isLimited);
     answer.whenComplete((response, failure) -> observed.endSoon(failure, threads.callbacks()));
     return answer;
   }
 
-  <R> CompletionStage<R> start(
-      ClientSettings settings, Route route, ClientRequest<R> request, ObservedRequest observed) {
+  private <R> CompletionStage<R> start(
+      ClientSettings settings,
+      Route route,
+      ClientRequest<R> request,
+      ObservedRequest observed,
+      boolean isLimited) {
     if (closed) {
       return CompletableFuture.failedFuture(new ClientException.Closed());
     }
@@ -140,7 +162,7 @@ final class ClientCalls implements AutoCloseable {
     var numbering = request.isWrite() ? writer : null;
     var call = new ClientCall<>(threads, settings, route, request, numbering, observed);
     var examination = history.examination(request);
-    if (UNLIMITED.contains(request.kind())) {
+    if (!isLimited) {
       return start(call, examination, null);
     }
     var place = limit.enter(request.bytes().size(), () -> beginAfterWait(call));

@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import sampo.client.requests.Route;
+import sampo.client.transport.ClientLogin;
 import sampo.client.transport.ClientThreads;
 import sampo.client.transport.GrpcMember;
 import sampo.client.transport.GrpcWatches;
@@ -26,13 +27,13 @@ final class EndpointRouter implements Route {
 
   private final Map<GrpcMember, MemberConnection> connections = new LinkedHashMap<>();
   private final GrpcWatches watches = new GrpcWatches();
+  private final ClientLogin login;
 
   /// @throws sampo.tls.InvalidTls if a PEM file cannot be used
   /// @throws InvalidSettings if there are PEM files, and no endpoint has TLS
-  EndpointRouter(ActorSystem<?> system, ClientSettings settings) {
+  EndpointRouter(ClientThreads threads, ClientSettings settings) {
     refuseUnusedFiles(settings.endpoints());
-    var threads = ClientThreads.of(system);
-    var login = settings.login(threads.time());
+    this.login = settings.login(threads.time());
     for (var url : settings.endpoints().urls()) {
       var member = new GrpcMember(url, settings.endpoints()::files, threads, watches);
       member.atLostConnection(login::connectionLost);
@@ -95,8 +96,11 @@ final class EndpointRouter implements Route {
     watches.end(watch);
   }
 
+  /// Behind a proxy, the connection outlasts a restore of etcd. Silence is the only sign of it.
   @Override
-  public void noAnswer(MemberConnection connection) {}
+  public void noAnswer(MemberConnection connection) {
+    login.connectionLost();
+  }
 
   @Override
   public void sawTerm(long term) {}

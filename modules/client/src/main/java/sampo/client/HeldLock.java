@@ -27,14 +27,16 @@ public final class HeldLock implements AutoCloseable {
     return place.key();
   }
 
-  /// Whether the lock is neither released nor lost with its session. False before another owner can
-  /// have the lock, unless somebody deletes its key.
+  /// Whether the lock is neither released nor lost. False before another owner can have the lock,
+  /// unless somebody deletes its key or revokes its lease: the client learns of that a moment
+  /// later.
   public boolean isHeld() {
     return place.isHeld();
   }
 
-  /// Completes when the session ends while the lock is held, and never after a release. The owner
-  /// must then stop its work: the lock does not come back, also not in a [RenewingSession].
+  /// Completes when the session ends or the key is deleted while the lock is held, and never after
+  /// a release. The owner must then stop its work: the lock does not come back, also not in a
+  /// [RenewingSession].
   public CompletionStage<Void> lost() {
     return client.deliver(place.lost());
   }

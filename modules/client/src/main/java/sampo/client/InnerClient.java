@@ -5,8 +5,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import sampo.client.recipes.LeaseKeeper;
+import sampo.client.requests.ClientRequest;
+import sampo.client.requests.HistoryChanges;
+import sampo.client.requests.Route;
 import sampo.client.transport.ClientThreads;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
@@ -15,6 +18,8 @@ import sampo.etcd.etcdserverpb.LeaseGrantResponse;
 import sampo.etcd.etcdserverpb.LeaseKeepAliveRequest;
 import sampo.etcd.etcdserverpb.LeaseRevokeRequest;
 import sampo.etcd.etcdserverpb.LeaseRevokeResponse;
+import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
+import sampo.etcd.etcdserverpb.LeaseTimeToLiveResponse;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.TxnRequest;
@@ -38,6 +43,8 @@ record InnerClient(
 
   /// The longest delay of one timer. Pekko's scheduler rejects those above 2^31 ticks.
   private static final Duration LONGEST_TIMER = Duration.ofDays(1);
+
+  private static final Duration BACKOFF = Duration.ofSeconds(1);
 
   CompletionStage<RangeResponse> get(RangeRequest request) {
     return calls.start(settings, route, ClientRequest.of(request));
@@ -83,6 +90,17 @@ record InnerClient(
                 isLeaseGone(failure)
                     ? CompletableFuture.completedFuture(LeaseRevokeResponse.getDefaultInstance())
                     : CompletableFuture.failedFuture(failure));
+  }
+
+  /// Whether a member has rejected a request for good.
+  static boolean isRejection(Throwable failure) {
+    return Failures.cause(failure) instanceof EtcdException rejected
+        && !Retries.isRetryable(rejected);
+  }
+
+  CompletionStage<LeaseTimeToLiveResponse> timeToLive(long lease, boolean keys) {
+    var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(keys).build();
+    return calls.start(settings, route, ClientRequest.of(request));
   }
 
   static boolean isLeaseGone(Throwable failure) {
@@ -148,9 +166,9 @@ record InnerClient(
     }
   }
 
-  /// Completes with `awaited`, or after a time.
+  /// Completes with `awaited`, or after the time of a setting, or when the client's threads end.
   CompletableFuture<Void> within(Duration time, CompletionStage<?> awaited) {
-    var over = countDown(time);
+    var over = threads.pause(time);
     awaited.whenComplete((value, failure) -> over.complete(null));
     return over;
   }
@@ -165,16 +183,13 @@ record InnerClient(
     return threads.pause(settings.retryPause());
   }
 
-  /// Completes when a watch has an event or was compacted, or soon after `goesOn` has become false.
-  ///
-  /// @param request has a start revision
-  CompletionStage<?> awaitChange(WatchCreateRequest request, BooleanSupplier goesOn) {
-    return WatchSteps.first(
-        request,
-        update ->
-            !goesOn.getAsBoolean()
-                || !(update instanceof WatchUpdate.Progress
-                    || update instanceof WatchUpdate.Interrupted),
-        watches);
+  /// Completes after the time between two attempts of something that the members have rejected.
+  CompletableFuture<Void> backOff() {
+    return threads.pause(BACKOFF);
+  }
+
+  /// As [WatchSteps#firstChange].
+  CompletableFuture<WatchUpdate> awaitChange(WatchCreateRequest request) {
+    return WatchSteps.firstChange(request, watches);
   }
 }

@@ -2,15 +2,21 @@ package sampo.client;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import sampo.client.recipes.CachedKeys;
+import sampo.client.requests.Updates;
+import sampo.coordination.PrefixCache;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
@@ -25,7 +31,7 @@ import sampo.etcd.mvccpb.KeyValue;
 /// what another client has written.
 public final class KeySpace<K, V> {
 
-  /// An element of [#listAndWatch].
+  /// An element of [#listAndWatch()].
   public sealed interface Change<K, V> {
 
     /// A key has this value.
@@ -309,6 +315,41 @@ public final class KeySpace<K, V> {
   /// source goes on after a pair that a codec cannot decode, and names it ([Change.Interrupted]).
   public Source<Change<K, V>, NotUsed> listAndWatch() {
     return client.listAndWatch(prefix).mapConcat(this::changes);
+  }
+
+  /// Passes the changes of [#listAndWatch()] to a callback.
+  public RunningWatch listAndWatch(Consumer<? super Change<K, V>> callback) {
+    return RunningWatch.start(client.inner(), updates(), this::changes, callback);
+  }
+
+  /// Starts a local copy of all keys, which the application must close. It fills in the background.
+  public PrefixCache<K, V> cache() {
+    return WatchedPrefix.start(client.inner(), this);
+  }
+
+  Updates<WatchUpdate> updates() {
+    return client.updates(SampoClient.ofPrefix(prefix), true);
+  }
+
+  /// The keys of a cache that has none yet.
+  CachedKeys<K, V> noKeys() {
+    return CachedKeys.empty(
+        new CachedKeys.Codecs<>() {
+          @Override
+          public ByteString encode(K key) {
+            return KeySpace.this.encode(key);
+          }
+
+          @Override
+          public Map.Entry<K, V> decode(KeyValue stored) {
+            V value = values.decode(stored.getValue());
+            return Map.entry(keyOf(stored), Objects.requireNonNull(value, "the value is null"));
+          }
+        });
+  }
+
+  String prefix() {
+    return prefix.toStringUtf8();
   }
 
   List<Change<K, V>> changes(WatchUpdate update) {

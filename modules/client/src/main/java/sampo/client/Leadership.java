@@ -31,7 +31,7 @@ public final class Leadership implements AutoCloseable {
     return place.isHeld();
   }
 
-  /// Completes when the session ends while it leads, as [HeldLock#lost].
+  /// Completes when the session ends or the key is deleted while it leads, as [HeldLock#lost].
   public CompletionStage<Void> lost() {
     return client.deliver(place.lost());
   }

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import sampo.client.recipes.LockQueue;
 import sampo.util.threads.Failures;
 
 /// One call of a recipe: its time limit, and the stage of its caller. The call has one [LockWaiter]
@@ -60,6 +61,18 @@ final class LockCall<T> {
     this.failed = failed;
   }
 
+  /// A call for a lock or a leadership, whose result is its place.
+  static LockCall<LockWaiter> exclusive(
+      InnerClient client, String name, ByteString value, Duration atMost) {
+    return new LockCall<>(
+        client,
+        LockQueue.exclusive(name),
+        value,
+        atMost,
+        place -> place,
+        CompletableFuture::failedFuture);
+  }
+
   /// Starts the timers.
   ///
   /// @return the stage for the caller
@@ -96,6 +109,12 @@ final class LockCall<T> {
 
   ByteString value() {
     return value;
+  }
+
+  /// Completes when a call that has failed or was released has no place any more.
+  CompletableFuture<Void> gone() {
+    var place = waiter;
+    return place == null ? CompletableFuture.completedFuture(null) : place.gone();
   }
 
   /// Whether the call has no outcome yet.

@@ -2,6 +2,7 @@ package sampo.client;
 
 import com.google.protobuf.ByteString;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,6 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import sampo.client.recipes.LockQueue;
+import sampo.coordination.Fence;
 import sampo.etcd.LockRecipe;
 import sampo.etcd.LockRecipe.Ticket;
 import sampo.etcd.etcdserverpb.RangeRequest;
@@ -24,7 +27,8 @@ import sampo.util.threads.Failures;
 /// 2. While older keys are in the way ([LockQueue]), the client watches until one is deleted. Of
 ///    the places of one session and recipe only the first watches, so that a deletion causes few
 ///    requests however many callers wait.
-/// 3. The client reads its own key, which is gone if the lease has expired meanwhile.
+/// 3. The client reads its own key, which is gone if the lease has expired meanwhile. From its turn
+///    on, [HeldKeys] observes the key.
 /// 4. When the caller gives up or releases its place, a transaction deletes the key. This too is
 ///    retried until its outcome is known, because a forgotten key blocks the queue as long as the
 ///    session lives.
@@ -46,6 +50,8 @@ final class LockWaiter {
     ENTERED
   }
 
+  private static final String DELETED = "its key was deleted";
+
   private final InnerClient client;
   private final Session session;
   private final LockCall<?> call;
@@ -66,6 +72,12 @@ final class LockWaiter {
   private volatile Phase phase = Phase.NEW;
 
   private volatile boolean isLeaving;
+
+  /// The reason why the owner has lost its place; null if it has not.
+  private volatile @Nullable String loss;
+
+  /// The last revision at which the key was seen.
+  private volatile long seen;
 
   LockWaiter(Session session, LockCall<?> call, LockQueue queue) {
     this.client = session.inner();
@@ -150,6 +162,7 @@ final class LockWaiter {
     boolean hasGivenUp;
     synchronized (this) {
       ticket = found;
+      seen = found.header().getRevision();
       isForeign = isOfOthers;
       phase = Phase.ENTERED;
       hasGivenUp = isLeaving;
@@ -180,7 +193,9 @@ final class LockWaiter {
     if (ahead.isPresent()) {
       ahead.get().turn.whenCompleteAsync((had, failure) -> look(), client.threads().own());
     } else {
-      proceed(client.awaitChange(obstacle.deletion(), this::isWaiting), change -> look());
+      var change = client.awaitChange(obstacle.deletion());
+      turn.whenComplete((had, failure) -> change.cancel(false));
+      proceed(change, changed -> look());
     }
   }
 
@@ -190,6 +205,7 @@ final class LockWaiter {
         read(RangeRequest.newBuilder().setKey(key()).build()),
         own -> {
           if (own.getKvsCount() > 0 && own.getKvs(0).getCreateRevision() == revision()) {
+            seen = own.getHeader().getRevision();
             take();
           } else {
             missed();
@@ -223,10 +239,10 @@ final class LockWaiter {
   }
 
   private void complete() {
-    if (session.isAlive()) {
-      turn.complete(null);
-    } else {
+    if (!session.isAlive()) {
       fail(session.endedFailure());
+    } else if (turn.complete(null)) {
+      session.held().add(this, seen);
     }
   }
 
@@ -276,9 +292,45 @@ final class LockWaiter {
     depart();
     if (turn.completeExceptionally(session.endedFailure())) {
       giveUp();
-    } else if (!isLeaving) {
-      lost.complete(null);
+    } else {
+      noteEndOfSession();
     }
+  }
+
+  private void noteEndOfSession() {
+    if (!session.isAlive()) {
+      lose("its session has ended, because " + session.endReason());
+    }
+  }
+
+  /// Tells the owner that somebody has deleted its key. The place stays until that is logged.
+  void keyDeleted() {
+    if (session.isAlive() && lose(DELETED)) {
+      session.explainDeletion(this).thenRun(this::depart);
+    }
+  }
+
+  /// @return false if the owner has released or lost its place before
+  private boolean lose(String reason) {
+    synchronized (this) {
+      if (isLeaving || loss != null) {
+        return false;
+      }
+      loss = reason;
+    }
+    lost.complete(null);
+    return true;
+  }
+
+  /// The reason why the owner has lost its place. A release may find one too.
+  Optional<String> loss() {
+    noteEndOfSession();
+    return Optional.ofNullable(loss);
+  }
+
+  /// Whether the place has had its turn, and was not released before its loss.
+  boolean ownsOrHasLost() {
+    return loss != null || (turn.isDone() && !isLeaving);
   }
 
   private boolean isWaiting() {
@@ -307,22 +359,26 @@ final class LockWaiter {
     return Objects.requireNonNull(ticket).revision();
   }
 
+  Fence fence() {
+    return new Fence(key(), revision());
+  }
+
   long lease() {
     return session.lease();
   }
 
-  /// Whether the session lives and has not left the queue.
+  /// Whether the session lives, and the owner has neither released nor lost its place.
   boolean isHeld() {
-    return !isLeaving && session.isAlive();
+    return !isLeaving && loss == null && session.isAlive();
   }
 
   /// Whether the key is being deleted, or will be.
   boolean isLeaving() {
-    return isLeaving || call.isInVain();
+    return isLeaving || loss != null || call.isInVain();
   }
 
-  /// Completes when the session has ended before the owner has released its place.
-  CompletionStage<Void> lost() {
+  /// Completes when the owner loses its place before it has released it.
+  CompletableFuture<Void> lost() {
     return lost;
   }
 
@@ -337,15 +393,33 @@ final class LockWaiter {
   CompletionStage<Void> release() {
     boolean isFirst;
     // If the session has expired unnoticed, the owner learns of the loss.
-    var unused = session.isAlive();
+    noteEndOfSession();
     synchronized (this) {
       isFirst = !isLeaving;
       isLeaving = true;
     }
-    if (isFirst) {
-      delete(LockRecipe.leave(key(), revision()));
+    if (isFirst && DELETED.equals(loss)) {
+      deleted.complete(null);
+    } else if (isFirst) {
+      var attempts = new AtomicInteger();
+      var deletion = LockRecipe.leave(key(), revision());
+      delete(() -> attemptToRelease(deletion, attempts.incrementAndGet()));
     }
     return deleted.minimalCompletionStage();
+  }
+
+  /// A retry that finds no key says nothing, because an earlier attempt may have deleted it.
+  private CompletionStage<Void> attemptToRelease(TxnRequest deletion, int attempt) {
+    return client
+        .txn(deletion)
+        .thenCompose(
+            response -> {
+              if (response.getSucceeded() || attempt > 1 || !session.isAlive()) {
+                return CompletableFuture.completedStage(null);
+              }
+              loss = DELETED;
+              return session.explainDeletion(this);
+            });
   }
 
   /// Releases the place, and blocks until it is [#gone], at most for the timeout of a request.
@@ -377,12 +451,12 @@ final class LockWaiter {
     if (isForeign) {
       depart();
     } else {
-      delete(LockRecipe.withdraw(key(), revision(), 1));
+      delete(() -> client.txn(LockRecipe.withdraw(key(), revision(), 1)));
     }
   }
 
-  private void delete(TxnRequest deletion) {
-    retried(() -> client.txn(deletion), session::isAlive)
+  private <R> void delete(Supplier<CompletionStage<R>> deletion) {
+    retried(deletion, session::isAlive)
         .whenComplete(
             (done, failure) -> {
               depart();

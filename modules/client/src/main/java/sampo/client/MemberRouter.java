@@ -20,10 +20,12 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
+import sampo.client.requests.ClientRequest;
+import sampo.client.requests.Route;
 import sampo.client.transport.ClientLogin;
-import sampo.client.transport.ClientThreads;
 import sampo.client.transport.MemberConnection;
 import sampo.client.transport.RemotingMember;
+import sampo.client.transport.SystemThreads;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListRequest;
@@ -103,7 +105,7 @@ final class MemberRouter implements Route {
   /// @throws ClientException.WrongAddress if a contact point is not an address
   MemberRouter(ActorSystem<?> system, ClientSettings settings) {
     this.system = system;
-    this.time = ClientThreads.of(system).time();
+    this.time = SystemThreads.of(system).threads().time();
     this.settings = settings;
     this.login = settings.login(time);
     this.contacts = settings.contactPoints().stream().map(ClientAddresses::ofContactPoint).toList();

@@ -7,8 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import sampo.client.recipes.LeaseKeeper;
+import sampo.client.recipes.LockQueue;
 import sampo.etcd.LockRecipe;
-import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.util.threads.Failures;
@@ -69,10 +70,8 @@ final class OrphanedKeys {
 
   /// A user who may not read every key of the lease gets no list, and reads all suspected keys.
   private CompletionStage<Collection<ByteString>> candidates() {
-    var request = LeaseTimeToLiveRequest.newBuilder().setID(lease.lease()).setKeys(true).build();
     return client
-        .calls()
-        .start(client.settings(), client.route(), ClientRequest.of(request))
+        .timeToLive(lease.lease(), true)
         .<Collection<ByteString>>thenApply(found -> found.getKeysList())
         .exceptionallyCompose(
             failure ->

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import sampo.client.recipes.LockQueue;
 
 /// The locks, semaphores and elections of a [Session] or a [RenewingSession]. Thread-safe.
 ///
@@ -27,7 +28,7 @@ import java.util.function.Function;
 /// write the keys. Those of a [Session] also fail with [ClientException.AlreadyInQueue].
 public abstract sealed class Recipes permits Session, RenewingSession {
 
-  private static final Duration NO_LIMIT = ChronoUnit.FOREVER.getDuration();
+  static final Duration NO_LIMIT = ChronoUnit.FOREVER.getDuration();
 
   private final SampoClient client;
   private final InnerClient inner;

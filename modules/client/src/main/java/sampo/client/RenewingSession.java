@@ -1,5 +1,6 @@
 package sampo.client;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sampo.coordination.FencedLock;
+import sampo.coordination.LeaderLatch;
 import sampo.util.threads.Failures;
 
 /// A [Session] that is replaced by a new one whenever it is lost, and that all threads of an
@@ -24,19 +27,19 @@ import sampo.util.threads.Failures;
 /// ```
 ///
 /// - Each call of a recipe has its own key, so callers wait for each other as those of different
-///   sessions do. Locks are not reentrant: an owner that asks for its lock again waits for itself.
+///   sessions do. Only [#reentrantLock] is reentrant: any other owner that asks for its lock again
+///   waits for itself.
 /// - The locks and leaderships of a lost session stay lost, and [HeldLock#lost] tells their owners.
 ///   Its lease is left to expire, so that they have the time to stop.
 /// - Calls that wait go on in the next session, at the end of their queue.
+/// - The loss of a session is logged with its reason, and so is the next session.
 public final class RenewingSession extends Recipes implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
 
-  /// The time between two attempts to open a session that no caller waits for.
-  private static final Duration BACKOFF = Duration.ofSeconds(1);
-
   private final Duration ttl;
   private final AtomicLong calls = new AtomicLong();
+  private final BlockingLock.Holds holds = new BlockingLock.Holds();
 
   /// Guards the fields below. Nothing that completes a stage runs under it.
   private final Object state = new Object();
@@ -47,6 +50,9 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   private boolean isBackingOff;
   private boolean isClosed;
 
+  /// Whether the log has the failure to open a session, and none has opened since.
+  private boolean hasWarned;
+
   private RenewingSession(SampoClient client, InnerClient inner, Duration ttl) {
     super(client, inner);
     this.ttl = Objects.requireNonNull(ttl, "ttl");
@@ -56,6 +62,30 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
     var renewing = new RenewingSession(client, inner, ttl);
     renewing.renew();
     return renewing;
+  }
+
+  /// A lock for threads that block. It shares the queue of [#lock(String)] with the same name. The
+  /// object has no state, so it may be kept, or asked for again at each use.
+  public FencedLock reentrantLock(String name) {
+    return new BlockingLock(this, Objects.requireNonNull(name, "name"));
+  }
+
+  /// Starts a candidate that stands until it is closed. It shares the queue of [#campaign(String,
+  /// ByteString)] with the same name. Close it before this session, so that its listener has
+  /// stopped before the next leader begins.
+  ///
+  /// @param value tells others about the leader, such as its address; see
+  ///   [SampoClient#observeLeader(String, Consumer)]
+  public LeaderLatch leaderLatch(String name, String value, LeaderLatch.Listener listener) {
+    return StandingCandidate.start(
+        this,
+        Objects.requireNonNull(name, "name"),
+        ByteString.copyFromUtf8(value),
+        Objects.requireNonNull(listener, "listener"));
+  }
+
+  BlockingLock.Holds holds() {
+    return holds;
   }
 
   /// The session that is alive, or else the next one; for keys that shall end with it.
@@ -154,14 +184,22 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
 
   private void opened(Session session, CompletableFuture<Session> awaited) {
     boolean isWanted;
+    boolean hasReturned;
     List<Consumer<Session>> told;
     synchronized (state) {
       opening = null;
       isWanted = !isClosed;
+      hasReturned = hasWarned || latest != null;
+      hasWarned = false;
       latest = isWanted ? session : latest;
       told = List.copyOf(listeners);
     }
     if (isWanted) {
+      if (hasReturned) {
+        LOGGER.info(
+            "session {} is open: the cluster serves locks again",
+            Long.toHexString(session.lease()));
+      }
       told.forEach(listener -> tell(listener, session));
       awaited.complete(session);
       session.atEnd(this::renew);
@@ -172,14 +210,22 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
 
   private void notOpened(Throwable failure, CompletableFuture<Session> awaited) {
     boolean hasTimer;
+    boolean isNews;
     synchronized (state) {
       opening = null;
       hasTimer = isBackingOff;
       isBackingOff = true;
+      // The line for a lost session has said why no member serves.
+      isNews = !hasWarned && !isOver() && (latest == null || !Retries.isRetryable(failure));
+      hasWarned |= isNews;
+    }
+    if (isNews) {
+      LOGGER.warn(
+          "no session can be opened, and the client keeps trying: {}", failure.getMessage());
     }
     awaited.completeExceptionally(failure);
     if (!hasTimer && !isOver()) {
-      inner().countDown(BACKOFF).thenRun(this::endBackoff);
+      inner().backOff().thenRun(this::endBackoff);
     }
   }
 
@@ -194,7 +240,8 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
     var unused = session();
   }
 
-  private boolean isOver() {
+  /// Whether this session or its client is closed.
+  boolean isOver() {
     synchronized (state) {
       return isClosed || inner().calls().isClosed();
     }

@@ -3,21 +3,19 @@ package sampo.client;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.io.Dns;
 import org.apache.pekko.stream.javadsl.Source;
-import org.jspecify.annotations.Nullable;
+import sampo.client.requests.ClientRequest;
+import sampo.client.requests.Route;
+import sampo.client.requests.Updates;
+import sampo.client.transport.ClientHost;
 import sampo.client.transport.ClientThreads;
-import sampo.client.transport.OwnSystem;
-import sampo.client.transport.PeerSecret;
 import sampo.client.transport.SystemConfig;
 import sampo.config.InvalidSettings;
 import sampo.etcd.KeyRange;
@@ -45,7 +43,6 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.mvccpb.KeyValue;
-import sampo.remoting.StalledConnections;
 
 /// A client of a Sampo cluster, or of any etcd. Thread-safe; an application needs one instance.
 ///
@@ -69,32 +66,35 @@ import sampo.remoting.StalledConnections;
 ///
 /// The client has threads of its own. What follows a stage (`thenApply` and the like) runs on
 /// threads for such callbacks. One that blocks delays neither the client nor, for long, other
-/// callbacks. A watch runs where the application runs its stream.
+/// callbacks. A source runs where the application runs its stream.
+///
+/// Only contact points, and the methods that take or return an `ActorSystem` or a `Source`, need
+/// Pekko on the class path.
 public final class SampoClient implements AutoCloseable {
 
-  private final ActorSystem<?> system;
+  private final ClientHost host;
   private final ClientThreads threads;
   private final ClientSettings settings;
   private final Route router;
   private final ClientCalls calls;
   private final WatchSteps.Requests watchRequests;
 
-  /// Null if the actor system is the application's.
-  private final @Nullable OwnSystem own;
+  SampoClient(ClientHost host, ClientSettings settings, Route router) {
+    this(host, settings, router, new ClientCalls(host, settings, router));
+  }
 
-  private SampoClient(
-      ActorSystem<?> system,
-      @Nullable OwnSystem own,
-      ClientSettings settings,
-      Route router,
-      ClientCalls calls) {
-    this.system = system;
-    this.own = own;
-    this.threads = ClientThreads.of(system);
+  private SampoClient(ClientHost host, ClientSettings settings, Route router, ClientCalls calls) {
+    this.host = host;
+    this.threads = host.threads();
     this.settings = settings;
     this.router = router;
     this.calls = calls;
     this.watchRequests = new WatchRequests(threads, settings, router, calls);
+  }
+
+  static SampoClient overGrpc(ClientHost host, ClientSettings settings) {
+    return new SampoClient(
+        host, settings.withRepeatWrites(false), new EndpointRouter(host.threads(), settings));
   }
 
   /// Creates a client of members of Sampo or etcd, over gRPC. It works until it is closed, also in
@@ -130,59 +130,7 @@ public final class SampoClient implements AutoCloseable {
   /// @throws InvalidSettings if the actor system has no remoting, and the settings no endpoints; or
   ///   if a setting has no effect
   public static SampoClient create(ActorSystem<?> system, ClientSettings settings) {
-    return create(system, null, settings);
-  }
-
-  static SampoClient create(OwnSystem own) {
-    return create(own.system(), own, ClientSettings.of(own.system().settings().config()));
-  }
-
-  private static SampoClient create(
-      ActorSystem<?> system, @Nullable OwnSystem own, ClientSettings settings) {
-    return settings.endpoints().isEmpty()
-        ? create(system, own, settings, overRemoting(system, settings))
-        : create(
-            system, own, settings.withRepeatWrites(false), new EndpointRouter(system, settings));
-  }
-
-  private static MemberRouter overRemoting(ActorSystem<?> system, ClientSettings settings) {
-    var classic = (ExtendedActorSystem) Adapter.toClassic(system);
-    if (classic.provider().getDefaultAddress().hasLocalScope()) {
-      throw new InvalidSettings(
-          "actor system %s has no remoting: set pekko.actor.provider to remote or cluster"
-              .formatted(system.name()));
-    }
-    var config = system.settings().config();
-    if (!config.getString(PeerSecret.FILE).isEmpty() && !PeerSecret.isUsedBy(config)) {
-      throw new InvalidSettings(
-          ("%s has no effect in actor system %s: create it with SampoClient.config(), or one beside"
-                  + " it with SampoClient.configOf(...)")
-              .formatted(PeerSecret.FILE, system.name()));
-    }
-    StalledConnections.abortAtEndOf(system);
-    // Remoting resolves hosts by actors that need the default dispatcher only to start.
-    Dns.get(classic);
-    return new MemberRouter(system, settings);
-  }
-
-  private static SampoClient create(
-      ActorSystem<?> system, @Nullable OwnSystem own, ClientSettings settings, Route router) {
-    var calls = new ClientCalls(system, settings, router);
-    closeWith(system, new WeakReference<>(calls));
-    return new SampoClient(system, own, settings, router, calls);
-  }
-
-  /// Ends the requests of a client when the actor system stops. The system does not keep a client
-  /// that the application has dropped.
-  private static void closeWith(ActorSystem<?> system, WeakReference<ClientCalls> client) {
-    ClientThreads.of(system)
-        .atEnd(
-            () -> {
-              var calls = client.get();
-              if (calls != null) {
-                calls.close();
-              }
-            });
+    return WithPekko.create(system, settings);
   }
 
   /// A configuration for an actor system that the application shares with the client. Remoting gets
@@ -319,12 +267,12 @@ public final class SampoClient implements AutoCloseable {
   ///   delivered, and the first update is a [WatchUpdate.Progress]. The other fields have no
   ///   effect.
   public Source<WatchUpdate, NotUsed> watch(WatchCreateRequest request) {
-    return WatchSteps.source(request, false, watchRequests);
+    return WithPekko.source(() -> updates(request, false));
   }
 
   /// Watches one key, from now on.
   public Source<WatchUpdate, NotUsed> watch(String key) {
-    return watch(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+    return watch(ofKey(key));
   }
 
   /// Lists all present pairs of the keys, and then watches them. The source begins with a
@@ -337,7 +285,7 @@ public final class SampoClient implements AutoCloseable {
   ///
   /// @param request its start revision has no effect
   public Source<WatchUpdate, NotUsed> listAndWatch(WatchCreateRequest request) {
-    return WatchSteps.source(request, true, watchRequests);
+    return WithPekko.source(() -> updates(request, true));
   }
 
   /// Lists and watches all keys that begin with a prefix.
@@ -347,29 +295,52 @@ public final class SampoClient implements AutoCloseable {
 
   /// Lists and watches all keys that begin with a prefix.
   public Source<WatchUpdate, NotUsed> listAndWatch(ByteString prefix) {
-    return listAndWatch(
-        WatchCreateRequest.newBuilder()
-            .setKey(prefix)
-            .setRangeEnd(KeyRange.endOfPrefix(prefix))
-            .build());
+    return listAndWatch(ofPrefix(prefix));
+  }
+
+  private static WatchCreateRequest ofKey(String key) {
+    return WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+  }
+
+  static WatchCreateRequest ofPrefix(ByteString prefix) {
+    return WatchCreateRequest.newBuilder()
+        .setKey(prefix)
+        .setRangeEnd(KeyRange.endOfPrefix(prefix))
+        .build();
+  }
+
+  Updates<WatchUpdate> updates(WatchCreateRequest request, boolean isListed) {
+    return WatchSteps.open(request, isListed, watchRequests);
+  }
+
+  /// Watches keys, as [#watch(WatchCreateRequest)], and passes the updates to a callback.
+  public RunningWatch watch(WatchCreateRequest request, Consumer<? super WatchUpdate> callback) {
+    return RunningWatch.start(inner(), updates(request, false), List::of, callback);
   }
 
   /// Watches one key, as [#watch(String)], and passes the updates to a callback.
   public RunningWatch watch(String key, Consumer<? super WatchUpdate> callback) {
-    return subscribe(watch(key), callback);
+    return watch(ofKey(key), callback);
   }
 
   /// Lists and watches a prefix, as [#listAndWatch(String)], and passes the updates to a callback.
   public RunningWatch listAndWatch(String prefix, Consumer<? super WatchUpdate> callback) {
-    return subscribe(listAndWatch(prefix), callback);
+    var updates = updates(ofPrefix(ByteString.copyFromUtf8(prefix)), true);
+    return RunningWatch.start(inner(), updates, List::of, callback);
   }
 
-  /// Runs any watch of this client, and passes its updates to a callback.
+  /// Passes the present state of the connection to a callback, and then each change. While it runs,
+  /// it sends one small request every `sampo.client.knock-timeout`.
+  public RunningWatch watchConnection(Consumer<? super ConnectionState> callback) {
+    return RunningWatch.start(inner(), new ConnectionChecks(inner()), List::of, callback);
+  }
+
+  /// Runs any source of this client, and passes its updates to a callback.
   ///
-  /// @param watch from [#watch(WatchCreateRequest)], [KeySpace#listAndWatch], [#observeLeader] and
-  ///   the like
+  /// @param watch from [#watch(WatchCreateRequest)], [KeySpace#listAndWatch()],
+  ///   [#observeLeader(String)] and the like
   public <T> RunningWatch subscribe(Source<T, ?> watch, Consumer<? super T> callback) {
-    return RunningWatch.start(system, watch, callback, calls::isClosed);
+    return WithPekko.subscribe(host, inner(), watch, callback);
   }
 
   /// The keys that begin with a prefix, with keys and values of the application's types.
@@ -446,11 +417,17 @@ public final class SampoClient implements AutoCloseable {
             });
   }
 
+  /// Passes the leaders of an election, as [#observeLeader(String)] has them, to a callback.
+  public RunningWatch observeLeader(String name, Consumer<? super KeyValue> callback) {
+    var updates = updates(ofPrefix(ByteString.copyFromUtf8(name + "/")), true);
+    return RunningWatch.start(inner(), updates, new Candidates()::apply, callback);
+  }
+
   /// This client with another timeout for each request, such as
   /// `client.withTimeout(Duration.ofSeconds(1)).get("a")`. Both share their connections and their
   /// limits, and closing one closes the other.
   public SampoClient withTimeout(Duration timeout) {
-    return new SampoClient(system, own, settings.withTimeout(timeout), router, calls);
+    return new SampoClient(host, settings.withTimeout(timeout), router, calls);
   }
 
   /// Tells an observer of each request from now on, also of those for watches and sessions.
@@ -481,8 +458,6 @@ public final class SampoClient implements AutoCloseable {
   @Override
   public void close() {
     calls.close();
-    if (own != null) {
-      own.close();
-    }
+    host.close();
   }
 }

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.pekko.ConfigurationException;
 import sampo.client.transport.OwnSystem;
+import sampo.client.transport.OwnThreads;
 import sampo.client.transport.PeerSecret;
 import sampo.client.transport.SystemConfig;
 import sampo.config.InvalidSettings;
@@ -141,17 +141,43 @@ public final class SampoClientBuilder {
   public SampoClient connect() {
     try {
       var checked = checked();
-      var own = new OwnSystem(checked);
-      try {
-        return SampoClient.create(own);
-      } catch (RuntimeException rejected) {
-        own.close();
-        throw rejected;
-      }
+      return needsActorSystem() ? inActorSystem(checked) : onOwnThreads(checked);
     } catch (ConfigException invalid) {
       throw new InvalidSettings(String.valueOf(invalid.getMessage()));
-    } catch (ConfigurationException notStarted) {
-      throw notStarted.getCause() instanceof InvalidTls secret ? secret : notStarted;
+    }
+  }
+
+  /// Settings for an actor system keep their effect with endpoints too.
+  private boolean needsActorSystem() {
+    return listAt(ENDPOINTS).isEmpty()
+        || (hasPekko()
+            && (settings.hasPath(CLIENT + "pekko") || settings.hasPath(CLIENT + "dispatcher")));
+  }
+
+  private static boolean hasPekko() {
+    return SampoClientBuilder.class
+            .getClassLoader()
+            .getResource("org/apache/pekko/remote/RemoteSettings.class")
+        != null;
+  }
+
+  private static SampoClient inActorSystem(Config settings) {
+    var own = new OwnSystem(settings);
+    try {
+      return WithPekko.create(own);
+    } catch (RuntimeException rejected) {
+      own.close();
+      throw rejected;
+    }
+  }
+
+  private static SampoClient onOwnThreads(Config settings) {
+    var own = new OwnThreads(settings);
+    try {
+      return SampoClient.overGrpc(own, ClientSettings.of(own.config()));
+    } catch (RuntimeException rejected) {
+      own.close();
+      throw rejected;
     }
   }
 
@@ -164,6 +190,11 @@ public final class SampoClientBuilder {
               + (endpoints.isEmpty() ? "neither" : "both"));
     }
     if (endpoints.isEmpty()) {
+      if (!hasPekko()) {
+        throw new InvalidSettings(
+            "contact points need Pekko's remoting, which is not on the class path: use endpoints,"
+                + " such as 10.0.0.1:2379, or add the dependency sampo:sampo-java");
+      }
       reject(TLS, "contact points, which use peerSecretFile");
       contactPoints.forEach(ClientAddresses::ofContactPoint);
       return settings;

@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sampo.client.recipes.LeaseKeeper;
 import sampo.etcd.etcdserverpb.LeaseRevokeResponse;
 
 /// A lease that the client keeps alive, as `concurrency.Session` of etcd's Go client. Locks and
@@ -24,15 +27,26 @@ import sampo.etcd.etcdserverpb.LeaseRevokeResponse;
 /// is.
 public final class Session extends Recipes {
 
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
+
+  /// The most names of locks in a line of the log.
+  private static final int NAMES = 10;
+
   private final LeaseKeeper keeper;
+  private final HeldKeys held;
   private final SessionQueues queues = new SessionQueues();
   private final OrphanedKeys orphans;
   private @Nullable CompletableFuture<LeaseRevokeResponse> revocation;
 
+  /// Completes when the end is logged, and the owners of locks know of it.
+  private final CompletableFuture<Void> told;
+
   private Session(SampoClient client, InnerClient inner, LeaseKeeper keeper) {
     super(client, inner);
     this.keeper = keeper;
+    this.held = new HeldKeys(inner);
     this.orphans = new OrphanedKeys(inner, keeper, queues);
+    this.told = keeper.ended().thenAccept(this::tellOwners);
   }
 
   /// Opens a session. The stage runs on the threads of the client.
@@ -45,16 +59,65 @@ public final class Session extends Recipes {
               keeper.ended().thenRun(inner.calls().atClose(keeper::end));
               var history = inner.calls().history();
               keeper.ended().thenRun(history.atChange(() -> session.endAfterRestore(ttl)));
-              keeper.ended().thenRun(() -> session.queues.all().forEach(LockWaiter::sessionEnded));
               return session;
             });
+  }
+
+  private void tellOwners(LeaseKeeper.End end) {
+    if (end.isLoss()) {
+      var names =
+          queues
+              .all()
+              .filter(LockWaiter::ownsOrHasLost)
+              .map(place -> place.queue().name())
+              .distinct()
+              .sorted()
+              .toList();
+      var shown =
+          "\"" + String.join("\", \"", names.subList(0, Math.min(names.size(), NAMES))) + "\"";
+      var more = names.size() > NAMES ? " and %d more".formatted(names.size() - NAMES) : "";
+      var locks = names.isEmpty() ? "" : ", and with it the lock or leadership of " + shown + more;
+      LOGGER.warn("session {} is lost{}: {}", Long.toHexString(lease()), locks, end.reason());
+    }
+    queues.all().forEach(LockWaiter::sessionEnded);
+  }
+
+  /// Logs that the key of an owner is gone. If the lease has gone with it, the session ends, and
+  /// the line for that is the only one.
+  ///
+  /// @return completes after that; never fails
+  CompletionStage<Void> explainDeletion(LockWaiter owner) {
+    return inner()
+        .timeToLive(lease(), false)
+        .handle(
+            (found, failure) -> {
+              if (failure == null && found.getTTL() < 0) {
+                expire();
+              } else if (!isLost()) {
+                LOGGER.warn(
+                    "the lock or leadership of \"{}\" is lost: its key \"{}\" was deleted",
+                    owner.queue().name(),
+                    owner.key().toStringUtf8());
+              }
+              return null;
+            });
+  }
+
+  /// Whether the session has ended, and not by its owner.
+  boolean isLost() {
+    return !isAlive() && keeper.ended().join().isLoss();
+  }
+
+  /// The reason why a session that is not alive has ended.
+  String endReason() {
+    return keeper.ended().join().reason();
   }
 
   /// A restore has taken back keys that calls own, and has brought back keys that they have
   /// deleted. Those would block their queues as long as the lease lives. As after a lost renewal,
   /// the owners have a tenth of the time to live to stop their work.
   private void endAfterRestore(Duration ttl) {
-    keeper.end();
+    keeper.end(new LeaseKeeper.End(inner().calls().history().lastSign(), true));
     inner().after(ttl.dividedBy(LeaseKeeper.KEPT_BACK), this::revoke);
   }
 
@@ -93,7 +156,7 @@ public final class Session extends Recipes {
   /// Completes when the session has ended. It never fails. After the process was suspended it may
   /// complete later than [#isAlive] changes.
   public CompletionStage<Void> ended() {
-    return client().deliver(keeper.ended());
+    return client().deliver(told);
   }
 
   /// Ends the session, and revokes its lease. This deletes all keys of the lease, and so releases
@@ -134,18 +197,22 @@ public final class Session extends Recipes {
     return queues;
   }
 
+  HeldKeys held() {
+    return held;
+  }
+
   OrphanedKeys orphans() {
     return orphans;
   }
 
   /// Runs a step of the client when the session has ended.
   void atEnd(Runnable step) {
-    keeper.ended().thenRun(step);
+    told.thenRun(step);
   }
 
   /// Ends the session because a member has said that its lease is gone.
   void expire() {
-    keeper.end();
+    keeper.end(LeaseKeeper.End.GONE);
   }
 
   /// The failure of a call whose place has ended with the session.

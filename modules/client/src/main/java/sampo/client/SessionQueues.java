@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import sampo.client.recipes.LockQueue;
 
 /// The places that one session has in queues, from the call until its key is deleted. Thread-safe.
 final class SessionQueues {

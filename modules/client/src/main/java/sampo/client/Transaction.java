@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import sampo.coordination.Fence;
 import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
@@ -122,6 +123,11 @@ public final class Transaction {
   /// Requires that a leadership is still held, whatever the clocks say.
   public Transaction ifHeld(Leadership leadership) {
     return ifCreated(leadership.key(), leadership.fencingToken());
+  }
+
+  /// Requires that the lock or the leadership of a fence is still held, whatever the clocks say.
+  public Transaction ifHeld(Fence fence) {
+    return ifCreated(fence.key(), fence.token());
   }
 
   /// Requires that a key was created at this revision, and not deleted since then. For the key of a

@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import sampo.api.ask.WatchPoll;
+import sampo.client.requests.ClientRequest;
+import sampo.client.requests.Route;
 import sampo.client.transport.ClientThreads;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;

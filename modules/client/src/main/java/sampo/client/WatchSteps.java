@@ -1,14 +1,11 @@
 package sampo.client;
 
 import com.google.protobuf.ByteString;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.japi.Pair;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
+import sampo.client.requests.HistoryChanges;
+import sampo.client.requests.SeenHistory;
+import sampo.client.requests.Updates;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.KeyRange;
@@ -30,7 +27,7 @@ import sampo.util.threads.Failures;
 /// 5. After that, and when a member is behind the watch, it reads the newest revision. If this or a
 ///    page shows that the history has changed ([SeenHistory]), it lists as in step 3.
 /// 6. So it does when any other response to the client has shown that ([HistoryChanges]).
-final class WatchSteps {
+final class WatchSteps implements Updates<WatchUpdate> {
 
   /// The most pairs that a page has at first, and later.
   private static final int FIRST_PAGE = 64;
@@ -96,6 +93,9 @@ final class WatchSteps {
 
   private record Paused(State next) implements State {}
 
+  /// An update, and the step after it.
+  private record Step(State next, WatchUpdate update) {}
+
   private final WatchCreateRequest request;
   private final Requests requests;
   private final SeenHistory seen;
@@ -103,53 +103,61 @@ final class WatchSteps {
   /// The changes of the history before the position of this watch; [#UNKNOWN] while it has none.
   private volatile long historyChanges = UNKNOWN;
 
-  private WatchSteps(WatchCreateRequest request, Requests requests) {
+  private volatile State state;
+
+  private WatchSteps(WatchCreateRequest request, boolean isListed, Requests requests) {
     this.request = request;
     this.requests = requests;
     this.seen = new SeenHistory(requests.checksClusterId());
+    this.state = isListed ? firstPage() : firstChanges();
   }
 
+  /// Begins a run of a watch.
+  ///
   /// @param isListed whether the watch begins with a list
-  static Source<WatchUpdate, NotUsed> source(
-      WatchCreateRequest request, boolean isListed, Requests requests) {
-    return Source.lazySource(() -> run(request, isListed, requests.open()))
-        .mapMaterializedValue(started -> NotUsed.getInstance());
+  static WatchSteps open(WatchCreateRequest request, boolean isListed, Requests requests) {
+    return new WatchSteps(request, isListed, requests.open());
   }
 
-  private static Source<WatchUpdate, NotUsed> run(
-      WatchCreateRequest request, boolean isListed, Requests requests) {
-    var steps = new WatchSteps(request, requests);
-    State first = isListed ? steps.firstPage() : steps.firstChanges();
-    return Source.unfoldAsync(first, state -> steps.step(state).thenApply(Optional::of))
-        .alsoTo(Sink.onComplete(end -> requests.close()));
+  @Override
+  public CompletionStage<WatchUpdate> next() {
+    return step(state)
+        .thenApply(
+            step -> {
+              state = step.next;
+              return step.update;
+            });
   }
 
-  /// Waits for an update, without a stream.
+  @Override
+  public void close() {
+    requests.close();
+  }
+
+  /// Waits until a watch has an event or was compacted.
   ///
   /// @param request starts right after a revision that the caller has read
-  /// @param isLast is asked about each update
-  /// @return fails as a watch does
-  static CompletionStage<WatchUpdate> first(
-      WatchCreateRequest request, Predicate<WatchUpdate> isLast, Requests requests) {
+  /// @return fails as a watch does. Cancelling it ends the watch.
+  static CompletableFuture<WatchUpdate> firstChange(WatchCreateRequest request, Requests requests) {
     var found = new CompletableFuture<WatchUpdate>();
-    var run = requests.open();
-    var steps = new WatchSteps(request, run);
+    var steps = open(request, false, requests);
     steps.seen.noteRevision(request.getStartRevision() - 1);
-    steps.seek(steps.firstChanges(), isLast, found);
-    return found.whenComplete((update, failure) -> run.close());
+    found.whenComplete((update, failure) -> steps.close());
+    steps.seek(found);
+    return found;
   }
 
-  private void seek(
-      State state, Predicate<WatchUpdate> isLast, CompletableFuture<WatchUpdate> found) {
-    step(state)
+  private void seek(CompletableFuture<WatchUpdate> found) {
+    next()
         .whenComplete(
-            (next, failure) -> {
+            (update, failure) -> {
               if (failure != null) {
                 found.completeExceptionally(Failures.cause(failure));
-              } else if (isLast.test(next.second())) {
-                found.complete(next.second());
-              } else {
-                seek(next.first(), isLast, found);
+              } else if (!(update instanceof WatchUpdate.Progress
+                  || update instanceof WatchUpdate.Interrupted)) {
+                found.complete(update);
+              } else if (!found.isDone()) {
+                seek(found);
               }
             });
   }
@@ -171,7 +179,7 @@ final class WatchSteps {
     return request.getKey().isEmpty() ? KeyRange.ZERO_BYTE : request.getKey();
   }
 
-  private CompletionStage<Pair<State, WatchUpdate>> step(State state) {
+  private CompletionStage<Step> step(State state) {
     return answer(state)
         .handle(
             (next, failure) ->
@@ -181,7 +189,7 @@ final class WatchSteps {
         .thenCompose(next -> next);
   }
 
-  private Pair<State, WatchUpdate> unlessOutdated(Pair<State, WatchUpdate> next) {
+  private Step unlessOutdated(Step next) {
     long detected = requests.historyChanges();
     if (historyChanges == UNKNOWN) {
       historyChanges = detected;
@@ -189,7 +197,7 @@ final class WatchSteps {
     return historyChanges == detected ? next : historyChanged();
   }
 
-  private CompletionStage<Pair<State, WatchUpdate>> answer(State state) {
+  private CompletionStage<Step> answer(State state) {
     if (state instanceof Changes changes) {
       return requests
           .events(request.toBuilder().setStartRevision(changes.next).build(), changes.received)
@@ -208,13 +216,13 @@ final class WatchSteps {
     return RangeRequest.newBuilder().setKey(key()).setKeysOnly(true).build();
   }
 
-  private Pair<State, WatchUpdate> begun(RangeResponse newest) {
+  private Step begun(RangeResponse newest) {
     seen.note(newest.getHeader());
     long revision = newest.getHeader().getRevision();
-    return Pair.create(new Changes(revision + 1, 0), new WatchUpdate.Progress(revision));
+    return new Step(new Changes(revision + 1, 0), new WatchUpdate.Progress(revision));
   }
 
-  private CompletionStage<Pair<State, WatchUpdate>> polled(Changes before, WatchResponse response) {
+  private CompletionStage<Step> polled(Changes before, WatchResponse response) {
     var header = response.getHeader();
     if (seen.isOfOtherCluster(header)) {
       return CompletableFuture.completedStage(historyChanged());
@@ -230,31 +238,31 @@ final class WatchSteps {
     return CompletableFuture.completedStage(changed(before, response));
   }
 
-  private CompletionStage<Pair<State, WatchUpdate>> checked(Doubted doubted, RangeResponse newest) {
+  private CompletionStage<Step> checked(Doubted doubted, RangeResponse newest) {
     if (seen.isContradictedBy(newest.getHeader())) {
       return CompletableFuture.completedStage(historyChanged());
     }
     var progress = new WatchUpdate.Progress(doubted.next.next - 1);
     return doubted.hasPolled
-        ? CompletableFuture.completedStage(Pair.create(doubted.next, progress))
+        ? CompletableFuture.completedStage(new Step(doubted.next, progress))
         : step(doubted.next);
   }
 
   /// Nobody knows where the histories part, so the changes of every revision may be missing.
-  private Pair<State, WatchUpdate> historyChanged() {
+  private Step historyChanged() {
     seen.forget();
     historyChanges = requests.historyChanges();
-    return Pair.create(firstPage(), new WatchUpdate.Compacted(1));
+    return new Step(firstPage(), new WatchUpdate.Compacted(1));
   }
 
-  private Pair<State, WatchUpdate> changed(Changes before, WatchResponse response) {
+  private Step changed(Changes before, WatchResponse response) {
     if (response.getCompactRevision() != 0) {
-      return Pair.create(firstPage(), new WatchUpdate.Compacted(before.next));
+      return new Step(firstPage(), new WatchUpdate.Compacted(before.next));
     }
     long next = Math.max(before.next, response.getHeader().getRevision() + 1);
     int received = next == before.next ? before.received : 0;
     int more = response.getFragment() ? response.getEventsCount() : 0;
-    return Pair.create(
+    return new Step(
         new Changes(next, received + more),
         response.getEventsCount() == 0
             ? new WatchUpdate.Progress(next - 1)
@@ -270,14 +278,14 @@ final class WatchSteps {
         .build();
   }
 
-  private Pair<State, WatchUpdate> listed(Pages pages, RangeResponse found) {
+  private Step listed(Pages pages, RangeResponse found) {
     if (seen.isContradictedBy(found.getHeader())) {
       return historyChanged();
     }
     seen.note(found.getHeader());
     long revision = pages.revision == 0 ? found.getHeader().getRevision() : pages.revision;
     boolean isLast = !found.getMore();
-    return Pair.create(
+    return new Step(
         isLast
             ? new Changes(revision + 1, 0)
             : new Pages(
@@ -294,7 +302,7 @@ final class WatchSteps {
 
   /// A page may be too large for a member or for the timeout, or its revision compacted. Other
   /// failures end the watch, unless another member or another time may help.
-  private CompletionStage<Pair<State, WatchUpdate>> afterFailure(State state, Throwable failure) {
+  private CompletionStage<Step> afterFailure(State state, Throwable failure) {
     if (state instanceof Pages pages) {
       if (failure instanceof ClientException.MemberFailed && pages.limit > 1) {
         return step(new Pages(pages.revision, pages.from, pages.limit / 2));
@@ -302,11 +310,11 @@ final class WatchSteps {
       if (failure instanceof ClientException.TimedOut late) {
         var smaller = new Pages(pages.revision, pages.from, Math.max(1, pages.limit / 4));
         return CompletableFuture.completedStage(
-            Pair.create(new Paused(smaller), new WatchUpdate.Interrupted(late)));
+            new Step(new Paused(smaller), new WatchUpdate.Interrupted(late)));
       }
       if (failure instanceof EtcdException refused && refused.error() == EtcdError.COMPACTED) {
         return CompletableFuture.completedStage(
-            Pair.create(firstPage(), new WatchUpdate.Compacted(pages.revision + 1)));
+            new Step(firstPage(), new WatchUpdate.Compacted(pages.revision + 1)));
       }
       if (failure instanceof EtcdException rejected
           && rejected.error() == EtcdError.FUTURE_REVISION) {
@@ -316,7 +324,7 @@ final class WatchSteps {
     State next = state instanceof Changes changes ? new Doubted(changes, false) : state;
     return failure instanceof RuntimeException known && Retries.isRetryable(known)
         ? CompletableFuture.completedStage(
-            Pair.create(new Paused(next), new WatchUpdate.Interrupted(known)))
+            new Step(new Paused(next), new WatchUpdate.Interrupted(known)))
         : CompletableFuture.failedStage(failure);
   }
 }

@@ -6,6 +6,7 @@
 /// | [SampoClient] | the public API; begin here |
 /// | [SampoClientBuilder] | the settings of a client that needs no actor system |
 /// | [RunningWatch] | a watch with a callback |
+/// | [ConnectionState] | whether the cluster serves the client; `ConnectionChecks` finds that out |
 /// | [ClientSettings], [ClientException] | its settings and its errors |
 /// | [WatchUpdate] | the elements of a watch; `WatchSteps` makes them from a series of requests |
 /// | [KeySpace], [Codec], [MalformedPair] | keys and values of the application's types |
@@ -13,12 +14,15 @@
 /// | [RequestObserver] | metrics and traces of the requests |
 /// | [Session], [RenewingSession] | a lease that is kept alive; a series of them |
 /// | [Recipes], [HeldLock], [Leadership] | what a session can own |
+/// | `BlockingLock`, `StandingCandidate` | the lock and the latch of `sampo.coordination` |
+/// | `WatchedPrefix`, `WholeRevisions` | its cache |
+/// | `WithPekko` | sources, and clients in actor systems |
 /// | `KeyUpdates` | combines the concurrent updates of a key |
 /// | `InnerClient` | the requests of sessions and of their locks |
-/// | `LeaseKeeper` | the renewals of a session, and its end by the local clock |
 /// | `LockCall`, `SessionQueues` | one call of a recipe; all those of a session |
-/// | `LockWaiter`, `LockQueue`, `Candidates` | the keys of locks, semaphores and elections |
-/// | `ClientCalls`, `InFlightLimit` | the requests in flight, and those that wait for their turn |
+/// | `LockWaiter`, `Candidates` | the keys of locks, semaphores and elections |
+/// | `HeldKeys`, `OrphanedKeys` | owners without a key, and keys without an owner |
+/// | `ClientCalls` | the requests in flight |
 /// | `ClientCall`, `CallOutcome` | one request in flight, with its retries; how it ends |
 /// | `MemberRouter`, `EndpointRouter` | the known members; which one gets the next request |
 /// | `SecretEngines` | TLS with the secret of the members |

@@ -8,6 +8,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import sampo.client.recipes.LeaseKeeper;
 
 /// The renewals of a lease and its end for the owner, in virtual time.
 final class LeaseKeeperTest implements LeaseKeeper.Context {

@@ -31,6 +31,7 @@ final class Asker {
   private static final Duration NEVER = Duration.ofDays(20);
 
   private final ExtendedActorSystem system;
+  private final SystemThreads host;
   private final ClientThreads threads;
   private final String prefix = "asker-" + Long.toHexString(new SecureRandom().nextLong());
   private final int chunkBytes;
@@ -38,7 +39,8 @@ final class Asker {
   Asker(ActorSystem<?> system) {
     this.chunkBytes = Math.min(FrameLimit.of(system).maxPayload(), Receiver.MAX_CHUNK_BYTES);
     this.system = (ExtendedActorSystem) Adapter.toClassic(system);
-    this.threads = ClientThreads.of(system);
+    this.host = SystemThreads.of(system);
+    this.threads = host.threads();
   }
 
   /// Sends a question to an actor whose present incarnation is known.
@@ -55,7 +57,7 @@ final class Asker {
     String name = takesReceiver ? prefix : prefix + OlderReleases.nameSuffix(properties);
     var answer = receiver(to, name, timeout);
     to.tell(question.apply(answer, takesReceiver ? properties : null), answer);
-    return threads.stageOf(answer.result().future());
+    return host.stageOf(answer.result().future());
   }
 
   /// Asks for the present incarnation of an actor, and for the [Announcement] of its process.
@@ -68,7 +70,7 @@ final class Asker {
   CompletionStage<ActorIdentity> identify(String path, Duration timeout) {
     var answer = receiver(path, prefix, timeout);
     system.actorSelection(path).tell(new Identify(Announcement.REQUESTED), answer);
-    return threads.stageOf(answer.result().future()).thenApply(ActorIdentity.class::cast);
+    return host.stageOf(answer.result().future()).thenApply(ActorIdentity.class::cast);
   }
 
   /// A receiver always has a timer at Pekko's scheduler. Only another time needs a second one.
@@ -78,7 +80,7 @@ final class Asker {
     }
     var receiver = promise(to, name, NEVER);
     var timer = threads.after(timeout, () -> receiver.result().tryFailure(new TimeoutException()));
-    threads.stageOf(receiver.result().future()).whenComplete((answer, failure) -> timer.cancel());
+    host.stageOf(receiver.result().future()).whenComplete((answer, failure) -> timer.cancel());
     return receiver;
   }
 

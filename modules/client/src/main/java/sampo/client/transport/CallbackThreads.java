@@ -3,10 +3,10 @@ package sampo.client.transport;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import sampo.util.time.Time;
 
@@ -24,15 +24,9 @@ final class CallbackThreads implements Executor, AutoCloseable {
   private static final class Pool extends ThreadPoolExecutor {
     private final AtomicLong begun = new AtomicLong();
 
-    Pool(String system) {
+    Pool(ThreadFactory threads) {
       super(FEWEST, MOST, IDLE.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>());
-      var count = new AtomicInteger();
-      setThreadFactory(
-          task -> {
-            var thread = new Thread(task, system + "-sampo-callbacks-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-          });
+      setThreadFactory(threads);
       // The application must also hear of the requests that end with its actor system.
       setRejectedExecutionHandler((task, closed) -> task.run());
       allowCoreThreadTimeOut(true);
@@ -50,8 +44,8 @@ final class CallbackThreads implements Executor, AutoCloseable {
   private final AtomicBoolean isWatched = new AtomicBoolean();
 
   /// @param checks runs the checks for stalled callbacks
-  CallbackThreads(String system, Time time, Executor checks) {
-    this.pool = new Pool(system);
+  CallbackThreads(ThreadFactory threads, Time time, Executor checks) {
+    this.pool = new Pool(threads);
     this.time = time;
     this.checks = checks;
   }

@@ -1,70 +1,85 @@
 package sampo.client.transport;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import org.apache.pekko.actor.AbstractExtensionId;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Extension;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.dispatch.MessageDispatcher;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import sampo.remoting.SchedulerTime;
 import sampo.util.time.Time;
-import scala.concurrent.Future;
-import scala.runtime.BoxedUnit;
 
-/// The threads of all clients of an actor system. The clients work on no other, so an application
+/// The threads of the clients of a [ClientHost]. The clients work on no other, so an application
 /// that blocks its dispatchers, or the common pool of the JVM, does not stop them.
 ///
-/// - The dispatcher `sampo.client.dispatcher` runs the steps of requests, watches and sessions. It
-///   never runs code of the application.
+/// - [#own] runs the steps of requests, watches and sessions. It never runs code of the
+///   application.
 /// - [CallbackThreads] run the code of the application: what follows the stages that it gets, and
 ///   its observers.
-///
-/// Stages that Scala's `FutureConverters` or the javadsl of Pekko makes continue on the common
-/// pool. The client therefore uses none.
-public final class ClientThreads implements Extension {
+public final class ClientThreads {
 
-  static final String DISPATCHER = "sampo.client.dispatcher";
+  /// The longest wait for callbacks that are still running at the end.
+  private static final Duration THREADS_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final class Id extends AbstractExtensionId<ClientThreads> {
-    @Override
-    public ClientThreads createExtension(ExtendedActorSystem system) {
-      return new ClientThreads(system);
-    }
-  }
-
-  private static final Id ID = new Id();
-
-  private final ExtendedActorSystem system;
-  private final MessageDispatcher own;
+  private final String name;
+  private final Executor own;
   private final Time time;
   private final CallbackThreads callbacks;
+  private final Set<Runnable> pauses = ConcurrentHashMap.newKeySet();
+  private volatile boolean isEnded;
 
-  private ClientThreads(ExtendedActorSystem system) {
-    this.system = system;
-    this.time = SchedulerTime.of(system);
-    this.own = system.dispatchers().lookup(DISPATCHER);
-    this.callbacks = new CallbackThreads(system.name(), time, own);
-    atEnd(callbacks::close);
-    // Here, because it is needed once for each actor system.
-    SystemConfig.warnIfSectionIsIgnored(system.settings().config());
+  /// @param name begins the names of all threads of the host
+  /// @param application the context class loader of the callbacks
+  ClientThreads(String name, Time time, Executor own, @Nullable ClassLoader application) {
+    this.name = name;
+    this.time = time;
+    this.own = own;
+    this.callbacks =
+        new CallbackThreads(factory(name + "-sampo-callbacks", application), time, own);
   }
 
-  /// Runs a task when the actor system has ended, or now if it has.
-  public void atEnd(Runnable task) {
-    try {
-      system.registerOnTermination(task);
-    } catch (RejectedExecutionException ended) {
-      task.run();
+  /// A pool starts a thread from whichever caller needs one first, but that thread serves all
+  /// callers. So it inherits nothing: no thread-local value, class loader or priority.
+  static ThreadFactory factory(String name, @Nullable ClassLoader loader) {
+    var count = new AtomicInteger();
+    return task -> {
+      var thread = new Thread(null, task, name + "-" + count.incrementAndGet(), 0, false);
+      thread.setDaemon(true);
+      thread.setContextClassLoader(loader);
+      normalizePriority(thread);
+      return thread;
+    };
+  }
+
+  @SuppressWarnings("ThreadPriorityCheck") // it undoes an inherited priority
+  private static void normalizePriority(Thread thread) {
+    thread.setPriority(Thread.NORM_PRIORITY);
+  }
+
+  /// Ends the pauses, whose timers never fire now, and then the threads for callbacks.
+  void end() {
+    isEnded = true;
+    pauses.forEach(Runnable::run);
+    callbacks.close();
+  }
+
+  /// Waits a short time for the end of the host's threads, except for the current one.
+  void join() throws InterruptedException {
+    long deadline = time.nanoTime() + THREADS_TIMEOUT.toNanos();
+    for (var thread : otherThreads()) {
+      TimeUnit.NANOSECONDS.timedJoin(thread, deadline - time.nanoTime());
     }
   }
 
-  public static ClientThreads of(ActorSystem<?> system) {
-    return ID.get(system);
+  private List<Thread> otherThreads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().startsWith(name + "-"))
+        .filter(thread -> !thread.equals(Thread.currentThread()))
+        .toList();
   }
 
   /// The only clock and scheduler of the clients.
@@ -84,32 +99,27 @@ public final class ClientThreads implements Extension {
 
   /// Runs a step of the client once.
   ///
-  /// @throws IllegalStateException if the actor system has ended
+  /// @throws IllegalStateException if the host has ended
   public Time.Timer after(Duration delay, Runnable step) {
     return time.schedule(delay, own, step);
   }
 
-  /// Completes after a time.
-  public CompletionStage<Void> pause(Duration delay) {
+  /// Completes after a time, or when the host ends. Completing it earlier frees the timer.
+  public CompletableFuture<Void> pause(Duration delay) {
     var over = new CompletableFuture<Void>();
-    after(delay, () -> over.complete(null));
+    Runnable end = () -> over.complete(null);
+    pauses.add(end);
+    over.whenComplete((passed, cancelled) -> pauses.remove(end));
+    try {
+      var timer = after(delay, end);
+      over.whenComplete((passed, cancelled) -> timer.cancel());
+    } catch (IllegalStateException hostEnded) {
+      over.complete(null);
+    }
+    if (isEnded) {
+      over.complete(null);
+    }
     return over;
-  }
-
-  /// A stage for the client, from a future of Pekko.
-  <T> CompletableFuture<T> stageOf(Future<T> future) {
-    var stage = new CompletableFuture<T>();
-    future.onComplete(
-        result -> {
-          if (result.isSuccess()) {
-            stage.complete(result.get());
-          } else {
-            stage.completeExceptionally(result.failed().get());
-          }
-          return BoxedUnit.UNIT;
-        },
-        own);
-    return stage;
   }
 
   /// A stage for the application, from one of the client.

@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
+import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -68,6 +71,22 @@ public final class GrpcMember
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,5}).*");
 
+  /// A call would otherwise end with the gRPC context of the thread that starts it, which a server
+  /// cancels after its response, and would have its deadline and its values.
+  private static final ClientInterceptor DETACHED =
+      new ClientInterceptor() {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(
+            MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+          var callers = Context.ROOT.attach();
+          try {
+            return next.newCall(method, options);
+          } finally {
+            Context.ROOT.detach(callers);
+          }
+        }
+      };
+
   private final String url;
   private final ManagedChannel channel;
   private final ClientThreads threads;
@@ -99,6 +118,7 @@ public final class GrpcMember
             .keepAliveTime(PING_AFTER.toSeconds(), TimeUnit.SECONDS)
             .keepAliveTimeout(PING_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
             .executor(threads.own())
+            .intercept(DETACHED)
             .build();
   }
 
@@ -134,9 +154,15 @@ public final class GrpcMember
 
   /// Asks for the status. A member without a leader counts as unreachable, because it cannot serve.
   /// With auth enabled, a member refuses a status without a user, but only if it has a leader.
+  ///
+  /// All callers share this check, and the connection and threads that gRPC starts for it. So it
+  /// begins on a thread of the client.
   @Override
   public CompletionStage<MemberConnection.State> find(Duration timeout) {
-    return ask(AskProtocol.Kind.STATUS, ByteString.EMPTY, null, null, timeout)
+    return CompletableFuture.supplyAsync(
+            () -> ask(AskProtocol.Kind.STATUS, ByteString.EMPTY, null, null, timeout),
+            threads.own())
+        .thenCompose(asked -> asked)
         .handle(
             (answer, failure) -> {
               if (failure != null) {

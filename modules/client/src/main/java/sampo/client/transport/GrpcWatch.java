@@ -169,17 +169,23 @@ final class GrpcWatch extends ClientCall.Listener<WatchResponse> {
               if (!leave(answer)) {
                 return;
               }
-              if (status instanceof AskProtocol.Done) {
+              boolean serves = status instanceof AskProtocol.Done;
+              if (serves && !mayHaveOldToken()) {
                 answer.complete(nothingNew());
+                return;
+              }
+              close();
+              if (serves) {
+                answer.completeExceptionally(Status.DEADLINE_EXCEEDED.asRuntimeException());
               } else {
-                close();
-                if (failure == null) {
-                  answer.complete(status);
-                } else {
-                  answer.completeExceptionally(failure);
-                }
+                ClientThreads.complete(answer, status, failure);
               }
             });
+  }
+
+  /// A restored etcd neither creates a watcher for a token from before, nor rejects it.
+  private synchronized boolean mayHaveOldToken() {
+    return token != null && !isCreated;
   }
 
   /// Ends the wait of a request without a response of the stream.

@@ -3,22 +3,21 @@ package sampo.client.transport;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sampo.remoting.SchedulerTime;
 import sampo.remoting.SealedConfig;
+import sampo.tls.InvalidTls;
 
 /// The actor system of a client whose application does not know Pekko. It ends with the client, and
 /// only then. Its threads do not keep the JVM alive.
-public final class OwnSystem implements AutoCloseable {
+public final class OwnSystem implements ClientHost {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
 
@@ -34,27 +33,43 @@ public final class OwnSystem implements AutoCloseable {
       }
       """;
 
-  /// The longest wait for the actor system, and then for callbacks that are still running.
   private static final Duration SYSTEM_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration THREADS_TIMEOUT = Duration.ofSeconds(2);
-
-  private static final AtomicInteger COUNT = new AtomicInteger();
-
   private final ActorSystem<Void> system;
+  private final ClientThreads threads;
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
   /// @param settings those below `sampo.client`, and no others of the application
+  /// @throws InvalidTls if the secret cannot be used
   public OwnSystem(Config settings) {
     var config = SystemConfig.own(settings.withFallback(ConfigFactory.parseString(SETTINGS)));
-    this.system =
-        ActorSystem.create(
-            Behaviors.empty(),
-            "sampo-client-" + COUNT.incrementAndGet(),
-            SealedConfig.bootstrap(config));
+    try {
+      this.system =
+          ActorSystem.create(
+              Behaviors.empty(), SystemConfig.nextName(), SealedConfig.bootstrap(config));
+    } catch (ConfigurationException notStarted) {
+      throw notStarted.getCause() instanceof InvalidTls secret ? secret : notStarted;
+    }
+    try {
+      this.threads = SystemThreads.of(system).threads();
+    } catch (RuntimeException invalidDispatcher) {
+      system.terminate();
+      throw invalidDispatcher;
+    }
   }
 
-  public ActorSystem<Void> system() {
+  @Override
+  public ClientThreads threads() {
+    return threads;
+  }
+
+  @Override
+  public Config config() {
+    return system.settings().config();
+  }
+
+  @Override
+  public ActorSystem<?> system() {
     return system;
   }
 
@@ -71,23 +86,11 @@ public final class OwnSystem implements AutoCloseable {
           .getWhenTerminated()
           .toCompletableFuture()
           .get(SYSTEM_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-      var time = SchedulerTime.of(system);
-      long deadline = time.nanoTime() + THREADS_TIMEOUT.toNanos();
-      for (var thread : otherThreads()) {
-        TimeUnit.NANOSECONDS.timedJoin(thread, deadline - time.nanoTime());
-      }
+      threads.join();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException stuck) {
       LOGGER.warn("the threads of the closed client {} are still running", system.name(), stuck);
     }
-  }
-
-  /// Pekko and [CallbackThreads] name their threads after the actor system.
-  private List<Thread> otherThreads() {
-    return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().startsWith(system.name() + "-"))
-        .filter(thread -> !thread.equals(Thread.currentThread()))
-        .toList();
   }
 }

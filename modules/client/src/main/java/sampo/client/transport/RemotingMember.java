@@ -69,7 +69,7 @@ public final class RemotingMember implements MemberConnection.Transport {
     this.asker = new Asker(system);
     this.address = address;
     this.advertised = address;
-    this.threads = ClientThreads.of(system);
+    this.threads = SystemThreads.of(system).threads();
     this.config = system.settings().config();
     this.ownAddress = system.address().hostPort().replaceFirst(".*@", "");
     this.isChecked = !PeerPortCheck.isNeeded(config);

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,14 @@ public final class SystemConfig {
           "pekko.loggers",
           "pekko.loglevel");
 
+  private static final AtomicInteger CLIENTS = new AtomicInteger();
+
   private SystemConfig() {}
+
+  /// A name for the threads of a client that has its own.
+  static String nextName() {
+    return "sampo-client-" + CLIENTS.incrementAndGet();
+  }
 
   /// The class loader of the client. That of the current thread may not know the client.
   static ClassLoader loader() {

@@ -3,13 +3,14 @@
 /// | type | what it does |
 /// |---|---|
 /// | `ClientThreads`, `CallbackThreads` | the threads of the client, and of the callbacks |
+/// | `ClientHost` | their source: `SystemThreads`, `OwnSystem` or, without Pekko, `OwnThreads` |
 /// | `MemberConnection` | one member: whether it is reachable |
 /// | `RemotingMember`, `GrpcMember`, `GrpcWatch` | how requests are sent to a member |
 /// | `CallDeadline` | the timeouts of a request and of its attempts |
 /// | `ChunkedResponse` | a response that is larger than a message of remoting |
 /// | `PeerPortCheck`, `GrpcFailures` | why a member does not answer |
 /// | `ClientLogin` | the auth token of the client |
-/// | `SystemConfig`, `OwnSystem` | the settings of its actor system; one that it owns |
+/// | `SystemConfig` | the settings of its host |
 /// | `PeerSecret` | the secret of the members |
 @NullMarked
 package sampo.client.transport;

@@ -7,17 +7,13 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import sampo.client.Leadership;
 import sampo.client.RenewingSession;
-import sampo.client.RunningWatch;
-import sampo.client.SampoClient;
-import sampo.client.WatchUpdate;
-import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.util.threads.Failures;
 
 /// One actor's claim to a lock or an election, which have the same keys.
 ///
 /// 1. It waits in the queue of the name, through any number of sessions.
-/// 2. It tells the owner when that has the name, and watches its key.
-/// 3. When the session ends or the key changes, it tells the owner, and goes on with step 1.
+/// 2. It tells the owner when that has the name.
+/// 3. When the session ends or the key is deleted, it tells the owner, and goes on with step 1.
 /// 4. When it is stopped, it leaves the queue. The owner is told first, so that no later
 ///    [Store.Acquired] of the name reaches it before this [Store.Lost].
 final class Candidacy {
@@ -34,22 +30,17 @@ final class Candidacy {
   private record Failed(Throwable cause) implements Message {}
 
   private final ActorRef<Message> self;
-  private final SampoClient client;
   private final RenewingSession session;
   private Store.Acquire command;
 
-  private Candidacy(
-      ActorRef<Message> self, SampoClient client, RenewingSession session, Store.Acquire command) {
+  private Candidacy(ActorRef<Message> self, RenewingSession session, Store.Acquire command) {
     this.self = self;
-    this.client = client;
     this.session = session;
     this.command = command;
   }
 
-  static Behavior<Message> create(
-      SampoClient client, RenewingSession session, Store.Acquire command) {
-    return Behaviors.setup(
-        context -> new Candidacy(context.getSelf(), client, session, command).idle());
+  static Behavior<Message> create(RenewingSession session, Store.Acquire command) {
+    return Behaviors.setup(context -> new Candidacy(context.getSelf(), session, command).idle());
   }
 
   private Behavior<Message> idle() {
@@ -93,7 +84,6 @@ final class Candidacy {
   }
 
   private Behavior<Message> owning(Leadership leadership) {
-    var watch = watch(leadership);
     leadership.lost().thenRun(() -> self.tell(new Deposed(leadership)));
     announce(leadership);
     return Behaviors.receive(Message.class)
@@ -102,11 +92,11 @@ final class Candidacy {
             Deposed.class,
             deposed -> deposed.leadership == leadership,
             deposed -> {
-              giveUp(leadership, watch);
+              giveUp(leadership);
               return waiting();
             })
         .onAnyMessage(outdated -> Behaviors.same())
-        .onSignal(PostStop.class, stop -> giveUp(leadership, watch))
+        .onSignal(PostStop.class, stop -> giveUp(leadership))
         .build();
   }
 
@@ -117,35 +107,8 @@ final class Candidacy {
     return Behaviors.same();
   }
 
-  /// A watch that fails could miss a deletion, and so ends the ownership too.
-  private RunningWatch watch(Leadership leadership) {
-    long token = leadership.fencingToken();
-    var key = WatchCreateRequest.newBuilder().setKey(leadership.key()).setStartRevision(token + 1);
-    var losses = client.watch(key.build()).filter(update -> isLostBy(update, token));
-    var watch = client.subscribe(losses, loss -> self.tell(new Deposed(leadership)));
-    watch
-        .ended()
-        .exceptionally(
-            failure -> {
-              self.tell(new Deposed(leadership));
-              return null;
-            });
-    return watch;
-  }
-
-  /// After a compaction the watch lists the key instead of its changes.
-  private static boolean isLostBy(WatchUpdate update, long token) {
-    if (update instanceof WatchUpdate.Events changes) {
-      return changes.events().stream()
-          .anyMatch(event -> event.getKv().getCreateRevision() != token);
-    }
-    return update instanceof WatchUpdate.Listed listed
-        && listed.pairs().stream().noneMatch(pair -> pair.getCreateRevision() == token);
-  }
-
   /// The key of a lost session is left to expire, so that the owner has the time to stop.
-  private Behavior<Message> giveUp(Leadership leadership, RunningWatch watch) {
-    watch.close();
+  private Behavior<Message> giveUp(Leadership leadership) {
     command.owner().tell(new Store.Lost(command.name()));
     if (leadership.isHeld()) {
       var unused = leadership.resign();

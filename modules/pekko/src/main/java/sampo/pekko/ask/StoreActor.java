@@ -156,7 +156,7 @@ final class StoreActor {
         .candidacies
         .computeIfAbsent(
             acquire.name(),
-            name -> context.spawnAnonymous(Candidacy.create(client, session.get(), acquire)))
+            name -> context.spawnAnonymous(Candidacy.create(session.get(), acquire)))
         .tell(new Candidacy.Stand(acquire));
     return Behaviors.same();
   }

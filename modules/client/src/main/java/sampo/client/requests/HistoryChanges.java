@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.requests;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import sampo.util.time.Time;
 /// - It has another cluster id, unless `sampo.client.check-cluster-id` is off.
 /// - It is linearizable, and has a lower revision than the client had seen before the request.
 /// - Its revision has grown faster than any cluster writes. Restores add 10^9 by default.
-final class HistoryChanges {
+public final class HistoryChanges {
 
   /// The header of a watch may have a revision that the cluster has not reached, and a status may
   /// be that of any member.
@@ -43,7 +43,7 @@ final class HistoryChanges {
   /// @param cluster 0 while it is unknown
   /// @param revision 0 while it is unknown
   /// @param nanos the time at which the request for it was started, in [Time#nanoTime] units
-  record Seen(long changes, long cluster, long revision, long nanos) {}
+  public record Seen(long changes, long cluster, long revision, long nanos) {}
 
   private final Time time;
   private final boolean checksClusterId;
@@ -53,23 +53,24 @@ final class HistoryChanges {
   private volatile Seen seen = new Seen(0, 0, 0, 0);
 
   private volatile @Nullable ByteString readableKey;
+  private volatile String lastSign = "";
 
-  HistoryChanges(Time time, boolean checksClusterId) {
+  public HistoryChanges(Time time, boolean checksClusterId) {
     this.time = time;
     this.checksClusterId = checksClusterId;
   }
 
-  boolean checksClusterId() {
+  public boolean checksClusterId() {
     return checksClusterId;
   }
 
-  Seen seen() {
+  public Seen seen() {
     return seen;
   }
 
   /// The step that examines the response to a request that has not been sent yet. It must run
   /// before the caller gets the response.
-  <R> Consumer<R> examination(ClientRequest<R> request) {
+  public <R> Consumer<R> examination(ClientRequest<R> request) {
     var before = seen;
     long started = time.nanoTime();
     return response -> examine(before, started, request, request.header().apply(response));
@@ -80,50 +81,63 @@ final class HistoryChanges {
     if (header.getRevision() == 0 || !EXAMINED.contains(request.kind())) {
       return;
     }
-    boolean hasChanged;
+    String sign;
     synchronized (this) {
       if (seen.changes != before.changes) {
         return; // the response may be of the earlier history
       }
-      hasChanged =
-          isElsewhere(header)
-              || (header.getRevision() < before.revision && request.isLinearizable());
-      if (hasChanged || header.getRevision() >= seen.revision) {
-        long changes = seen.changes + (hasChanged ? 1 : 0);
+      sign = signOfChange(before, request, header);
+      if (sign != null || header.getRevision() >= seen.revision) {
+        long changes = seen.changes + (sign != null ? 1 : 0);
         seen = new Seen(changes, header.getClusterId(), header.getRevision(), startedNanos);
       }
     }
-    if (hasChanged) {
+    if (sign != null) {
+      lastSign = sign;
       listeners.forEach(Runnable::run);
     }
   }
 
-  /// Whether the history that was seen cannot have led to this response.
-  private boolean isElsewhere(ResponseHeader header) {
+  /// The reason why the history that was seen cannot have led to a response; null if it can.
+  private @Nullable String signOfChange(
+      Seen before, ClientRequest<?> request, ResponseHeader header) {
+    long cluster = header.getClusterId();
+    long revision = header.getRevision();
+    if (checksClusterId && seen.cluster != 0 && cluster != 0 && cluster != seen.cluster) {
+      return ("the id of the cluster has changed from %x to %x, as by a restore; to keep sessions"
+              + " when a cluster moves, turn sampo.client.check-cluster-id off")
+          .formatted(seen.cluster, cluster);
+    }
     long seconds = TimeUnit.NANOSECONDS.toSeconds(time.nanoTime() - seen.nanos);
-    return (checksClusterId
-            && seen.cluster != 0
-            && header.getClusterId() != 0
-            && header.getClusterId() != seen.cluster)
-        || (seen.revision != 0
-            && header.getRevision() - seen.revision > MAX_LAG + seconds * MAX_REVISIONS_PER_SECOND);
+    boolean hasLeapt =
+        seen.revision != 0
+            && revision - seen.revision > MAX_LAG + seconds * MAX_REVISIONS_PER_SECOND;
+    return hasLeapt || (revision < before.revision && request.isLinearizable())
+        ? "the revision has changed from %d to %d, as by a restore"
+            .formatted(seen.revision, revision)
+        : null;
+  }
+
+  /// The sign of the last change, for the log.
+  public String lastSign() {
+    return lastSign;
   }
 
   /// Runs a step at each change.
   ///
   /// @return makes the client forget the step
-  Runnable atChange(Runnable step) {
+  public Runnable atChange(Runnable step) {
     listeners.add(step);
     return () -> listeners.remove(step);
   }
 
   /// Notes a key that the user may read. A linearizable read of it tells a member that lags from a
   /// cluster that was restored.
-  void mayRead(ByteString key) {
+  public void mayRead(ByteString key) {
     readableKey = key;
   }
 
-  Optional<ByteString> readableKey() {
+  public Optional<ByteString> readableKey() {
     return Optional.ofNullable(readableKey);
   }
 }

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.requests;
 
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +10,7 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.Member;
 
 /// Chooses the members that a request is sent to.
-interface Route extends AutoCloseable {
+public interface Route extends AutoCloseable {
   /// The best reachable member that is not in `tried`; null if there is none.
   @Nullable MemberConnection next(Set<MemberConnection> tried);
 
@@ -30,7 +30,8 @@ interface Route extends AutoCloseable {
 
   /// A route that leads to one member only.
   ///
-  /// @throws ClientException.WrongAddress if the client cannot send to this member
+  /// @throws RuntimeException a `ClientException.WrongAddress`, if the client cannot send to this
+  ///   member
   Route to(Member member);
 
   /// Whether it is known that no member can be reached, so that the request need not wait.

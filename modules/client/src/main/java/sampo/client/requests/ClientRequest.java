@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.requests;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -39,7 +39,7 @@ import sampo.etcd.etcdserverpb.WatchResponse;
 /// @param <R> the type of the response
 /// @param header gets the header of a response
 /// @param nature whether the request may be sent twice
-record ClientRequest<R>(
+public record ClientRequest<R>(
     AskProtocol.Kind kind,
     ByteString bytes,
     Parser<R> parser,
@@ -48,12 +48,12 @@ record ClientRequest<R>(
 
   /// Whether a request changes data. A read may be sent again after a missing answer, and a write
   /// only if it has a number.
-  enum Nature {
+  public enum Nature {
     READ,
     WRITE
   }
 
-  static ClientRequest<RangeResponse> of(RangeRequest request) {
+  public static ClientRequest<RangeResponse> of(RangeRequest request) {
     return new ClientRequest<>(
         AskProtocol.Kind.RANGE,
         request.toByteString(),
@@ -62,7 +62,7 @@ record ClientRequest<R>(
         Nature.READ);
   }
 
-  static ClientRequest<PutResponse> of(PutRequest request) {
+  public static ClientRequest<PutResponse> of(PutRequest request) {
     return new ClientRequest<>(
         AskProtocol.Kind.PUT,
         request.toByteString(),
@@ -71,7 +71,7 @@ record ClientRequest<R>(
         Nature.WRITE);
   }
 
-  static ClientRequest<DeleteRangeResponse> of(DeleteRangeRequest request) {
+  public static ClientRequest<DeleteRangeResponse> of(DeleteRangeRequest request) {
     return new ClientRequest<>(
         AskProtocol.Kind.DELETE_RANGE,
         request.toByteString(),
@@ -80,7 +80,7 @@ record ClientRequest<R>(
         Nature.WRITE);
   }
 
-  static ClientRequest<TxnResponse> of(TxnRequest request) {
+  public static ClientRequest<TxnResponse> of(TxnRequest request) {
     boolean reads = areReads(request.getSuccessList()) && areReads(request.getFailureList());
     return new ClientRequest<>(
         AskProtocol.Kind.TXN,
@@ -90,7 +90,7 @@ record ClientRequest<R>(
         reads ? Nature.READ : Nature.WRITE);
   }
 
-  static ClientRequest<CompactionResponse> of(CompactionRequest request) {
+  public static ClientRequest<CompactionResponse> of(CompactionRequest request) {
     return new ClientRequest<>(
         AskProtocol.Kind.COMPACTION,
         request.toByteString(),
@@ -99,7 +99,7 @@ record ClientRequest<R>(
         Nature.WRITE);
   }
 
-  static ClientRequest<StatusResponse> of(StatusRequest request) {
+  public static ClientRequest<StatusResponse> of(StatusRequest request) {
     return new ClientRequest<>(
         AskProtocol.Kind.STATUS,
         request.toByteString(),
@@ -108,7 +108,7 @@ record ClientRequest<R>(
         Nature.READ);
   }
 
-  static ClientRequest<MemberListResponse> of(MemberListRequest request) {
+  public static ClientRequest<MemberListResponse> of(MemberListRequest request) {
     return new ClientRequest<>(
         AskProtocol.Kind.MEMBER_LIST,
         request.toByteString(),
@@ -117,7 +117,7 @@ record ClientRequest<R>(
         Nature.READ);
   }
 
-  static ClientRequest<WatchResponse> of(WatchPoll request) {
+  public static ClientRequest<WatchResponse> of(WatchPoll request) {
     return new ClientRequest<>(
         AskProtocol.Kind.WATCH,
         request.toByteString(),
@@ -126,7 +126,7 @@ record ClientRequest<R>(
         Nature.READ);
   }
 
-  static ClientRequest<LeaseGrantResponse> of(LeaseGrantRequest request) {
+  public static ClientRequest<LeaseGrantResponse> of(LeaseGrantRequest request) {
     return new ClientRequest<>(
         AskProtocol.Kind.LEASE_GRANT,
         request.toByteString(),
@@ -135,7 +135,7 @@ record ClientRequest<R>(
         Nature.WRITE);
   }
 
-  static ClientRequest<LeaseRevokeResponse> of(LeaseRevokeRequest request) {
+  public static ClientRequest<LeaseRevokeResponse> of(LeaseRevokeRequest request) {
     return new ClientRequest<>(
         AskProtocol.Kind.LEASE_REVOKE,
         request.toByteString(),
@@ -145,7 +145,7 @@ record ClientRequest<R>(
   }
 
   /// A renewal may be repeated, like a read.
-  static ClientRequest<LeaseKeepAliveResponse> of(LeaseKeepAliveRequest request) {
+  public static ClientRequest<LeaseKeepAliveResponse> of(LeaseKeepAliveRequest request) {
     return new ClientRequest<>(
         AskProtocol.Kind.LEASE_KEEP_ALIVE,
         request.toByteString(),
@@ -154,7 +154,7 @@ record ClientRequest<R>(
         Nature.READ);
   }
 
-  static ClientRequest<LeaseTimeToLiveResponse> of(LeaseTimeToLiveRequest request) {
+  public static ClientRequest<LeaseTimeToLiveResponse> of(LeaseTimeToLiveRequest request) {
     return new ClientRequest<>(
         AskProtocol.Kind.LEASE_TIME_TO_LIVE,
         request.toByteString(),
@@ -165,7 +165,7 @@ record ClientRequest<R>(
 
   /// Registers this client as a writer. It is safe to repeat a registration: the first writer is
   /// then never used.
-  static ClientRequest<WriterResponse> registration() {
+  public static ClientRequest<WriterResponse> registration() {
     return new ClientRequest<>(
         AskProtocol.Kind.REGISTER_WRITER,
         ByteString.EMPTY,
@@ -178,12 +178,12 @@ record ClientRequest<R>(
     return ops.stream().allMatch(RequestOp::hasRequestRange);
   }
 
-  boolean isWrite() {
+  public boolean isWrite() {
     return nature == Nature.WRITE;
   }
 
   /// Whether the revision of the response is certainly at least that of every earlier response.
-  boolean isLinearizable() {
+  public boolean isLinearizable() {
     if (kind != AskProtocol.Kind.RANGE) {
       return isWrite();
     }
@@ -196,7 +196,7 @@ record ClientRequest<R>(
   }
 
   /// @throws InvalidProtocolBufferException if the bytes are not a response of this type
-  R parse(ByteString response) throws InvalidProtocolBufferException {
+  public R parse(ByteString response) throws InvalidProtocolBufferException {
     return parser.parseFrom(response);
   }
 }

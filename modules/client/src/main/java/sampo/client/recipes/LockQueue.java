@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.recipes;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import sampo.etcd.mvccpb.KeyValue;
 /// @param call distinguishes the keys of one session; 0 if the session has only one
 /// @param countsPlainKeys whether a key `NAME/LEASE`, as a semaphore of 0.2.0 has it, takes one
 ///   place
-record LockQueue(String name, String kind, int places, long call, boolean countsPlainKeys) {
+public record LockQueue(String name, String kind, int places, long call, boolean countsPlainKeys) {
 
   private static final String WRITE = "/write";
   private static final int PAGE = 500;
@@ -53,19 +53,19 @@ record LockQueue(String name, String kind, int places, long call, boolean counts
   ///
   /// @param key an older key
   /// @param deletion a watch for the next deletion that can matter
-  record Obstacle(ByteString key, WatchCreateRequest deletion) {}
+  public record Obstacle(ByteString key, WatchCreateRequest deletion) {}
 
-  LockQueue {
+  public LockQueue {
     Objects.requireNonNull(name, "name");
   }
 
   /// A lock or an election.
-  static LockQueue exclusive(String name) {
+  public static LockQueue exclusive(String name) {
     return new LockQueue(name, "", 1, 0, false);
   }
 
   /// @throws IllegalArgumentException if there are no places
-  static LockQueue semaphore(String name, int places, boolean countsPlainKeys) {
+  public static LockQueue semaphore(String name, int places, boolean countsPlainKeys) {
     if (places < 1) {
       throw new IllegalArgumentException("a semaphore has at least one place, not " + places);
     }
@@ -74,32 +74,32 @@ record LockQueue(String name, String kind, int places, long call, boolean counts
         : new LockQueue(name, WRITE + "/" + places + "-places", places, 0, countsPlainKeys);
   }
 
-  static LockQueue reader(String name) {
+  public static LockQueue reader(String name) {
     return new LockQueue(name, "/read", Integer.MAX_VALUE, 0, false);
   }
 
-  static LockQueue writer(String name) {
+  public static LockQueue writer(String name) {
     return new LockQueue(name, WRITE, 1, 0, false);
   }
 
   /// This recipe with a key that no other call of the session has: `.../call-N/LEASE`.
-  LockQueue forCall(long number) {
+  public LockQueue forCall(long number) {
     return new LockQueue(name, kind.isEmpty() ? WRITE : kind, places, number, countsPlainKeys);
   }
 
   /// The key without `/LEASE`.
-  ByteString directory() {
+  public ByteString directory() {
     return ByteString.copyFromUtf8(name + kind + (call == 0 ? "" : "/call-" + call));
   }
 
   /// Whether a key of this recipe cannot have its turn before an older key of `other` has had its
   /// own. Readers have their turns together.
-  boolean follows(LockQueue other) {
+  public boolean follows(LockQueue other) {
     return places != Integer.MAX_VALUE && kind.equals(other.kind);
   }
 
   /// As [LockRecipe#enter]; the first key that it reads is that of all recipes on the name.
-  TxnRequest enter(long lease, ByteString value) {
+  public TxnRequest enter(long lease, ByteString value) {
     var oldest = LockRecipe.first(utf8(name)).toBuilder().setKeysOnly(true);
     var first = RequestOp.newBuilder().setRequestRange(oldest);
     return LockRecipe.enter(directory(), lease, value).toBuilder()
@@ -111,7 +111,7 @@ record LockQueue(String name, String kind, int places, long call, boolean counts
   /// Finds out whether the key with this create revision has its turn.
   ///
   /// @return empty if it has
-  CompletionStage<Optional<Obstacle>> obstacle(
+  public CompletionStage<Optional<Obstacle>> obstacle(
       long revision, Function<RangeRequest, CompletionStage<RangeResponse>> read) {
     return new Search(read).before(revision);
   }

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.requests;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariant: while a request waits that the limits allow, a thread is in [#startWaiting] or is
 /// about to call it.
-final class InFlightLimit {
+public final class InFlightLimit {
 
   /// The memory of a waiting request beside its encoded bytes: its stages and its timer.
   private static final int CALL_BYTES = 1 << 10;
@@ -22,7 +22,7 @@ final class InFlightLimit {
   private static final int SMALL_BYTES = 8 << 10;
 
   /// The place of one request, in flight or in the queue.
-  static final class Place {
+  public static final class Place {
     private final long arrival;
     private final int requestBytes;
     private final Runnable start;
@@ -43,7 +43,7 @@ final class InFlightLimit {
     }
 
     /// Whether the request has entered the queue. Otherwise its caller starts it.
-    boolean waits() {
+    public boolean waits() {
       return waits;
     }
   }
@@ -62,7 +62,7 @@ final class InFlightLimit {
   /// when they fail immediately.
   private boolean isStarting;
 
-  InFlightLimit(int maxInFlight, long maxInFlightBytes, long maxWaitingBytes) {
+  public InFlightLimit(int maxInFlight, long maxInFlightBytes, long maxWaitingBytes) {
     this.maxInFlightBytes = maxInFlightBytes;
     this.maxInFlight = maxInFlight;
     this.maxWaitingBytes = maxWaitingBytes;
@@ -72,7 +72,7 @@ final class InFlightLimit {
   ///
   /// @param start starts the request after a wait; it must not throw
   /// @return null if the queue is full
-  synchronized @Nullable Place enter(int requestBytes, Runnable start) {
+  public synchronized @Nullable Place enter(int requestBytes, Runnable start) {
     var place = new Place(arrivals++, requestBytes, start);
     place.waits = isStarting || first() != null || !fits(place) || !queueOf(place).isEmpty();
     if (!place.waits) {
@@ -120,7 +120,7 @@ final class InFlightLimit {
   }
 
   /// Notes that a request has ended. The caller must call [#startWaiting] afterwards.
-  synchronized void leave(Place place) {
+  public synchronized void leave(Place place) {
     if (queueOf(place).remove(place)) {
       waitingBytes -= place.memory();
     } else {
@@ -129,7 +129,7 @@ final class InFlightLimit {
   }
 
   /// Starts as many waiting requests as the limit allows.
-  void startWaiting() {
+  public void startWaiting() {
     for (var next = next(false); next != null; next = next(true)) {
       next.start.run();
     }
@@ -150,7 +150,7 @@ final class InFlightLimit {
   }
 
   /// The message for a request that finds the queue full.
-  synchronized String describeFull() {
+  public synchronized String describeFull() {
     return ("%d requests are under way already (sampo.client.max-in-flight), and %d more wait with"
             + " %d KiB (sampo.client.max-waiting-bytes): wait for responses before you send"
             + " more")

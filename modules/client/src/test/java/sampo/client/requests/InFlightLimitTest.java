@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

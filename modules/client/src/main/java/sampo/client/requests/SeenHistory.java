@@ -1,10 +1,10 @@
-package sampo.client;
+package sampo.client.requests;
 
 import sampo.etcd.etcdserverpb.ResponseHeader;
 
 /// The history of a cluster, as far as one watch has seen it. A restore from a backup, or another
 /// cluster at the same address, can contradict it. Used by one thread after the other.
-final class SeenHistory {
+public final class SeenHistory {
 
   private final boolean checksClusterId;
 
@@ -15,34 +15,34 @@ final class SeenHistory {
   /// watch may start in the future.
   private volatile long revision;
 
-  SeenHistory(boolean checksClusterId) {
+  public SeenHistory(boolean checksClusterId) {
     this.checksClusterId = checksClusterId;
   }
 
-  void note(ResponseHeader header) {
+  public void note(ResponseHeader header) {
     noteCluster(header);
     noteRevision(header.getRevision());
   }
 
-  void noteCluster(ResponseHeader header) {
+  public void noteCluster(ResponseHeader header) {
     cluster = header.getClusterId() == 0 ? cluster : header.getClusterId();
   }
 
-  void noteRevision(long reached) {
+  public void noteRevision(long reached) {
     revision = Math.max(revision, reached);
   }
 
-  boolean isOfOtherCluster(ResponseHeader header) {
+  public boolean isOfOtherCluster(ResponseHeader header) {
     long other = header.getClusterId();
     return checksClusterId && cluster != 0 && other != 0 && other != cluster;
   }
 
   /// This proves another history only for a linearizable read, because any member may lag.
-  boolean isContradictedBy(ResponseHeader header) {
+  public boolean isContradictedBy(ResponseHeader header) {
     return isOfOtherCluster(header) || header.getRevision() < revision;
   }
 
-  void forget() {
+  public void forget() {
     cluster = 0;
     revision = 0;
   }

@@ -1,8 +1,10 @@
-package sampo.client;
+package sampo.client.recipes;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import sampo.util.threads.Failures;
 
 /// Keeps a lease alive, and knows until when it certainly lives. Thread-safe.
 ///
@@ -14,13 +16,13 @@ import java.util.concurrent.CompletionStage;
 ///    renewal that fails is soon repeated.
 /// 4. When the time has passed on the local clock, the lease counts as ended. A later answer does
 ///    not change that: the process may have been suspended, and another owner may exist.
-final class LeaseKeeper {
+public final class LeaseKeeper {
 
-  static final int KEPT_BACK = 10;
+  public static final int KEPT_BACK = 10;
   private static final int RENEWALS = 3;
 
   /// The surroundings of a lease.
-  interface Context {
+  public interface Context {
 
     /// A clock like [System#nanoTime].
     long nanoTime();
@@ -34,53 +36,73 @@ final class LeaseKeeper {
     CompletionStage<Duration> renew(long lease, Duration timeout);
   }
 
+  /// The reason why a lease has ended.
+  ///
+  /// @param isLoss false if its owner has ended it
+  public record End(String reason, boolean isLoss) {
+    public static final End GONE = new End("its lease has expired or was revoked", true);
+  }
+
   private final long lease;
   private final Context context;
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final CompletableFuture<End> ended = new CompletableFuture<>();
 
   /// The end of the time for which the lease certainly lives, in [Context#nanoTime] units.
   private volatile long until;
 
+  /// The failure of the last renewal; null if that has succeeded.
+  private volatile @Nullable Throwable lastFailure;
+
   /// @param sentNanos the time before the grant was sent
   /// @param ttl the granted time to live
-  LeaseKeeper(long lease, long sentNanos, Duration ttl, Context context) {
+  public LeaseKeeper(long lease, long sentNanos, Duration ttl, Context context) {
     this.lease = lease;
     this.context = context;
-    this.until = end(sentNanos, ttl);
+    this.until = endOf(sentNanos, ttl);
   }
 
-  private static long end(long sentNanos, Duration ttl) {
+  private static long endOf(long sentNanos, Duration ttl) {
     return sentNanos + ttl.minus(ttl.dividedBy(KEPT_BACK)).toNanos();
   }
 
   /// The id of the lease.
-  long lease() {
+  public long lease() {
     return lease;
   }
 
   /// Starts to renew the lease.
-  void start(Duration ttl) {
+  public void start(Duration ttl) {
     awaitEnd();
     context.after(ttl.dividedBy(RENEWALS), () -> renew(ttl));
   }
 
   /// The time for which the lease certainly lives; zero if it has ended.
-  Duration remaining() {
+  public Duration remaining() {
     long left = until - context.nanoTime();
-    if (left <= 0) {
-      ended.complete(null);
+    if (left <= 0 && !ended.isDone()) {
+      var failure = lastFailure;
+      var why =
+          failure == null
+              ? "no member has responded, or this process was suspended"
+              : Failures.cause(failure).getMessage();
+      ended.complete(new End("its lease was not renewed in time: " + why, true));
     }
     return ended.isDone() ? Duration.ZERO : Duration.ofNanos(left);
   }
 
   /// Completes when the lease has ended, or could have.
-  CompletableFuture<Void> ended() {
+  public CompletableFuture<End> ended() {
     return ended;
   }
 
   /// Ends the lease for its owner, who revokes it.
-  void end() {
-    ended.complete(null);
+  public void end() {
+    end(new End("it was closed", false));
+  }
+
+  /// Ends the lease, unless it has ended.
+  public void end(End end) {
+    ended.complete(end);
   }
 
   private void awaitEnd() {
@@ -100,6 +122,7 @@ final class LeaseKeeper {
             .renew(lease, ttl.dividedBy(RENEWALS))
             .whenComplete(
                 (renewed, failure) -> {
+                  lastFailure = failure;
                   if (failure == null) {
                     renewed(sent, renewed);
                   } else {
@@ -110,9 +133,9 @@ final class LeaseKeeper {
 
   private void renewed(long sentNanos, Duration ttl) {
     if (ttl.isZero()) {
-      ended.complete(null);
+      end(End.GONE);
     } else if (remaining().compareTo(Duration.ZERO) > 0) {
-      until = end(sentNanos, ttl);
+      until = endOf(sentNanos, ttl);
       context.after(ttl.dividedBy(RENEWALS), () -> renew(ttl));
     }
   }

@@ -1,4 +1,4 @@
-package sampo.client;
+package sampo.client.requests;
 
 import java.util.List;
 import java.util.NavigableSet;
@@ -21,7 +21,7 @@ import sampo.util.threads.Failures;
 /// 4. It also names the higher numbers that were given up without a known outcome. So a delayed
 ///    copy of such a write has no effect after a later write.
 /// 5. If the members have forgotten the writer, the client registers again.
-final class ClientWriter {
+public final class ClientWriter {
 
   /// A registration, and the writes that use it.
   private static final class Registration {
@@ -47,7 +47,7 @@ final class ClientWriter {
   }
 
   /// A numbered write, which its client must end.
-  final class Numbered {
+  public final class Numbered {
     private final Registration registration;
     private final WriteId id;
 
@@ -56,24 +56,24 @@ final class ClientWriter {
       this.id = registration.next(writer);
     }
 
-    WriteId id() {
+    public WriteId id() {
       return id;
     }
 
     /// Notes that the client never sends the write again.
-    void end() {
+    public void end() {
       registration.end(id.sequence());
     }
 
     /// Notes that the client never sends the write again, but does not know whether it takes
     /// effect.
-    void giveUp() {
+    public void giveUp() {
       registration.giveUp(id.sequence());
     }
 
     /// Ends the write because the members have forgotten the writer, so that the next one registers
     /// again.
-    void forgotten() {
+    public void forgotten() {
       end();
       current.compareAndSet(registration, null);
     }
@@ -83,13 +83,13 @@ final class ClientWriter {
   private final AtomicReference<@Nullable Registration> current = new AtomicReference<>();
 
   /// @param register registers a writer at the members, and returns its id
-  ClientWriter(Supplier<CompletionStage<Long>> register) {
+  public ClientWriter(Supplier<CompletionStage<Long>> register) {
     this.register = register;
   }
 
   /// The number for the next write. Concurrent callers share one registration. Fails as the
   /// registration does.
-  CompletionStage<Numbered> next() {
+  public CompletionStage<Numbered> next() {
     var registration = current.get();
     if (registration == null) {
       var mine = new Registration();
