@@ -18,6 +18,7 @@ const usageText = `Compares Sampo with etcd under the same loads, in turn, and p
   ops/bench --neighbours [--help]   a modest client beside heavy ones
   ops/bench --sites [--help]        slow and failing networks, and small containers; needs iproute2
   ops/bench --impaired [--help]     client libraries under faults of members and networks; needs iproute2 and strace
+  ops/bench --java-clients [--help] SampoClient beside jetcd: the first response, puts and a lock
   ops/bench --full [--help]         controllers of Kubernetes that fill the quota
   ops/bench --against COMMIT [--help]   the CPU time of small requests beside that of an earlier Sampo
   ops/bench --age [--help]          whether anything grows in a long life of a cluster; needs root
@@ -71,6 +72,7 @@ var (
 		{"full", full, withAPIServer("")},
 		{"kubernetes", everydayLoad, withAPIServer(pairs)},
 		{"impaired", impaired, prepareImpaired},
+		{"java-clients", javaClients, prepareJavaClients},
 		{"against", against, prepareAgainst},
 		{"age", age, prepareAge},
 	}
