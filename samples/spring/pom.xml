@@ -19,18 +19,6 @@
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>sampo</groupId>
-        <artifactId>sampo-bom</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -42,7 +30,8 @@
     </dependency>
     <dependency>
       <groupId>sampo</groupId>
-      <artifactId>sampo-java</artifactId>
+      <artifactId>sampo-spring-boot-starter</artifactId>
+      <version>0.6.0-SNAPSHOT</version>
     </dependency>
 
     <dependency>
@@ -52,7 +41,8 @@
     </dependency>
     <dependency>
       <groupId>sampo</groupId>
-      <artifactId>sampo</artifactId>
+      <artifactId>sampo-junit</artifactId>
+      <version>0.6.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -18,13 +18,6 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>sampo</groupId>
-        <artifactId>sampo-bom</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
         <version>${boot.version}</version>
@@ -45,7 +38,8 @@
     </dependency>
     <dependency>
       <groupId>sampo</groupId>
-      <artifactId>sampo-java</artifactId>
+      <artifactId>sampo-spring-boot-starter</artifactId>
+      <version>0.6.0-SNAPSHOT</version>
     </dependency>
 
     <dependency>
@@ -55,7 +49,8 @@
     </dependency>
     <dependency>
       <groupId>sampo</groupId>
-      <artifactId>sampo</artifactId>
+      <artifactId>sampo-junit</artifactId>
+      <version>0.6.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -40,7 +40,7 @@ final class ImportRulesTest {
   private static final Layers TOP_LEVEL =
       Layers.of(
           """
-          cluster junit
+          cluster junit spring
           cli
           sampo pekko tools
           node client

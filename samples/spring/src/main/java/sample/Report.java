@@ -1,37 +1,51 @@
 package sample;
 
-import java.util.Optional;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
-import sampo.client.HeldLock;
 import sampo.client.RenewingSession;
+import sampo.coordination.Fence;
+import sampo.coordination.LeaderLatch;
 
-/// A job that every node schedules, and that runs on one of them.
-///
-/// A node keeps the lock between runs. If it released it, each of the other nodes would run the job
-/// too, when its own timer fires. Another node takes over when this one stops or loses its session.
+/// A job that every node schedules, and that runs on one of them. Another node takes over when this
+/// one stops or loses its session.
 @Component
-class Report {
+class Report implements AutoCloseable {
 
-  private final RenewingSession session;
-  private Optional<HeldLock> lock = Optional.empty();
+  private static final Logger LOGGER = LoggerFactory.getLogger(Report.class);
+
+  private final LeaderLatch latch;
 
   Report(RenewingSession session) {
-    this.session = session;
+    latch = session.leaderLatch("leaders/report", "shop", new Changes());
   }
 
   @Scheduled(fixedDelayString = "${shop.report-interval}")
   void run() {
-    if (runsHere()) {
-      LoggerFactory.getLogger(Report.class).info("this node sends the report");
+    if (latch.isLeader()) {
+      LOGGER.info("this node sends the report");
     }
   }
 
-  synchronized boolean runsHere() {
-    if (lock.filter(HeldLock::isHeld).isEmpty()) {
-      lock = session.tryLock("locks/report").toCompletableFuture().join();
+  boolean runsHere() {
+    return latch.isLeader();
+  }
+
+  @Override
+  public void close() {
+    latch.close();
+  }
+
+  private static class Changes implements LeaderLatch.Listener {
+    @Override
+    public void gained(Fence fence) {
+      LOGGER.info("this node takes over the report");
     }
-    return lock.isPresent();
+
+    @Override
+    public void lost() {
+      LOGGER.info("this node gives up the report");
+    }
   }
 }

@@ -1,6 +1,7 @@
 package sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -12,7 +13,9 @@ class CatalogTest extends ShopTestBase {
   void anImportIsStored(@Autowired SampoClient client) {
     var response = shop().put().uri("/catalog").body("bread").retrieve();
     assertThat(response.body(String.class)).isEqualTo("imported");
-    assertThat(shop().get().uri("/catalog").retrieve().body(String.class)).isEqualTo("bread");
     assertThat(client.get("documents/catalog").toCompletableFuture().join().getCount()).isOne();
+    await()
+        .ignoreExceptions()
+        .until(() -> shop().get().uri("/catalog").retrieve().body(String.class), "bread"::equals);
   }
 }

@@ -1,6 +1,6 @@
 package sample;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Test;
 
@@ -8,7 +8,10 @@ class HealthTest extends ShopTestBase {
 
   @Test
   void theServiceIsUpWhileSampoServes() {
-    assertThat(shop().get().uri("/actuator/health/sampo").retrieve().body(String.class))
-        .contains("UP");
+    await()
+        .ignoreExceptions()
+        .until(
+            () -> shop().get().uri("/actuator/health/sampo").retrieve().body(String.class),
+            health -> health.contains("UP"));
   }
 }

@@ -1,11 +1,13 @@
 package sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import sampo.client.SampoClient;
 import sampo.junit.Sampo;
+import sampo.junit.TestCluster;
 
 /// A test without Spring has a member of its own.
 @Sampo
@@ -14,16 +16,23 @@ class ReportTest {
   private static final Duration TTL = Duration.ofMinutes(1);
 
   @Test
-  void theJobRunsOnOneNodeUntilThatStops(SampoClient client) {
-    try (var second = client.session(TTL)) {
-      var standby = new Report(second);
-      try (var first = client.session(TTL)) {
-        var active = new Report(first);
-        assertThat(active.runsHere()).isTrue();
+  void anotherNodeTakesOverTheJob(SampoClient client, TestCluster cluster) {
+    try (var first = client.session(TTL);
+        var second = client.session(TTL);
+        var active = new Report(first)) {
+      await().until(active::runsHere);
+      try (var standby = new Report(second)) {
+        await().until(() -> candidates(client) == 2);
         assertThat(standby.runsHere()).isFalse();
-        assertThat(active.runsHere()).isTrue();
+        cluster.expire(first);
+        await().until(() -> standby.runsHere() && !active.runsHere());
       }
-      assertThat(standby.runsHere()).isTrue();
+      await().until(active::runsHere);
     }
+  }
+
+  private static long candidates(SampoClient client) {
+    var read = client.transaction().getAll("leaders/").run().toCompletableFuture().join();
+    return read.getResponses(0).getResponseRange().getCount();
   }
 }

@@ -1,0 +1,26 @@
+package sampo.spring;
+
+import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import sampo.client.SampoClient;
+
+/// The health indicator with the types of Spring Boot 3.
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
+@ConditionalOnEnabledHealthIndicator("sampo")
+@ConditionalOnSingleCandidate(SampoClient.class)
+final class Boot3Health {
+
+  @Bean
+  @ConditionalOnMissingBean(name = {"sampoHealthIndicator", "sampoHealthContributor"})
+  HealthIndicator sampoHealthIndicator(SampoClient client, SampoProperties properties) {
+    var check = new QuorumCheck(client, properties.healthTimeout());
+    return () -> check.failure().map(Health.down()::withException).orElseGet(Health::up).build();
+  }
+}

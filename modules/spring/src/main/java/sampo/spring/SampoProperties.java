@@ -1,0 +1,61 @@
+package sampo.spring;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
+import sampo.config.InvalidSettings;
+
+/// The properties below `sampo`, which `spring-configuration-metadata.json` describes. An empty
+/// text counts as absent. Spring Boot rejects an unknown name, unless it is that of an environment
+/// variable or a system property.
+@ConfigurationProperties(prefix = "sampo", ignoreUnknownFields = false)
+record SampoProperties(
+    @DefaultValue List<String> endpoints,
+    @Nullable Duration timeout,
+    @DefaultValue("30s") @DurationUnit(ChronoUnit.SECONDS) Duration sessionTtl,
+    @DefaultValue("2s") Duration healthTimeout,
+    @DefaultValue("") String user,
+    @DefaultValue("") String password,
+    @DefaultValue Tls tls,
+    @DefaultValue("locks/") String lockPrefix,
+    @DefaultValue Map<String, String> client) {
+
+  record Tls(
+      @DefaultValue("") String cacert,
+      @DefaultValue("") String cert,
+      @DefaultValue("") String key) {}
+
+  SampoProperties {
+    requirePositive("sampo.timeout", timeout);
+    requirePositive("sampo.session-ttl", sessionTtl);
+    requirePositive("sampo.health-timeout", healthTimeout);
+    if (user.isEmpty() && !password.isEmpty()) {
+      throw new InvalidSettings("sampo.password has no effect without sampo.user");
+    }
+    if (tls.cert().isEmpty() != tls.key().isEmpty()) {
+      throw new InvalidSettings("set both sampo.tls.cert and sampo.tls.key, or neither");
+    }
+    if (lockPrefix.isEmpty()) {
+      throw new InvalidSettings(
+          "sampo.lock-prefix is empty, so locks would wait for other keys: set it to a prefix"
+              + " that only locks use, such as locks/");
+    }
+  }
+
+  private static void requirePositive(String name, @Nullable Duration time) {
+    if (time != null && time.compareTo(Duration.ZERO) <= 0) {
+      throw new InvalidSettings("%s must be positive, and is %s".formatted(name, time));
+    }
+  }
+
+  /// Omits the password.
+  @Override
+  public String toString() {
+    return "SampoProperties" + endpoints;
+  }
+}
