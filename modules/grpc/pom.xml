@@ -19,6 +19,13 @@
       <groupId>sampo</groupId>
       <artifactId>sampo-client</artifactId>
       <version>${project.version}</version>
+      <exclusions>
+        <!-- 9 MB for rare certificates; the client says when it needs them (sampo.tls.BouncyCastle) -->
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- sampo-client leaves it to Pekko to bring this. -->
     <dependency>

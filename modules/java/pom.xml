@@ -21,6 +21,12 @@
       <artifactId>sampo-client</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- named here so that it stays in an application that also has sampo-grpc, which excludes it -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>${bouncycastle.version}</version>
+    </dependency>
     <!-- named here so that it is nearer to the application than the older one of gRPC -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -118,7 +118,7 @@ final class AdaptedCertificate extends X509Certificate {
   /// caller must apply the [NameRules].
   static X509Certificate hidingConstraints(X509Certificate ca) throws CertificateException {
     try {
-      return NameRules.areIn(ca)
+      return TrustedCas.hasConstraints(ca)
           ? new AdaptedCertificate(ca.getEncoded(), CertificateFactory.getInstance("X.509"), true)
           : ca;
     } catch (IOException | IllegalArgumentException | IllegalStateException malformed) {
@@ -213,7 +213,7 @@ final class AdaptedCertificate extends X509Certificate {
   private Set<String> withConstraints(@Nullable Set<String> oids, boolean areCritical) {
     var all = new HashSet<String>(oids == null ? Set.of() : oids);
     if (constraints != null && constraints.isCritical() == areCritical) {
-      all.add(NameRules.OID);
+      all.add(TrustedCas.CONSTRAINTS);
     }
     return all;
   }
@@ -221,7 +221,7 @@ final class AdaptedCertificate extends X509Certificate {
   @Override
   public byte[] getExtensionValue(String oid) {
     try {
-      return constraints != null && oid.equals(NameRules.OID)
+      return constraints != null && oid.equals(TrustedCas.CONSTRAINTS)
           ? constraints.getExtnValue().getEncoded()
           : copy.getExtensionValue(oid);
     } catch (IOException inMemory) {

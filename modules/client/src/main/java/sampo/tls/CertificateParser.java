@@ -78,6 +78,12 @@ public final class CertificateParser extends CertificateFactorySpi {
     try {
       return jdk.generateCertificate(bytes);
     } catch (CertificateException rejected) {
+      if (BouncyCastle.isMissing()) {
+        throw new CertificateException(
+            "%s. A certificate with an empty subject or with name constraints %s"
+                .formatted(rejected.getMessage(), BouncyCastle.NEEDED),
+            rejected);
+      }
       bytes.reset();
       var adapted = AdaptedCertificate.parse(bytes.readAllBytes(), jdk);
       if (adapted == null) {

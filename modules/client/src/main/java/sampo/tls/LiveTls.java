@@ -72,6 +72,9 @@ public final class LiveTls implements AutoCloseable {
     }
 
     static Material of(CertificateSource.Secret secret, SecretsInUse inUse) {
+      if (BouncyCastle.isMissing()) {
+        throw new InvalidTls("the secret in %s %s".formatted(secret.file(), BouncyCastle.NEEDED));
+      }
       return new Material(
           List.of(secret.file()),
           read -> SharedSecret.contexts(secret.file(), read.of(secret.file()), inUse));

@@ -20,18 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// kind of name is free if no constraint is of that kind, but all names must be well-formed.
 record NameRules(List<Subtree> permitted, List<Subtree> excluded) {
 
-  static final String OID = "2.5.29.30";
-
-  static boolean areIn(X509Certificate certificate) {
-    return certificate.getExtensionValue(OID) != null;
-  }
-
   /// @param below the certificates for which the CA vouches
   /// @param host a DNS name for which it vouches besides; null for none
   /// @throws CertificateException if a name is outside the constraints, or these cannot be applied
   static void check(X509Certificate ca, List<X509Certificate> below, @Nullable String host)
       throws CertificateException {
-    if (!areIn(ca)) {
+    if (!TrustedCas.hasConstraints(ca)) {
       return;
     }
     var rules = of(ca);
@@ -53,11 +47,12 @@ record NameRules(List<Subtree> permitted, List<Subtree> excluded) {
     try {
       var all =
           NameConstraints.getInstance(
-              JcaX509ExtensionUtils.parseExtensionValue(ca.getExtensionValue(OID)));
+              JcaX509ExtensionUtils.parseExtensionValue(
+                  ca.getExtensionValue(TrustedCas.CONSTRAINTS)));
       if (all.getPermittedSubtrees() == null && all.getExcludedSubtrees() == null) {
         throw new IllegalArgumentException("they are empty");
       }
-      boolean isCritical = ca.getCriticalExtensionOIDs().contains(OID);
+      boolean isCritical = ca.getCriticalExtensionOIDs().contains(TrustedCas.CONSTRAINTS);
       return new NameRules(
           subtrees(all.getPermittedSubtrees(), isCritical),
           subtrees(all.getExcludedSubtrees(), isCritical));

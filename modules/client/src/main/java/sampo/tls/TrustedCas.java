@@ -21,6 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// @param cas empty for those of the JVM
 record TrustedCas(X509ExtendedTrustManager jdk, List<X509Certificate> cas) {
 
+  /// The extension with name constraints.
+  static final String CONSTRAINTS = "2.5.29.30";
+
+  static boolean hasConstraints(X509Certificate certificate) {
+    return certificate.getExtensionValue(CONSTRAINTS) != null;
+  }
+
   /// @param cas null for those of the JVM
   static TrustedCas of(@Nullable List<X509Certificate> cas) throws GeneralSecurityException {
     var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -61,7 +68,7 @@ record TrustedCas(X509ExtendedTrustManager jdk, List<X509Certificate> cas) {
   void check(X509Certificate[] chain, @Nullable String host, JdkCheck byJdk)
       throws CertificateException {
     if (cas.stream().allMatch(PathSearch::isValid)
-        && Stream.concat(cas.stream(), Stream.of(chain)).noneMatch(NameRules::areIn)) {
+        && Stream.concat(cas.stream(), Stream.of(chain)).noneMatch(TrustedCas::hasConstraints)) {
       byJdk.run(jdk, chain);
       return;
     }
@@ -85,8 +92,14 @@ record TrustedCas(X509ExtendedTrustManager jdk, List<X509Certificate> cas) {
 
   private void checkPath(List<X509Certificate> path, @Nullable String host, JdkCheck byJdk)
       throws CertificateException {
+    var constrained = path.stream().filter(TrustedCas::hasConstraints).findFirst();
+    if (constrained.isPresent() && BouncyCastle.isMissing()) {
+      throw new CertificateException(
+          "its CA %s has name constraints, whose check %s"
+              .formatted(constrained.get().getSubjectX500Principal(), BouncyCastle.NEEDED));
+    }
     var shown = path.toArray(X509Certificate[]::new);
-    for (int i = 1; i < shown.length - 1; i++) {
+    for (int i = 1; constrained.isPresent() && i < shown.length - 1; i++) {
       shown[i] = AdaptedCertificate.hidingConstraints(shown[i]);
     }
     byJdk.run(jdk, shown);
@@ -99,7 +112,7 @@ record TrustedCas(X509ExtendedTrustManager jdk, List<X509Certificate> cas) {
                   ca.getNotBefore().toInstant(),
                   ca.getNotAfter().toInstant()));
     }
-    for (int i = 0; i < path.size(); i++) {
+    for (int i = 0; constrained.isPresent() && i < path.size(); i++) {
       NameRules.check(path.get(i), path.subList(0, i), host);
     }
   }

@@ -4,7 +4,7 @@
 ///
 /// - `LiveTls`: creates the engines of connections, and reloads the files when they change
 /// - `TlsSettings`, `CertificateSource`, `TlsProtocols`: the settings
-/// - `Contexts`, `Credentials`, `Pem`: how files become a TLS context
+/// - `Contexts`, `Credentials`, `Pem`, `Der`: how files become a TLS context
 /// - `Trust`, `AllowedNames`, `CommonName`: how certificates of the other side are verified
 /// - `TrustedCas`, `PathSearch`: the paths from a certificate to its CAs
 /// - `NameRules`, `Subtree`, `AlternativeName`: name constraints
@@ -13,6 +13,7 @@
 /// - `CertifiedKey`, `Certificates`: the CA and the certificates of `sampo init`
 /// - `CertificateParser`, `AdaptedCertificate`: certificates that the JDK does not parse
 /// - `ClientContext`: TLS for clients
+/// - `BouncyCastle`: which of these a client cannot use without that library
 /// - `HandshakeFailure`: why a handshake has failed
 @NullMarked
 package sampo.tls;
