@@ -93,6 +93,8 @@
     <!-- the newest patch release of the line that grpc-netty brings -->
     <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>4.33.6</protobuf.version>
+    <!-- the one that gRPC brings, with which the client works too -->
+    <protobuf.oldest.version>3.25.9</protobuf.oldest.version>
     <gson.version>2.15.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -213,6 +215,11 @@
               </manifest>
             </archive>
           </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.8.1</version>
         </plugin>
         <!-- It starts the java of the toolchain. -->
         <plugin>

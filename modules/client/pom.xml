@@ -12,7 +12,7 @@
   </parent>
   <artifactId>sampo-client</artifactId>
   <name>Sampo client</name>
-  <description>A client of Sampo for applications that run Apache Pekko.</description>
+  <description>A client of Sampo and etcd. The application brings Apache Pekko, or depends on sampo-grpc.</description>
 
   <properties>
     <maven.compiler.release>${application.release}</maven.compiler.release>
@@ -57,7 +57,7 @@
       <artifactId>grpc-stub</artifactId>
       <version>${grpc.version}</version>
     </dependency>
-    <!-- for members that share a secret (sampo.client.peer-secret-file), and for https endpoints -->
+    <!-- for members that share a secret (sampo.client.peer-secret-file), and for rare certificates -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
@@ -125,15 +125,75 @@
 
   <build>
     <plugins>
+      <!--
+        The client is generated for the oldest protobuf, and compiled against it, so that it runs with that and with
+        protobuf 4. Against protobuf 4, javac would write bridge methods that the older one rejects.
+      -->
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+        <configuration>
+          <protocVersion>${protobuf.oldest.version}</protocVersion>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>oldest-protobuf</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>copy</goal>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>${protobuf.oldest.version}</version>
+                  <outputDirectory>${project.build.directory}/oldest</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+              <includeScope>compile</includeScope>
+              <excludeArtifactIds>protobuf-java</excludeArtifactIds>
+              <outputProperty>other.libraries</outputProperty>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <!-- It replaces the class path that Maven passes before it. -->
+              <compilerArgs combine.children="append">
+                <arg>-classpath</arg>
+                <arg>${project.build.directory}/oldest/protobuf-java-${protobuf.oldest.version}.jar${path.separator}${other.libraries}</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- The fixtures that the other modules share. They need the jar also if no test is compiled. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <archive>
+                <manifestEntries>
+                  <Automatic-Module-Name>sampo.client</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
           <execution>
             <id>fixtures</id>
             <goals>

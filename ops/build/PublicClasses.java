@@ -1,8 +1,15 @@
+import static japicmp.model.JApiCompatibilityChangeType.METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE;
+import static japicmp.model.JApiCompatibilityChangeType.METHOD_ABSTRACT_ADDED_IN_SUPERCLASS;
+import static japicmp.model.JApiCompatibilityChangeType.SUPERCLASS_REMOVED;
+
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.exception.JApiCmpException;
+import japicmp.model.FinalModifier;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.output.incompatible.IncompatibleErrorOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,6 +48,9 @@ final class PublicClasses {
   /// The stubs of etcd's services, which no public method takes or returns, and interfaces that
   /// only generated classes implement, and that therefore may get new methods.
   private static final Pattern INTERNAL = Pattern.compile("sampo/etcd/.*(Grpc\\b.*|OrBuilder)");
+
+  private static final Set<JApiCompatibilityChangeType> FOR_SUBCLASSES =
+      Set.of(METHOD_ABSTRACT_ADDED_IN_SUPERCLASS, METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE);
 
   /// The same in each jar, so that equal classes are equal files.
   private static final LocalDateTime TIME = LocalDateTime.of(1980, 1, 1, 0, 0);
@@ -90,11 +100,30 @@ final class PublicClasses {
     options.setErrorOnSourceIncompatibility(true);
     var comparator = new JarArchiveComparator(JarArchiveComparatorOptions.of(options));
     var changes = comparator.compare(then, now);
+    changes.forEach(PublicClasses::dropHarmless);
     try {
       new IncompatibleErrorOutput(options, changes, comparator).generate();
     } catch (JApiCmpException broken) {
       System.err.println("Programs written for release " + name + " break. " + broken.getMessage());
       System.exit(1);
+    }
+  }
+
+  /// Drops two findings in etcd's messages that affect no program. Their superclasses depend on the
+  /// version of protoc.
+  ///
+  /// - A new abstract method above a final class, which has no subclass that could lack it.
+  /// - The loss of the superclass `GeneratedFile`, which has no public member and no instance.
+  private static void dropHarmless(JApiClass changed) {
+    if (!changed.getFullyQualifiedName().startsWith("sampo.etcd.")) {
+      return;
+    }
+    if (changed.getFinalModifier().getOldModifier().orElse(null) == FinalModifier.FINAL) {
+      changed.getCompatibilityChanges().removeIf(one -> FOR_SUBCLASSES.contains(one.getType()));
+    }
+    var superclass = changed.getSuperclass();
+    if (superclass.getOldSuperclassName().orElse("").equals("com.google.protobuf.GeneratedFile")) {
+      superclass.getCompatibilityChanges().removeIf(one -> one.getType() == SUPERCLASS_REMOVED);
     }
   }
 
