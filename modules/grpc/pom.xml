@@ -14,6 +14,12 @@
   <name>Sampo over gRPC</name>
   <description>The client of Sampo and etcd for endpoints, without Pekko and Scala.</description>
 
+  <properties>
+    <maven.compiler.release>${application.release}</maven.compiler.release>
+    <!-- The jar has only module-info, and no class to document. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>sampo</groupId>
@@ -33,5 +39,62 @@
       <artifactId>config</artifactId>
       <version>${config.version}</version>
     </dependency>
+    <!--
+      gRPC brings Gson and the proxy only at run time, but the compiler of an application needs all that module-info requires.
+      All three parts of Netty that gRPC names are here, so that they have one version.
+    -->
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <version>${gson.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+      <version>${netty.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+      <version>${netty.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+      <version>${netty.version}</version>
+    </dependency>
   </dependencies>
+
+  <!-- Only the jar of sampo-client is a module, and not its classes. So module-info is compiled in the phase package. -->
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <phase>package</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>after-the-compiler</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
