@@ -135,6 +135,19 @@
         <configuration>
           <protocVersion>${protobuf.oldest.version}</protocVersion>
         </configuration>
+        <!-- An execution keeps its sources when protoc changes, so each version has its own. -->
+        <executions>
+          <execution>
+            <id>default</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>protoc-${protobuf.oldest.version}</id>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
