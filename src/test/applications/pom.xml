@@ -22,6 +22,7 @@
     <module>old-netty</module>
     <module>oldest-libraries</module>
     <module>order-service</module>
+    <module>tests-with-members</module>
   </modules>
 
   <properties>

@@ -188,6 +188,7 @@ final class ImportRulesTest {
               "sampo.service..",
               "sampo.api..",
               "sampo.node..",
+              "sampo.junit",
               "sampo.autobackup",
               "sampo.components",
               "sampo.health",

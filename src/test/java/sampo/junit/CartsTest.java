@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sampo.client.SampoClient;
 
-/// The example of a test in `docs/guides/embedding.md`. Only it finds that this example fails. It
+/// The example of a test in `docs/guides/testing.md`. Only it finds that this example fails. It
 /// runs in real time, as [SampoTest] does.
 @Tag("slow")
 @Sampo

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class GuideTextTest {
 
   private static final List<String> GUIDES =
-      List.of("java.md", "embedding.md", "pekko.md", "actors.md", "pekko-cluster.md");
+      List.of("java.md", "testing.md", "pekko.md", "actors.md", "pekko-cluster.md");
   private static final Path SOURCES = Path.of("src/test/java/sampo/junit");
 
   private static List<String> examples(String language) throws IOException {
@@ -43,14 +43,18 @@ final class GuideTextTest {
   void theDocumentHasTheExamplesOfTheTests() throws IOException {
     var sources = new StringBuilder();
     for (String name :
-        List.of("PekkoDocumentTest.java", "CartsTest.java", "ActorsGuideTest.java")) {
+        List.of(
+            "PekkoDocumentTest.java",
+            "CartsTest.java",
+            "TestClusterTest.java",
+            "ActorsGuideTest.java")) {
       sources.append(tokens(Files.readString(SOURCES.resolve(name))));
     }
     for (String name :
         List.of("main/java/sample/Shop.java", "test/java/sample/ShopTestBase.java")) {
       sources.append(tokens(Files.readString(Path.of("samples/spring/src", name))));
     }
-    assertThat(examples("java")).hasSize(20);
+    assertThat(examples("java")).hasSize(21);
     for (String example : examples("java")) {
       for (String part : example.split("\n\n(?=\\S)", -1)) {
         assertThat(sources).contains(tokens(part.replace("\"10.0.0.1:2379\"", "endpoint")));
