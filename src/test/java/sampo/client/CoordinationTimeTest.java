@@ -1,7 +1,5 @@
 package sampo.client;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static sampo.client.Application.ATTEMPT;
@@ -13,7 +11,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import sampo.api.grpc.ClientPort;
 import sampo.client.CoordinationFixture.Task;
 import sampo.coordination.LockLostException;
+import sampo.coordination.PrefixCache;
 
 /// Locks, latches, caches and the state of the connection when the time of the client passes. The
 /// time of the member stands still, so no lease expires there.
@@ -139,6 +140,22 @@ final class CoordinationTimeTest {
   }
 
   @Test
+  void aReleaseFindsADeletionAfterAnAttemptThatWasNotSent() {
+    proxy.holdRequest("Watch");
+    var lock = time.get(client.withTimeout(KNOCK).session(TTL).lock(name));
+    RecipeRules.get(direct.delete(lock.key()));
+    cutOff();
+    var ended = new CopyOnWriteArrayList<String>();
+    client.observe(operation -> _ -> ended.add(operation));
+    var released = lock.release();
+    time.jump(KNOCK);
+    time.until(() -> ended.contains("TXN"));
+    proxy.heal();
+    time.get(released);
+    assertThat(log.with(name)).singleElement().asString().endsWith("was deleted");
+  }
+
+  @Test
   void manyLocksShareTheirChecksAndEachDeletionIsFound() {
     var session = client.session(TTL);
     var locks =
@@ -161,7 +178,6 @@ final class CoordinationTimeTest {
   void aCacheIsStaleWhenNoMemberHasConfirmedIt() throws Exception {
     var cache = client.keySpace(name + "/", Codec.UTF8, Codec.UTF8).cache();
     List<Boolean> told = new CopyOnWriteArrayList<>();
-    var blocked = new CompletableFuture<Void>();
     cache.await(RecipeRules.TIMEOUT);
     cache.addListener((view, _) -> told.add(view.isStale()));
     time.until(() -> told.size() == 1);
@@ -172,11 +188,32 @@ final class CoordinationTimeTest {
     time.until(() -> told.size() == 2);
     proxy.heal();
     time.until(() -> time.get(direct.put(name + "/a", "1")) != null && !told.getLast());
+  }
 
-    cache.addListener((_, _) -> blocked.join());
+  @Test
+  void aCacheThatWorksThroughOldEventsIsStaleUntilItHasTheNewest() throws Exception {
+    var cache = client.keySpace(name + "/", Codec.UTF8, Codec.UTF8).cache();
+    cache.await(RecipeRules.TIMEOUT);
+    var blocked = new CompletableFuture<Void>();
+    List<PrefixCache.View<String, String>> views = new CopyOnWriteArrayList<>();
+    cache.addListener(
+        (view, _) -> {
+          views.add(view);
+          if (!view.entries().isEmpty()) {
+            blocked.join();
+          }
+        });
+    for (int key = 0; key < 5; key++) {
+      RecipeRules.get(direct.put(name + "/" + key, ""));
+      RecipeRules.await(() -> !views.isEmpty() && !views.getLast().entries().isEmpty());
+    }
+    int early = views.size();
     time.jump(ATTEMPT.multipliedBy(2));
-    time.until(() -> cache.view().isStale());
+    assertThat(cache.view().isStale()).isTrue();
     blocked.complete(null);
+    RecipeRules.await(() -> views.getLast().entries().size() == 5 && !views.getLast().isStale());
+    assertThat(views.stream().skip(early).filter(view -> view.entries().size() < 5))
+        .allMatch(PrefixCache.View::isStale);
   }
 
   @Test

@@ -288,6 +288,19 @@ abstract class FencedLockRules extends CoordinationFixture {
   }
 
   @Test
+  void closingTheClientEndsTheWaitsOfCallbacksThatFillTheirPool() {
+    rivals.lock();
+    var waits = List.of(new CompletableFuture<Void>(), new CompletableFuture<Void>());
+    waits.forEach(
+        wait ->
+            client.watch(
+                name, _ -> assertThatThrownBy(lock::lock).satisfies(_ -> wait.complete(null))));
+    awaitKeys(3);
+    client.close();
+    waits.forEach(RecipeRules::get);
+  }
+
+  @Test
   void closingTheClientEndsAWaitInAnOutage() {
     proxy.cut();
     var waiter = Task.start(() -> lockAndUnlock(lock));

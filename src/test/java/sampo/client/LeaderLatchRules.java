@@ -44,7 +44,7 @@ abstract class LeaderLatchRules extends CoordinationFixture {
   @Test
   void theNextLeaderBeginsWhenTheLastHasStopped() throws InterruptedException {
     List<String> leaders = new CopyOnWriteArrayList<>();
-    direct.observeLeader(name, leader -> leaders.add(leader.getValue().toStringUtf8()));
+    get(direct.observeLeader(name, key -> leaders.add(key.getValue().toStringUtf8())).started());
     var stopped = new CompletableFuture<Void>();
     turns.atLoss = stopped::join;
     var first = stand();

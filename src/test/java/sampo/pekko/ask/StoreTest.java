@@ -262,6 +262,7 @@ final class StoreTest {
     var second = stand("job");
 
     time.get(client.delete(held.key()));
+    time.jump(Duration.ofSeconds(1));
 
     first.expectMessage(new Store.Lost("job"));
     second.expectMessageClass(Store.Acquired.class);

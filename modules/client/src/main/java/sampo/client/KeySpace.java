@@ -348,6 +348,12 @@ public final class KeySpace<K, V> {
         });
   }
 
+  /// A read that costs nothing, and that the user may send who may read these keys.
+  RangeRequest newestRevision() {
+    var key = prefix.isEmpty() ? KeyRange.ZERO_BYTE : prefix;
+    return RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
+  }
+
   String prefix() {
     return prefix.toStringUtf8();
   }

@@ -1,10 +1,14 @@
 package sampo.client;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -16,7 +20,6 @@ import sampo.etcd.LockRecipe;
 import sampo.etcd.LockRecipe.Ticket;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
-import sampo.etcd.etcdserverpb.TxnRequest;
 import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.util.threads.Failures;
 
@@ -62,6 +65,9 @@ final class LockWaiter {
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
   private final CompletableFuture<Void> lost = new CompletableFuture<>();
 
+  /// The places of the session that look again when this one has had its turn.
+  private final Set<LockWaiter> followers = ConcurrentHashMap.newKeySet();
+
   /// The key; null before the first response to step 1.
   private volatile @Nullable Ticket ticket;
 
@@ -96,6 +102,7 @@ final class LockWaiter {
     } catch (ClientException.AlreadyInQueue rejected) {
       return CompletableFuture.failedFuture(rejected);
     }
+    turn.whenComplete((had, failure) -> wakeFollowers());
     call.waitsAs(this);
     vacant.thenRun(this::enter);
     return turn;
@@ -191,11 +198,28 @@ final class LockWaiter {
     }
     var ahead = session.queues().ahead(this);
     if (ahead.isPresent()) {
-      ahead.get().turn.whenCompleteAsync((had, failure) -> look(), client.threads().own());
+      ahead.get().wakeAtTurn(this);
     } else {
       var change = client.awaitChange(obstacle.deletion());
       turn.whenComplete((had, failure) -> change.cancel(false));
       proceed(change, changed -> look());
+    }
+  }
+
+  /// A follower that gives up is forgotten, because this place may wait for days.
+  private void wakeAtTurn(LockWaiter follower) {
+    followers.add(follower);
+    follower.turn.whenComplete((had, failure) -> followers.remove(follower));
+    if (turn.isDone()) {
+      wakeFollowers();
+    }
+  }
+
+  private void wakeFollowers() {
+    for (var follower : List.copyOf(followers)) {
+      if (followers.remove(follower)) {
+        client.threads().own().execute(follower::look);
+      }
     }
   }
 
@@ -241,8 +265,9 @@ final class LockWaiter {
   private void complete() {
     if (!session.isAlive()) {
       fail(session.endedFailure());
-    } else if (turn.complete(null)) {
+    } else {
       session.held().add(this, seen);
+      turn.complete(null);
     }
   }
 
@@ -401,20 +426,25 @@ final class LockWaiter {
     if (isFirst && DELETED.equals(loss)) {
       deleted.complete(null);
     } else if (isFirst) {
-      var attempts = new AtomicInteger();
-      var deletion = LockRecipe.leave(key(), revision());
-      delete(() -> attemptToRelease(deletion, attempts.incrementAndGet()));
+      var mayBeDeleted = new AtomicBoolean();
+      delete(() -> attemptToRelease(mayBeDeleted));
     }
     return deleted.minimalCompletionStage();
   }
 
-  /// A retry that finds no key says nothing, because an earlier attempt may have deleted it.
-  private CompletionStage<Void> attemptToRelease(TxnRequest deletion, int attempt) {
+  /// A missing key is a loss, unless an earlier attempt may have deleted it.
+  private CompletionStage<Void> attemptToRelease(AtomicBoolean mayBeDeleted) {
     return client
-        .txn(deletion)
+        .txn(LockRecipe.leave(key(), revision()))
+        .whenComplete(
+            (response, failure) -> {
+              if (failure != null && Retries.mayBeApplied(Failures.cause(failure))) {
+                mayBeDeleted.set(true);
+              }
+            })
         .thenCompose(
             response -> {
-              if (response.getSucceeded() || attempt > 1 || !session.isAlive()) {
+              if (response.getSucceeded() || mayBeDeleted.get() || !session.isAlive()) {
                 return CompletableFuture.completedStage(null);
               }
               loss = DELETED;

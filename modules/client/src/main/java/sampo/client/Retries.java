@@ -37,6 +37,12 @@ final class Retries {
         .thenCompose(next -> next);
   }
 
+  /// Whether a write may have taken effect in spite of its failure.
+  static boolean mayBeApplied(Throwable failure) {
+    return failure instanceof ClientException.OutcomeUnknown
+        || (failure instanceof EtcdException lost && lost.error() == EtcdError.RESPONSE_LOST);
+  }
+
   /// Whether the same request may succeed at another time.
   static boolean isRetryable(Throwable failure) {
     if (failure instanceof EtcdException refused) {

@@ -55,6 +55,7 @@ public final class RunningWatch implements AutoCloseable {
           .whenCompleteAsync(
               (update, failure) -> {
                 if (failure == null) {
+                  noteStart(update);
                   guarded(() -> consumer.accept(update));
                   pull(updates, consumer);
                 } else {
@@ -75,11 +76,15 @@ public final class RunningWatch implements AutoCloseable {
 
   private <T> void call(T update, Consumer<? super T> callback) {
     if (!ended.isDone() && !client.calls().isClosed()) {
-      if (!(update instanceof WatchUpdate.Interrupted
-          || update instanceof KeySpace.Change.Interrupted)) {
-        started.complete(null);
-      }
+      noteStart(update);
       callback.accept(update);
+    }
+  }
+
+  private void noteStart(Object update) {
+    if (!(update instanceof WatchUpdate.Interrupted
+        || update instanceof KeySpace.Change.Interrupted)) {
+      started.complete(null);
     }
   }
 

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.client.recipes.CachedKeys;
+import sampo.client.recipes.Confirmations;
+import sampo.client.requests.ClientRequest;
 import sampo.client.requests.Updates;
 import sampo.coordination.PrefixCache;
 import sampo.util.threads.Failures;
@@ -24,16 +26,15 @@ import sampo.util.threads.Failures;
 /// they call codecs and listeners. Readers see only [#published].
 ///
 /// 1. It asks the watch for the next update, and applies it ([WholeRevisions]).
-/// 2. The update confirms the keys from the moment at which it was *asked for*. So a process that
-///    was suspended while the response arrived does not take old keys for new ones.
+/// 2. It finds out how old the keys may be ([Confirmations]).
 /// 3. It tells the listeners of changes, and goes on with step 1.
 /// 4. If the watch fails, another one begins with a list, after a backoff.
 final class WatchedPrefix<K, V> implements PrefixCache<K, V> {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.client");
 
-  /// An idle watch has an update every half of `attempt-timeout`, so that by step 2 its keys are at
-  /// most one such timeout old. A second one leaves the time for a change of the member.
+  /// The keys are confirmed every half of `attempt-timeout`, and so are about one such timeout old.
+  /// A second one leaves the time for a change of the member.
   private static final int ATTEMPTS = 2;
 
   /// @param freshUntil in the units of [InnerClient#nanoTime]
@@ -56,6 +57,7 @@ final class WatchedPrefix<K, V> implements PrefixCache<K, V> {
   private final KeySpace<K, V> space;
   private final Executor steps;
   private final WholeRevisions<K, V> revisions;
+  private final Confirmations confirmations;
   private final List<Audience> listeners = new CopyOnWriteArrayList<>();
   private final Lock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
@@ -67,14 +69,18 @@ final class WatchedPrefix<K, V> implements PrefixCache<K, V> {
   /// The wait until the keys are stale, or until the next watch.
   private volatile CompletableFuture<Void> timer = new CompletableFuture<>();
 
-  /// Whether a failure has been logged, and no list has followed.
+  /// Whether a failure has been logged, and no watch has responded since.
   private boolean isRejected;
+
+  /// The moment at which the first page of the last list was asked for.
+  private long listedNanos;
 
   private WatchedPrefix(InnerClient client, KeySpace<K, V> space) {
     this.client = client;
     this.space = space;
     this.steps = MoreExecutors.newSequentialExecutor(client.threads().callbacks());
     this.revisions = new WholeRevisions<>(space);
+    this.confirmations = new Confirmations(client.settings().attemptTimeout().dividedBy(2));
     this.published = new Published<>(0, revisions.keys(), client.nanoTime(), null);
   }
 
@@ -115,20 +121,60 @@ final class WatchedPrefix<K, V> implements PrefixCache<K, V> {
     if (closed.isDone()) {
       return;
     }
+    if (!revisions.hasPages()) {
+      listedNanos = askedNanos;
+    }
     var changes = revisions.apply(update);
     var failure = update instanceof WatchUpdate.Interrupted broken ? broken.cause() : null;
-    boolean follows = failure == null && !revisions.isListing();
-    long fresh = follows ? client.settings().attemptTimeout().toNanos() * ATTEMPTS : 0;
-    if (follows && isRejected) {
+    if (failure != null || revisions.isListing()) {
+      publish(askedNanos, failure, changes);
+      return;
+    }
+    if (update instanceof WatchUpdate.Listed) {
+      confirmations.confirm(listedNanos);
+    } else if (update instanceof WatchUpdate.Progress) {
+      confirmations.confirm(askedNanos);
+    } else {
+      checkRevision();
+    }
+    if (isRejected && !(update instanceof WatchUpdate.Listed)) {
       isRejected = false;
       LOGGER.info("the cache of \"{}\" follows the cluster again", space.prefix());
     }
-    publish(askedNanos + fresh, failure, changes);
-    if (follows) {
-      after(
-          client.countDown(Duration.ofNanos(askedNanos + fresh - client.nanoTime())),
-          () -> tellAll(List.of()));
+    publishConfirmed(changes);
+  }
+
+  private void checkRevision() {
+    var check = confirmations.beginIfDue(client.nanoTime());
+    if (check == null) {
+      return;
     }
+    client
+        .calls()
+        .startWithoutWait(
+            client.settings(), client.route(), ClientRequest.of(space.newestRevision()))
+        .whenCompleteAsync(
+            (newest, failure) -> {
+              if (failure != null) {
+                confirmations.failed(check);
+                return;
+              }
+              confirmations.succeeded(check, newest.getHeader().getRevision());
+              if (published.failure == null && !revisions.isListing()) {
+                publishConfirmed(List.of());
+              }
+            },
+            steps);
+  }
+
+  private void publishConfirmed(List<Change<K, V>> changes) {
+    confirmations.reached(revisions.revision());
+    long freshUntil =
+        confirmations.lastNanos() + client.settings().attemptTimeout().toNanos() * ATTEMPTS;
+    publish(freshUntil, null, changes);
+    after(
+        client.countDown(Duration.ofNanos(freshUntil - client.nanoTime())),
+        () -> tellAll(List.of()));
   }
 
   private void rejected(Throwable failure) {

@@ -41,6 +41,11 @@ final class WholeRevisions<K, V> {
     return listed != null;
   }
 
+  /// Whether some pages of a list have arrived, and not the last.
+  boolean hasPages() {
+    return listed != null && listed != empty;
+  }
+
   /// Drops what is held back, and continues from a whole revision. The next updates are a list.
   void restart(CachedKeys<K, V> whole, long itsRevision) {
     incomplete.clear();

@@ -20,9 +20,10 @@ import java.util.concurrent.locks.Lock;
 /// - Threads get the lock in the order of their arrival at the members. All locks of one session
 ///   with the same name are the same lock.
 /// - A wait that times out or is interrupted leaves the queue.
-/// - A thread **loses** the lock when its session ends or its key is deleted. That is logged, and
-///   completes [#lost]. Then [#fence], each further acquisition and the last [#unlock] throw a
-///   [LockLostException]. After that `unlock`, the thread can lock again.
+/// - A thread **loses** the lock when its session ends or its key is deleted. That completes
+///   [#lost], and is logged unless the application has closed the session. Then [#fence], each
+///   further acquisition and the last [#unlock] throw a [LockLostException]. After that `unlock`,
+///   the thread can lock again.
 ///
 /// The methods that acquire the lock throw a `sampo.client.ClientException` if the session or the
 /// client is closed, and a `sampo.etcd.EtcdException` if the members reject the request, for
@@ -51,7 +52,8 @@ public interface FencedLock extends Lock {
   /// While no member responds, it retries until the timeout of the client is over too (or, with
   /// `sampo.client.strict-lock-timeout`, only this time), and then throws as [#tryLock()] does.
   ///
-  /// @return false if another thread still has the lock or waits for it
+  /// @return false if, by the last response of a member, another thread has the lock or waits for
+  ///   it
   @Override
   boolean tryLock(long time, TimeUnit unit) throws InterruptedException;
 

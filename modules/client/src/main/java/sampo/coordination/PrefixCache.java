@@ -27,9 +27,9 @@ public interface PrefixCache<K, V> extends AutoCloseable {
   /// @param malformed the keys, with the prefix, that `entries` lacks because a codec cannot decode
   ///   them or their values. Each is logged.
   /// @param isStale whether the cache did not follow the cluster when the view was taken: before
-  ///   the first list, while it lists again, after it is closed, and when no member has confirmed
-  ///   it for twice `sampo.client.attempt-timeout`. A view that is not stale may still lack the
-  ///   newest writes; see [PrefixCache#await(long, Duration)].
+  ///   the first list, while it lists again, after it is closed, and when it may lack writes that
+  ///   are older than twice `sampo.client.attempt-timeout`. A view that is not stale may still lack
+  ///   the newest writes; see [PrefixCache#await(long, Duration)].
   record View<K, V>(long revision, Map<K, V> entries, Set<ByteString> malformed, boolean isStale) {}
 
   /// A change of one entry.
@@ -72,8 +72,8 @@ public interface PrefixCache<K, V> extends AutoCloseable {
   /// Removes a listener. A call that has begun is not awaited.
   void removeListener(Listener<K, V> listener);
 
-  /// Stops following the cluster. The last view stays, and is stale. A call of a listener that has
-  /// begun is not awaited, and none begins later. A second call is harmless.
+  /// Stops following the cluster. The last view stays, and is stale. Listeners are not told of
+  /// that, and one call that is under way is not awaited. A second call is harmless.
   @Override
   void close();
 }

@@ -4,7 +4,7 @@
 /// |---|---|
 /// | `LeaseKeeper` | the renewals of a session, and its end by the local clock |
 /// | `LockQueue` | the keys of locks, semaphores and elections, and their turns |
-/// | `CachedKeys` | the keys of a cache at one revision |
+/// | `CachedKeys`, `Confirmations` | the keys of a cache at one revision; their age |
 @NullMarked
 package sampo.client.recipes;
 

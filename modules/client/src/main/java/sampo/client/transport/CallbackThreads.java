@@ -79,8 +79,10 @@ final class CallbackThreads implements Executor, AutoCloseable {
     watch();
   }
 
+  /// No timer looks for stalled callbacks any more, so those that wait get their threads now.
   @Override
   public void close() {
     pool.shutdown();
+    pool.setCorePoolSize(MOST);
   }
 }
