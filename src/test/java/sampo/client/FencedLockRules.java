@@ -13,6 +13,7 @@ import static sampo.client.RecipeRules.get;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import sampo.coordination.Fence;

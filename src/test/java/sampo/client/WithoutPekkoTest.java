@@ -113,7 +113,7 @@ final class WithoutPekkoTest {
       for (var file : files.filter(Files::isRegularFile).toList()) {
         var name = file.getFileName().toString().replace(".java", "");
         try {
-          Class.forName("sampo.client." + name, false, loader).getDeclaredMethods();
+          var _ = Class.forName("sampo.client." + name, false, loader).getDeclaredMethods();
         } catch (NoClassDefFoundError missing) {
           failing.add(name);
         }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import sampo.client.transport.OwnSystem;
 import sampo.client.transport.OwnThreads;
 import sampo.client.transport.PeerSecret;
+import sampo.client.transport.ProtobufVersion;
 import sampo.client.transport.SystemConfig;
 import sampo.config.InvalidSettings;
 import sampo.tls.InvalidTls;
@@ -138,7 +139,10 @@ public final class SampoClientBuilder {
   /// @throws ClientException.WrongAddress if an endpoint or a contact point is not an address
   /// @throws InvalidSettings if there is no address, or a setting is invalid or has no effect
   /// @throws InvalidTls if a PEM file or the secret cannot be used
+  /// @throws IllegalStateException if the application has one of the few versions of protobuf that
+  ///   the client cannot use
   public SampoClient connect() {
+    ProtobufVersion.check();
     try {
       var checked = checked();
       return needsActorSystem() ? inActorSystem(checked) : onOwnThreads(checked);

@@ -19,6 +19,7 @@ import sampo.client.requests.Updates;
 import sampo.client.transport.ClientHost;
 import sampo.client.transport.OwnSystem;
 import sampo.client.transport.PeerSecret;
+import sampo.client.transport.ProtobufVersion;
 import sampo.client.transport.SystemThreads;
 import sampo.config.InvalidSettings;
 import sampo.remoting.StalledConnections;
@@ -30,6 +31,7 @@ final class WithPekko {
   private WithPekko() {}
 
   static SampoClient create(ActorSystem<?> system, ClientSettings settings) {
+    ProtobufVersion.check();
     return create(SystemThreads.of(system), settings);
   }
 

@@ -11,6 +11,7 @@
 /// | `PeerPortCheck`, `GrpcFailures` | why a member does not answer |
 /// | `ClientLogin` | the auth token of the client |
 /// | `SystemConfig` | the settings of its host |
+/// | `ProtobufVersion` | whether the messages work with the protobuf of the application |
 /// | `PeerSecret` | the secret of the members |
 @NullMarked
 package sampo.client.transport;
