@@ -23,6 +23,11 @@
     <module>oldest-libraries</module>
     <module>order-service</module>
     <module>tests-with-members</module>
+    <module>grpc-only</module>
+    <module>module-path</module>
+    <module>grpc-service</module>
+    <module>grpc-and-java</module>
+    <module>unusable-protobuf</module>
   </modules>
 
   <properties>
@@ -65,6 +70,8 @@
             <argument>${project.artifactId}</argument>
             <argument>${contact.point}</argument>
             <argument>${endpoint}</argument>
+            <argument>${tls.endpoint}</argument>
+            <argument>${tls.directory}</argument>
           </arguments>
         </configuration>
       </plugin>

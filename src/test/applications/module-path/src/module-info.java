@@ -1,0 +1,3 @@
+module application {
+  requires sampo.grpc;
+}
