@@ -100,6 +100,9 @@ final class PublicClasses {
     options.setErrorOnSourceIncompatibility(true);
     var comparator = new JarArchiveComparator(JarArchiveComparatorOptions.of(options));
     var changes = comparator.compare(then, now);
+    // A record in an interface is always marked as public, but is so only if the interface is.
+    var names = changes.stream().map(JApiClass::getFullyQualifiedName).toList();
+    changes.removeIf(one -> !names.contains(one.getFullyQualifiedName().replaceFirst("\\$.*", "")));
     changes.forEach(PublicClasses::dropHarmless);
     try {
       new IncompatibleErrorOutput(options, changes, comparator).generate();
