@@ -1,5 +1,6 @@
 package process;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -22,15 +24,20 @@ import process.fixture.Etcdctl;
 import process.fixture.Folders;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
+import process.fixture.Ports;
+import process.fixture.Processes;
 import process.fixture.Program;
+import sampo.client.ClientLog;
 import sampo.client.HeldLock;
 import sampo.client.SampoClient;
 import sampo.client.SampoClientBuilder;
 import sampo.client.WatchUpdate;
 import sampo.etcd.EtcdException;
+import sampo.etcd.etcdserverpb.WatchCreateRequest;
 
 /// Sampo's Java client with a password, while its member moves from etcd to Sampo and back. Only
-/// this class finds a session or a watch of that client that a move by backup ends.
+/// this class finds a session or a watch of that client that a move by backup ends, or that a
+/// restore of etcd behind a proxy leaves without a response.
 @Tag("process")
 @Tag("slow")
 @Timeout(600)
@@ -72,7 +79,10 @@ final class MovedClientsTest {
   void withoutTheCheckOfTheClusterIdLocksAndWatchesOutlastAMoveButNoRestore() {
     var client = connect(builder().setting(CHECK, false));
     var checking = connect(builder());
-    var lockOfChecking = get(lock(checking, "other"));
+    var log = new ClientLog();
+    open.add(log);
+    var sessionOfChecking = get(checking.openSession(TTL));
+    var lockOfChecking = get(sessionOfChecking.lock("other"));
     var first = get(lock(client, "job"));
     var second = queue(client, 2);
     var third = queue(client, 3);
@@ -84,6 +94,10 @@ final class MovedClientsTest {
     writeAndSeeAllEvents(client);
     pass(client, first, second);
     get(lockOfChecking.lost());
+    assertThat(log.await("session " + Long.toHexString(sessionOfChecking.lease())))
+        .singleElement()
+        .asString()
+        .contains("WARN", "the id of the cluster has changed", CHECK);
 
     logInFarIntoTheLog(client);
     Backups.restoreForEtcd(fenceAndStop(client), member, "--initial-cluster-token=back");
@@ -97,6 +111,53 @@ final class MovedClientsTest {
     assertThat(member.sampo("doctor", "--user=root:secret"))
         .as("etcd has kept the time of Sampo's backup, and has written since")
         .contains("to the state of an unknown time");
+  }
+
+  @Test
+  void behindAProxyARequestLogsInAgainAfterARestoreOfEtcd() {
+    var client = idleBehindAProxyDuringARestore();
+    assertThat(get(client.get("w/")).getCount()).isOne();
+  }
+
+  @Test
+  void behindAProxyAWatchLogsInAgainAfterARestoreOfEtcd() {
+    var client = idleBehindAProxyDuringARestore();
+    var request = WatchCreateRequest.newBuilder().setKey(copyFromUtf8("w/")).setStartRevision(1);
+    open.add(client.watch(request.build(), updates::add));
+    await().untilAsserted(() -> assertThat(revisionsOfEvents()).isEqualTo(written));
+  }
+
+  /// The client's connection outlasts the restore, and none of its requests fails. Its token has an
+  /// index that the restored etcd does not reach, so that etcd neither serves nor rejects it.
+  private SampoClient idleBehindAProxyDuringARestore() {
+    var direct = connect(builder());
+    written.add(get(direct.put("w/", "")).getHeader().getRevision());
+    for (int i = 0; i < 100; i++) {
+      get(direct.put("other", ""));
+    }
+    String address = "127.0.0.1:" + Ports.free();
+    // The proxy of Sampo copies bytes, so its connections end with those to the member.
+    var words =
+        List.of(
+            "etcd",
+            "grpc-proxy",
+            "start",
+            "--listen-addr=" + address,
+            "--endpoints=" + member.endpoint());
+    open.add(Processes.start(Map.of(), words)::destroyForcibly);
+    var probe = connect(builder().endpoints(address));
+    await().ignoreExceptions().until(() -> get(probe.get("w/")).hasHeader());
+    var client = connect(builder().endpoints(address));
+    get(client.get("w/"));
+
+    Path file = directory.resolve("backup");
+    new Etcdctl(member.endpoint()).lines("snapshot", "save", "--user=root:secret", file.toString());
+    member.kill();
+    Backups.restoreForEtcd(file, member);
+    start(Program.ETCD, direct);
+    var later = connect(builder().endpoints(address));
+    await().ignoreExceptions().until(() -> get(later.get("w/")).hasHeader());
+    return client;
   }
 
   private SampoClientBuilder builder() {

@@ -8,12 +8,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /// The lines that all clients of this JVM log, each with its level before it.
-final class ClientLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class ClientLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
   private final Logger logger = (Logger) LoggerFactory.getLogger("sampo.client");
   private final List<String> lines = new CopyOnWriteArrayList<>();
 
-  ClientLog() {
+  public ClientLog() {
     start();
     logger.addAppender(this);
   }
@@ -29,7 +29,7 @@ final class ClientLog extends AppenderBase<ILoggingEvent> implements AutoCloseab
   }
 
   /// As [#with], when there is one.
-  List<String> await(String text) {
+  public List<String> await(String text) {
     RecipeRules.await(() -> !with(text).isEmpty());
     return with(text);
   }
