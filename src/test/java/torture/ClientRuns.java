@@ -2,6 +2,7 @@ package torture;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.LoggerFactory;
+import process.fixture.Member;
 import process.fixture.Program;
 import torture.ask.Applications;
 
@@ -93,6 +95,37 @@ final class ClientRuns implements Nemesis.Clients {
     return RunVerdict.of(nemesis.errors()).needs(!ownFaults.isEmpty(), "a fault");
   }
 
+  /// The run of `--coordination`, which has the same members and faults.
+  RunVerdict runCoordination() throws InterruptedException, IOException {
+    network.limitations().forEach(System.out::println);
+    RunVerdict verdict;
+    try (processes) {
+      startMembers();
+      verdict = CoordinationRun.run(this, folder, options, network);
+    }
+    nemesis.errors().stream().limit(20).forEach(error -> System.out.println("NO: " + error));
+    return RunVerdict.of(nemesis.errors()).and(verdict);
+  }
+
+  List<Member> members() {
+    return processes.members();
+  }
+
+  void apply(Fault fault) throws InterruptedException {
+    nemesis.apply(fault, System.out::println);
+  }
+
+  /// Has no effect if the network cannot be cut.
+  void cutOffLeader(boolean fromClientsToo, Duration lasts) throws InterruptedException {
+    if (network instanceof Namespaces hosts && options.members > 1) {
+      if (fromClientsToo) {
+        unplug(hosts, new Fault.Target.TheLeader(), lasts);
+      } else {
+        apply(new Fault.Isolate(new Fault.Target.TheLeader(), lasts));
+      }
+    }
+  }
+
   private boolean holds() {
     return nemesis.errors().isEmpty();
   }
@@ -168,16 +201,17 @@ final class ClientRuns implements Nemesis.Clients {
         case 0 -> inject(applications, new Fault.Isolate(target, FAULT));
         case 1 -> inject(applications, new Fault.Mute(target, FAULT));
         case 2 -> inject(applications, new Fault.Deafen(target, FAULT));
-        default -> underLoad(applications, () -> unplug(hosts, target));
+        default -> underLoad(applications, () -> unplug(hosts, target, FAULT));
       }
     }
   }
 
   /// Cuts a member off from the clients too. TCP delivers their requests afterwards.
-  private void unplug(Namespaces hosts, Fault.Target target) throws InterruptedException {
+  private void unplug(Namespaces hosts, Fault.Target target, Duration lasts)
+      throws InterruptedException {
     note("Unplug", "of " + target);
     hosts.isolate(processes.indexOf(target));
-    Nemesis.waitFor(FAULT);
+    Nemesis.waitFor(lasts);
     hosts.heal();
     startMembers();
   }

@@ -68,9 +68,18 @@ final class TortureOptions {
   int clients;
 
   @Option(
+      names = "--coordination",
+      paramLabel = "N",
+      description = "N rounds of faults for JVMs with the blocking lock, the latch and the cache.")
+  int coordination;
+
+  @Option(names = "--slow", description = "With --coordination: all links are slow.")
+  boolean slow;
+
+  @Option(
       names = "--within",
       paramLabel = "SECONDS",
-      description = "With --clients: the time for a recovery (default: 120).")
+      description = "With --clients or --coordination: the time for a recovery (default: 120).")
   private int within = 120;
 
   @Option(names = "--file-system", paramLabel = "TYPE", description = "ext4 (default) or xfs.")
@@ -97,6 +106,13 @@ final class TortureOptions {
     if (clients > 0 && (auth || large || cuts > 0 || minutes != null)) {
       throw new ParameterException(
           command, "--clients excludes --auth, --large, --cuts and --minutes");
+    }
+    if (coordination < 0 || (slow && coordination == 0)) {
+      throw new ParameterException(command, "--coordination must be positive; --slow needs it");
+    }
+    if (coordination > 0 && (clients > 0 || auth || large || cuts > 0 || minutes != null)) {
+      throw new ParameterException(
+          command, "--coordination excludes --clients, --auth, --large, --cuts and --minutes");
     }
     if (auth && cuts > 0) {
       throw new ParameterException(command, "--cuts runs without users: omit --auth");

@@ -56,7 +56,8 @@ record TortureRun(Path folder, TortureOptions options, Network network, Disks di
     var _ = new CommandLine(options).parseArgs(Arrays.copyOfRange(args, 2, args.length));
     System.out.println(options);
     // The disks come first, so that the hosts of the network inherit their mounts.
-    Disks disks = new Disks(folder, options, isInSandbox && options.clients == 0);
+    Disks disks =
+        new Disks(folder, options, isInSandbox && options.clients + options.coordination == 0);
     Network network =
         isInSandbox
             ? new Namespaces(options.members)
@@ -65,6 +66,9 @@ record TortureRun(Path folder, TortureOptions options, Network network, Disks di
                     "skipped: partitions, loss and delay: no network namespaces, or no iproute2"));
     if (options.clients > 0) {
       new Result(new ClientRuns(folder, options, network, disks).run()).exit(folder);
+    }
+    if (options.coordination > 0) {
+      new Result(new ClientRuns(folder, options, network, disks).runCoordination()).exit(folder);
     }
     disks.limitations().forEach(System.out::println);
     Result result = null;

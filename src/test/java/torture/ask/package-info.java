@@ -13,6 +13,11 @@
 ///   [Workers] run
 /// - [Copies]: caches, projections and observers
 /// - [Recovery]: the checks of liveness
+///
+/// `ops/torture --coordination` has [Services], which are processes:
+///
+/// - [ServiceProcess], [ServiceHistory]: one of them, and the checks of what all have reported
+/// - [PlainClient], [StoreHistory]: the writer of the cached keys, and the store at each revision
 @NullMarked
 package torture.ask;
 
