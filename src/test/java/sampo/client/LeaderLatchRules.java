@@ -118,6 +118,8 @@ abstract class LeaderLatchRules extends CoordinationFixture {
     watch.pass();
     turns.await(1);
     assertThat(third.isLeader()).isFalse();
+    get(close(third).result());
+    assertThat(keys()).containsExactly(turns.fences.getFirst().key().toStringUtf8());
   }
 
   /// CURATOR-518 and CURATOR-16: a second loss arrives while the first is handled.

@@ -30,8 +30,8 @@ import sampo.util.threads.Failures;
 /// 2. While older keys are in the way ([LockQueue]), the client watches until one is deleted. Of
 ///    the places of one session and recipe only the first watches, so that a deletion causes few
 ///    requests however many callers wait.
-/// 3. The client reads its own key, which is gone if the lease has expired meanwhile. From its turn
-///    on, [HeldKeys] observes the key.
+/// 3. The client must see its own key after that; it is gone if the lease has expired meanwhile.
+///    From its turn on, [HeldKeys] observes the key.
 /// 4. When the caller gives up or releases its place, a transaction deletes the key. This too is
 ///    retried until its outcome is known, because a forgotten key blocks the queue as long as the
 ///    session lives.
@@ -185,9 +185,19 @@ final class LockWaiter {
 
   private void look() {
     if (isWaiting()) {
-      proceed(
-          queue.obstacle(revision(), this::read),
-          found -> found.ifPresentOrElse(this::await, this::confirm));
+      proceed(queue.search(key(), revision(), this::read), this::looked);
+    }
+  }
+
+  private void looked(LockQueue.Found found) {
+    if (found instanceof LockQueue.Obstacle obstacle) {
+      await(obstacle);
+    } else if (found instanceof LockQueue.Free free && free.seen() != 0) {
+      call.waitsForNobody();
+      seen = free.seen();
+      take();
+    } else {
+      confirm();
     }
   }
 

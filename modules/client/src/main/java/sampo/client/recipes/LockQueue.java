@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -49,11 +48,20 @@ public record LockQueue(String name, String kind, int places, long call, boolean
 
   private static final Pattern PLAIN = Pattern.compile("/-?\\p{XDigit}+");
 
+  /// The outcome of a search for older keys.
+  public sealed interface Found {}
+
+  /// No older key is in the way.
+  ///
+  /// @param seen the revision at which that was so and the own key existed; 0 if the search has not
+  ///   seen both in one response
+  public record Free(long seen) implements Found {}
+
   /// The reason why a key does not have its turn.
   ///
   /// @param key an older key
   /// @param deletion a watch for the next deletion that can matter
-  public record Obstacle(ByteString key, WatchCreateRequest deletion) {}
+  public record Obstacle(ByteString key, WatchCreateRequest deletion) implements Found {}
 
   public LockQueue {
     Objects.requireNonNull(name, "name");
@@ -108,37 +116,45 @@ public record LockQueue(String name, String kind, int places, long call, boolean
         .build();
   }
 
-  /// Finds out whether the key with this create revision has its turn.
-  ///
-  /// @return empty if it has
-  public CompletionStage<Optional<Obstacle>> obstacle(
-      long revision, Function<RangeRequest, CompletionStage<RangeResponse>> read) {
-    return new Search(read).before(revision);
+  /// Finds out whether a key has its turn. The first page has the key itself, which saves a request
+  /// at each handover.
+  public CompletionStage<Found> search(
+      ByteString own, long revision, Function<RangeRequest, CompletionStage<RangeResponse>> read) {
+    return new Search(own, revision, read).before(revision + 1);
   }
 
   /// Reads the older keys in pages, the youngest first, until the outcome is certain.
   private final class Search {
     private final Function<RangeRequest, CompletionStage<RangeResponse>> read;
+    private final ByteString own;
+    private final long created;
     private final ByteString ownKind = utf8(name + kind + "/");
     private final List<ByteString> sharers = new ArrayList<>();
 
     /// The revision of the first page. A watch from there misses the deletion of no key.
     private long begun;
 
-    Search(Function<RangeRequest, CompletionStage<RangeResponse>> read) {
+    Search(
+        ByteString own, long created, Function<RangeRequest, CompletionStage<RangeResponse>> read) {
+      this.own = own;
+      this.created = created;
       this.read = read;
     }
 
-    CompletionStage<Optional<Obstacle>> before(long revision) {
+    CompletionStage<Found> before(long revision) {
       var page = LockRecipe.predecessor(utf8(name), revision).toBuilder().setKeysOnly(true);
-      return read.apply(page.setLimit(places == 1 ? 1 : PAGE).build()).thenCompose(this::examine);
+      return read.apply(page.setLimit(places == 1 ? 2 : PAGE).build()).thenCompose(this::examine);
     }
 
-    private CompletionStage<Optional<Obstacle>> examine(RangeResponse page) {
+    private CompletionStage<Found> examine(RangeResponse page) {
       begun = begun == 0 ? page.getHeader().getRevision() : begun;
+      long seen = 0;
       for (KeyValue older : page.getKvsList()) {
         var key = older.getKey();
-        if (places > 1 && (key.startsWith(ownKind) || (countsPlainKeys && endsAs(PLAIN, key)))) {
+        if (older.getCreateRevision() == created) {
+          seen = key.equals(own) ? page.getHeader().getRevision() : seen;
+        } else if (places > 1
+            && (key.startsWith(ownKind) || (countsPlainKeys && endsAs(PLAIN, key)))) {
           sharers.add(key);
           if (sharers.size() == places) {
             var shared = countsPlainKeys ? utf8(name + "/") : ownKind;
@@ -151,22 +167,21 @@ public record LockQueue(String name, String kind, int places, long call, boolean
       // A key of a recipe is the only one of its revision, so the next page skips none.
       return page.getMore()
           ? before(page.getKvs(page.getKvsCount() - 1).getCreateRevision())
-          : CompletableFuture.completedStage(Optional.empty());
+          : CompletableFuture.completedStage(new Free(seen));
     }
 
     private boolean endsAs(Pattern end, ByteString key) {
       return end.matcher(key.substring(utf8(name).size()).toStringUtf8()).matches();
     }
 
-    private CompletionStage<Optional<Obstacle>> found(
-        ByteString key, ByteString from, ByteString to) {
+    private CompletionStage<Found> found(ByteString key, ByteString from, ByteString to) {
       var deletion =
           WatchCreateRequest.newBuilder()
               .setKey(from)
               .setRangeEnd(to)
               .setStartRevision(begun + 1)
               .addFilters(WatchCreateRequest.FilterType.NOPUT);
-      return CompletableFuture.completedStage(Optional.of(new Obstacle(key, deletion.build())));
+      return CompletableFuture.completedStage(new Obstacle(key, deletion.build()));
     }
   }
 
