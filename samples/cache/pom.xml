@@ -7,7 +7,7 @@
   <groupId>sample</groupId>
   <artifactId>cache</artifactId>
   <version>1</version>
-  <name>A cache that a watch keeps up to date</name>
+  <name>A cache and a lock, without Pekko</name>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -17,13 +17,8 @@
   <dependencies>
     <dependency>
       <groupId>sampo</groupId>
-      <artifactId>sampo-client</artifactId>
+      <artifactId>sampo-grpc</artifactId>
       <version>0.6.0-SNAPSHOT</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster-typed_2.13</artifactId>
-      <version>1.7.0</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

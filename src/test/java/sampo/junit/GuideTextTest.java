@@ -19,7 +19,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class GuideTextTest {
 
   private static final List<String> GUIDES =
-      List.of("java.md", "testing.md", "pekko.md", "actors.md", "pekko-cluster.md");
+      List.of(
+          "java.md",
+          "coordination.md",
+          "spring.md",
+          "testing.md",
+          "pekko.md",
+          "actors.md",
+          "pekko-cluster.md");
   private static final Path SOURCES = Path.of("src/test/java/sampo/junit");
 
   private static List<String> examples(String language) throws IOException {
@@ -47,14 +54,15 @@ final class GuideTextTest {
             "PekkoDocumentTest.java",
             "CartsTest.java",
             "TestClusterTest.java",
+            "../client/CoordinationGuideTest.java",
             "ActorsGuideTest.java")) {
       sources.append(tokens(Files.readString(SOURCES.resolve(name))));
     }
     for (String name :
-        List.of("main/java/sample/Shop.java", "test/java/sample/ShopTestBase.java")) {
+        List.of("main/java/sample/Catalog.java", "test/java/sample/ShopTestBase.java")) {
       sources.append(tokens(Files.readString(Path.of("samples/spring/src", name))));
     }
-    assertThat(examples("java")).hasSize(21);
+    assertThat(examples("java")).hasSize(26);
     for (String example : examples("java")) {
       for (String part : example.split("\n\n(?=\\S)", -1)) {
         assertThat(sources).contains(tokens(part.replace("\"10.0.0.1:2379\"", "endpoint")));

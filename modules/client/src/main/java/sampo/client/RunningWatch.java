@@ -88,7 +88,7 @@ public final class RunningWatch implements AutoCloseable {
     }
   }
 
-  /// Whatever the application throws ends the watch.
+  /// Any exception of the application ends the watch.
   private void guarded(Runnable step) {
     try {
       step.run();
