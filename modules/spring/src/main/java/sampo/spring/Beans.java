@@ -33,12 +33,7 @@ final class Beans {
     static final class Absent implements Condition {
       @Override
       public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        try {
-          var unused = SampoClient.class.getDeclaredMethods();
-          return false;
-        } catch (NoClassDefFoundError absent) {
-          return true;
-        }
+        return MissingPekkoAnalyzer.errorOfListing(SampoClient.class).isPresent();
       }
     }
 

@@ -22,12 +22,12 @@ final class SampoPropertiesTest {
   @RegisterExtension final SilentMember member = new SilentMember();
 
   /// The texts that Spring Boot can print instead of a stack trace.
-  private static Stream<String> reportsOf(Throwable failure) {
+  static Stream<String> reportsOf(Throwable failure) {
     return SpringFactoriesLoader.forDefaultResourceLocation()
         .load(FailureAnalyzer.class, (type, name, needsArguments) -> {})
         .stream()
         .flatMap(analyzer -> Stream.ofNullable(analyzer.analyze(failure)))
-        .map(analysis -> analysis.getDescription());
+        .map(analysis -> analysis.getDescription() + "\n" + analysis.getAction());
   }
 
   @ParameterizedTest

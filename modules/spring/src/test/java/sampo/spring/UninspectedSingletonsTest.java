@@ -21,6 +21,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -144,6 +145,33 @@ final class UninspectedSingletonsTest {
             });
     assertThat(wasClosed).containsExactly(false);
     assertThat(clients).singleElement().matches(UninspectedSingletonsTest::isClosed);
+  }
+
+  @Configuration
+  static class Prototypes {
+    @Bean
+    @Scope("prototype")
+    KeySpace<String, String> each(SampoClient client) {
+      return client.keySpace("each/", Codec.UTF8, Codec.UTF8);
+    }
+
+    @Bean
+    String user(KeySpace<String, String> each) {
+      return "user";
+    }
+  }
+
+  @Test
+  void theReportOfABeanInAnotherScopeNamesTheRemedy() {
+    member
+        .application()
+        .withUserConfiguration(Prototypes.class)
+        .run(
+            context ->
+                assertThat(SampoPropertiesTest.reportsOf(context.getStartupFailure()))
+                    .anyMatch(report -> report.contains("sampo-java")));
+    assertThat(SampoPropertiesTest.reportsOf(new NoClassDefFoundError("another/Library")))
+        .isEmpty();
   }
 
   static final class Worker implements DisposableBean {
