@@ -28,7 +28,7 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 final class PlainClient {
 
   private static final Duration DEADLINE = Duration.ofSeconds(2);
-  private static final int READS_IN_FLIGHT = 50;
+  private static final int READS_IN_FLIGHT = 20;
   private static final ByteString COUNT = copyFromUtf8(StoreHistory.CACHED + "count");
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
   private static final RangeRequest ALL =
@@ -113,7 +113,7 @@ final class PlainClient {
         LongStream.rangeClosed(first, last)
             .mapToObj(at -> kv.range(ALL.toBuilder().setRevision(at).setSerializable(true).build()))
             .toList();
-    return Futures.getUnchecked(Futures.allAsList(reads));
+    return reads.stream().map(Futures::getUnchecked).toList();
   }
 
   boolean delete(ByteString key) {

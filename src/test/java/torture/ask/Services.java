@@ -31,6 +31,9 @@ public final class Services implements AutoCloseable {
 
   private static final Duration POLL = Duration.ofMillis(50);
 
+  /// A longer wait is printed.
+  private static final Duration NOTABLE = Duration.ofSeconds(2);
+
   private final List<Member> members;
   private final Duration within;
   private final List<String> violations;
@@ -92,6 +95,10 @@ public final class Services implements AutoCloseable {
     while (violations.isEmpty()) {
       var value = attempt.get();
       if (value.isPresent()) {
+        var took = within.minusNanos(end - System.nanoTime());
+        if (took.compareTo(NOTABLE) > 0) {
+          System.out.printf("          %.1f s until: %s%n", took.toMillis() / 1e3, what);
+        }
         return value.get();
       }
       running.stream()
