@@ -1,8 +1,7 @@
 package torture.contest;
 
-import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import sampo.client.RenewingSession;
 import sampo.client.SampoClient;
 
@@ -17,11 +16,10 @@ final class WithSampo {
 
   private static final class Connected implements Contest.Library {
     private final SampoClient client;
-    private final Supplier<RenewingSession> session;
+    private @Nullable RenewingSession session;
 
     Connected(SampoClient client) {
       this.client = client;
-      this.session = Suppliers.memoize(() -> client.session(Contest.TTL));
     }
 
     @Override
@@ -34,7 +32,10 @@ final class WithSampo {
 
     @Override
     public void locked(String name, Runnable action) {
-      var lock = session.get().reentrantLock(name);
+      if (session == null) {
+        session = client.session(Contest.TTL);
+      }
+      var lock = session.reentrantLock(name);
       lock.lock();
       try {
         action.run();
