@@ -17,6 +17,8 @@
   <properties>
     <maven.compiler.release>${application.release}</maven.compiler.release>
     <maven.test.failure.ignore>${library.failures.ignore}</maven.test.failure.ignore>
+    <!-- The starter has no public class to document. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- The oldest versions that the starter works with. An application has those of its Spring Boot. -->
     <boot.version>3.5.16</boot.version>
