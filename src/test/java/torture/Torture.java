@@ -1,5 +1,6 @@
 package torture;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -64,7 +66,12 @@ final class Torture implements Callable<Integer> {
     Path folder = Files.createTempDirectory(ROOT, "run-");
     var command = new ArrayList<>(Sandbox.command(TortureRun.class, arguments(folder)));
     var _ = Program.client(); // makes the AOT cache, if there is none
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    var builder = new ProcessBuilder(command).redirectErrorStream(true);
+    // Versions of etcd before 3.6 break guarantees of watches.
+    Optional.ofNullable(System.getProperty("process.newest-etcd"))
+        .map(etcd -> Path.of(etcd).getParent() + File.pathSeparator + System.getenv("PATH"))
+        .ifPresent(path -> builder.environment().put("PATH", path));
+    Process process = builder.start();
     Thread end = Thread.ofPlatform().unstarted(() -> end(process, folder));
     Runtime.getRuntime().addShutdownHook(end);
     printOutput(process);
