@@ -72,9 +72,19 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
+          <!-- Maven lets other modules depend on this one only if a goal of the phase compile has run. -->
           <execution>
             <id>default-compile</id>
+            <configuration>
+              <skipMain>true</skipMain>
+            </configuration>
+          </execution>
+          <execution>
+            <id>module-info</id>
             <phase>package</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>
