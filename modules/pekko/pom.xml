@@ -31,6 +31,12 @@
       <artifactId>protobuf-java</artifactId>
       <version>${protobuf.version}</version>
     </dependency>
+    <!-- named here so that it stays in an application that also has sampo-grpc, which excludes it -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>${bouncycastle.version}</version>
+    </dependency>
 
     <!-- Pekko is that of the application. It needs these modules for the parts that it uses. -->
     <dependency>
