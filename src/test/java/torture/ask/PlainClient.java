@@ -96,15 +96,20 @@ final class PlainClient {
     return lastWrite;
   }
 
-  /// Reads some of the revisions that a history lacks.
+  /// Reads the revisions that a history lacks, up to this one.
   ///
-  /// @return whether it has all revisions up to this one
+  /// @return false if a read has failed
   boolean extend(StoreHistory history, long revision) {
-    long first = history.revision() + 1;
-    call(member -> readAll(member, first, Math.min(revision, first + READS_IN_FLIGHT)))
-        .orElse(List.of())
-        .forEach(read -> history.add(history.revision() + 1, read.getKvsList()));
-    return history.revision() >= revision;
+    while (history.revision() < revision) {
+      long first = history.revision() + 1;
+      var reads =
+          call(member -> readAll(member, first, Math.min(revision, first + READS_IN_FLIGHT)));
+      if (reads.isEmpty()) {
+        return false;
+      }
+      reads.get().forEach(read -> history.add(history.revision() + 1, read.getKvsList()));
+    }
+    return true;
   }
 
   private static List<RangeResponse> readAll(Member member, long first, long last) {
