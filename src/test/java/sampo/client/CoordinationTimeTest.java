@@ -114,6 +114,49 @@ final class CoordinationTimeTest {
   }
 
   @Test
+  void theKeysOfALostSessionThatNobodyOwnsAreDeletedAfterTheOutage() {
+    var session = client.withTimeout(KNOCK).session(TTL);
+    var kept = time.get(session.lock(name + "/kept"));
+    var released = time.get(session.lock(name + "/job"));
+    var waiter = session.lock(name + "/job");
+    time.until(() -> RecipeRules.keysOf(direct, name).size() == 3);
+    cutOff();
+    time.jump(TTL);
+    time.get(released.lost());
+    var release = released.release().toCompletableFuture();
+    time.until(
+        () -> {
+          time.jump(KNOCK);
+          return release.isCompletedExceptionally();
+        });
+    proxy.heal();
+    assertThat(time.get(waiter).fencingToken()).isGreaterThan(released.fencingToken());
+    assertThat(RecipeRules.keysOf(direct, name)).hasSize(2).contains(kept.key().toStringUtf8());
+  }
+
+  @Test
+  void closingALatchWaitsForASlowListenerAndSaysSo() {
+    var turns = new Turns();
+    var stopped = new CompletableFuture<Void>();
+    turns.atLoss = stopped::join;
+    var latch = client.withTimeout(KNOCK).session(TTL).leaderLatch(name, "me", turns);
+    time.until(latch::isLeader);
+    var closed =
+        Task.start(
+            () -> {
+              latch.close();
+              return stopped.isDone();
+            });
+    turns.await(2);
+    RecipeRules.await(() -> closed.thread().getState() == Thread.State.WAITING);
+    time.jump(KNOCK);
+    assertThat(log.await(name)).singleElement().asString().endsWith("waits for its listener");
+    time.jump(KNOCK);
+    stopped.complete(null);
+    assertThat(time.get(closed.result())).isTrue();
+  }
+
+  @Test
   void aSessionThatCannotOpenSaysSoOnce() {
     proxy.cut();
     var failures = new CopyOnWriteArrayList<Throwable>();

@@ -56,6 +56,8 @@ abstract class FencedLockRules extends CoordinationFixture {
     lock.unlock();
     assertThat(keys()).isEmpty();
     assertThatThrownBy(lock::unlock).isExactlyInstanceOf(IllegalMonitorStateException.class);
+    assertThatThrownBy(() -> session.reentrantLock(""))
+        .isInstanceOf(IllegalArgumentException.class);
     assertThat(log.with(name)).isEmpty();
   }
 

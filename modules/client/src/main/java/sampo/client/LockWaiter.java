@@ -503,6 +503,7 @@ final class LockWaiter {
               if (failure == null) {
                 deleted.complete(null);
               } else {
+                session.replaced().thenCompose(opened -> deletion.get());
                 deleted.completeExceptionally(Failures.cause(failure));
               }
             });

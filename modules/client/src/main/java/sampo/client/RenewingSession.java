@@ -66,8 +66,10 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
 
   /// A lock for threads that block. It shares the queue of [#lock(String)] with the same name. The
   /// object has no state, so it may be kept, or asked for again at each use.
+  ///
+  /// @throws IllegalArgumentException if the name is empty
   public FencedLock reentrantLock(String name) {
-    return new BlockingLock(this, Objects.requireNonNull(name, "name"));
+    return new BlockingLock(this, checked(name));
   }
 
   /// Starts a candidate that stands until it is closed. It shares the queue of [#campaign(String,
@@ -76,12 +78,21 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   ///
   /// @param value tells others about the leader, such as its address; see
   ///   [SampoClient#observeLeader(String, Consumer)]
+  /// @throws IllegalArgumentException if the name is empty
   public LeaderLatch leaderLatch(String name, String value, LeaderLatch.Listener listener) {
     return StandingCandidate.start(
         this,
-        Objects.requireNonNull(name, "name"),
+        checked(name),
         ByteString.copyFromUtf8(value),
         Objects.requireNonNull(listener, "listener"));
+  }
+
+  private static String checked(String name) {
+    if (name.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the name is empty, and would wait for all keys below /: use one such as locks/report");
+    }
+    return name;
   }
 
   BlockingLock.Holds holds() {
@@ -185,12 +196,14 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   private void opened(Session session, CompletableFuture<Session> awaited) {
     boolean isWanted;
     boolean hasReturned;
+    Session lost;
     List<Consumer<Session>> told;
     synchronized (state) {
       opening = null;
       isWanted = !isClosed;
       hasReturned = hasWarned || latest != null;
       hasWarned = false;
+      lost = latest;
       latest = isWanted ? session : latest;
       told = List.copyOf(listeners);
     }
@@ -199,6 +212,9 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
         LOGGER.info(
             "session {} is open: the cluster serves locks again",
             Long.toHexString(session.lease()));
+      }
+      if (lost != null) {
+        lost.replaced().complete(null);
       }
       told.forEach(listener -> tell(listener, session));
       awaited.complete(session);

@@ -36,6 +36,7 @@ public final class Session extends Recipes {
   private final HeldKeys held;
   private final SessionQueues queues = new SessionQueues();
   private final OrphanedKeys orphans;
+  private final CompletableFuture<Void> replaced = new CompletableFuture<>();
   private @Nullable CompletableFuture<LeaseRevokeResponse> revocation;
 
   /// Completes when the end is logged, and the owners of locks know of it.
@@ -195,6 +196,13 @@ public final class Session extends Recipes {
 
   SessionQueues queues() {
     return queues;
+  }
+
+  /// Completes when a [RenewingSession] has opened the next session. Deletions that have failed get
+  /// one more attempt then: after an outage, members give each lease its whole time to live again,
+  /// for which the keys of former owners and waiters would block their queues.
+  CompletableFuture<Void> replaced() {
+    return replaced;
   }
 
   HeldKeys held() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -39,6 +40,9 @@ final class StandingCandidate implements LeaderLatch {
 
   /// Completes at the end of the chain.
   private final CompletableFuture<Void> left = new CompletableFuture<>();
+
+  /// Incomplete from just before a gain until the listener has returned from the loss.
+  private volatile CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
 
   private volatile CompletableFuture<?> waiting = new CompletableFuture<>();
   private volatile @Nullable LockWaiter leading;
@@ -114,6 +118,7 @@ final class StandingCandidate implements LeaderLatch {
   }
 
   private void lead(LockWaiter place) {
+    stopped = new CompletableFuture<>();
     if (isClosed || !place.isHeld()) {
       resign(place, this::stand);
       return;
@@ -138,6 +143,7 @@ final class StandingCandidate implements LeaderLatch {
   }
 
   private void resign(LockWaiter place, Runnable next) {
+    stopped.complete(null);
     var unused = place.release();
     place.gone().thenRun(next);
   }
@@ -193,8 +199,29 @@ final class StandingCandidate implements LeaderLatch {
     isClosed = true;
     waiting.cancel(false);
     signal();
-    if (!Thread.currentThread().equals(listening)) {
+    if (!Thread.currentThread().equals(listening) && awaitListener()) {
       client.within(client.settings().timeout(), left).join();
+    }
+  }
+
+  /// The caller closes the session next, which would let another leader begin. So there is no time
+  /// limit, but a warning.
+  ///
+  /// @return false if the thread is interrupted
+  private boolean awaitListener() {
+    var listened = stopped;
+    try {
+      client.within(client.settings().timeout(), listened).get();
+      if (!listened.isDone()) {
+        LOGGER.warn("the close of the candidate of \"{}\" still waits for its listener", name);
+      }
+      listened.get();
+      return true;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (ExecutionException impossible) {
+      throw new IllegalStateException("these stages never fail", impossible);
     }
   }
 }

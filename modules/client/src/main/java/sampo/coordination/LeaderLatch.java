@@ -40,8 +40,9 @@ public interface LeaderLatch extends AutoCloseable {
   boolean await(Duration atMost) throws InterruptedException;
 
   /// Leaves the election. A leader resigns when its [Listener#lost] has returned, so that the next
-  /// one begins after that. This method blocks until then, at most for the timeout of the client,
-  /// and not at all within the listener. It throws nothing, and a second call is harmless.
+  /// one begins after that. This method blocks until that return or an interrupt, and then for the
+  /// resignation, at most for the timeout of the client. Within the listener it does not block. It
+  /// throws nothing, and a second call is harmless.
   @Override
   void close();
 }

@@ -69,6 +69,14 @@ final class LeaseKeeperTest implements LeaseKeeper.Context {
   }
 
   @Test
+  void aLeaseWhoseGrantHasWaitedIsRenewedAtOnce() {
+    pass(Duration.ofSeconds(25));
+    keeper.start(TTL);
+    pass(TTL);
+    assertThat(keeper.ended()).isNotDone();
+  }
+
+  @Test
   void theOwnerLearnsOfTheEndBeforeTheLeaseCanExpire() {
     keeper.start(TTL);
     answer = CompletableFuture.failedFuture(new ClientException.TimedOut("no answer"));

@@ -25,6 +25,8 @@ record SampoProperties(
     @DefaultValue("locks/") String lockPrefix,
     @DefaultValue Map<String, String> client) {
 
+  private static final Duration SHORTEST = Duration.ofMillis(100);
+
   record Tls(
       @DefaultValue("") String cacert,
       @DefaultValue("") String cert,
@@ -50,6 +52,11 @@ record SampoProperties(
   private static void requirePositive(String name, @Nullable Duration time) {
     if (time != null && time.compareTo(Duration.ZERO) <= 0) {
       throw new InvalidSettings("%s must be positive, and is %s".formatted(name, time));
+    }
+    // Spring takes a bare number for milliseconds.
+    if (time != null && time.compareTo(SHORTEST) < 0) {
+      throw new InvalidSettings(
+          "%s is only %d ms: write it with a unit, such as 5s".formatted(name, time.toMillis()));
     }
   }
 

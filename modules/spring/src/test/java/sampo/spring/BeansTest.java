@@ -26,7 +26,7 @@ final class BeansTest {
   void theApplicationStartsWhileTheClusterIsDownAndSaysSo() {
     member
         .application()
-        .withPropertyValues("sampo.timeout=1h", "sampo.health-timeout=50ms")
+        .withPropertyValues("sampo.timeout=1h", "sampo.health-timeout=100ms")
         .run(
             context -> {
               var health = context.getBean(HealthIndicator.class).health();
@@ -39,7 +39,7 @@ final class BeansTest {
   void requestsAreTimedByOperationAndOutcome() {
     member
         .application()
-        .withPropertyValues("sampo.timeout=50ms")
+        .withPropertyValues("sampo.timeout=100ms")
         .run(
             context -> {
               var meters = new SimpleMeterRegistry();

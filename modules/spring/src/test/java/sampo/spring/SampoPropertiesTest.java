@@ -40,6 +40,7 @@ final class SampoPropertiesTest {
           sampo.endpoint=127.0.0.1:1       | sampo.endpoint
           sampo.tls.ca=ca.pem              | sampo.tls.ca
           sampo.timeout=soon               | sampo.timeout
+          sampo.timeout=5                  | sampo.timeout is only 5 ms
           sampo.timeout=0s                 | sampo.timeout must be positive
           sampo.session-ttl=-1s            | sampo.session-ttl must be positive
           sampo.health-timeout=0s          | sampo.health-timeout must be positive

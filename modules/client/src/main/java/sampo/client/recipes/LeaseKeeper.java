@@ -70,10 +70,13 @@ public final class LeaseKeeper {
     return lease;
   }
 
-  /// Starts to renew the lease.
+  /// Starts to renew the lease. A grant may have waited for the end of an outage, so the first
+  /// renewal is due a third of the time to live after the grant was *sent*.
   public void start(Duration ttl) {
     awaitEnd();
-    context.after(ttl.dividedBy(RENEWALS), () -> renew(ttl));
+    var age = ttl.minus(ttl.dividedBy(KEPT_BACK)).minus(remaining());
+    var delay = ttl.dividedBy(RENEWALS).minus(age);
+    context.after(delay.isNegative() ? Duration.ZERO : delay, () -> renew(ttl));
   }
 
   /// The time for which the lease certainly lives; zero if it has ended.
