@@ -225,7 +225,7 @@ final class KvTest {
   @Test
   void requestsTimeOut() {
     member.fallSilent();
-    var calls = List.of(kv.put(put("a", "2")), kv.range(get("a")));
+    List<CompletableFuture<?>> calls = List.of(kv.put(put("a", "2")), kv.range(get("a")));
     member.time().jump(member.context().limits().requestTimeout().minusMillis(1));
     assertThat(calls).noneMatch(CompletableFuture::isDone);
     member.time().advance(Duration.ofMillis(100));
