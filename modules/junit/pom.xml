@@ -53,6 +53,16 @@
   <build>
     <sourceDirectory>${project.build.directory}/generated-sources/junit</sourceDirectory>
     <plugins>
+      <!-- sampo-grpc has no classes, so its directory on the class path does not exist. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append">
+            <arg>-Xlint:-path</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>

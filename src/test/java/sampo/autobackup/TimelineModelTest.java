@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.opentest4j.TestAbortedException;
 import process.fixture.AgeKey;
 import sampo.backup.archive.Archive;
 import sampo.backup.archive.Keep;
@@ -201,6 +202,8 @@ final class TimelineModelTest {
         checkNewest();
         checkTime();
         checkTimelineOfTime();
+      } catch (TestAbortedException withoutAge) {
+        throw withoutAge;
       } catch (AssertionError | IOException | RuntimeException failed) {
         throw new AssertionError("seed %d, after %s: %s".formatted(seed, steps, failed), failed);
       }
