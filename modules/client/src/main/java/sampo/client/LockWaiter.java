@@ -71,6 +71,9 @@ final class LockWaiter {
   /// The key; null before the first response to step 1.
   private volatile @Nullable Ticket ticket;
 
+  /// The key before this one, if step 1 has found it.
+  private volatile Optional<LockQueue.Obstacle> predecessor = Optional.empty();
+
   /// Whether somebody else has created the key.
   private volatile boolean isForeign;
 
@@ -139,9 +142,10 @@ final class LockWaiter {
   ///   earlier call's value, and its deletion may be on the way.
   private CompletionStage<Ticket> create(AtomicInteger attempts, boolean replaces) {
     return retried(() -> attemptToCreate(attempts), session::isAlive)
-        .thenApply(response -> Ticket.of(queue.directory(), session.lease(), response))
         .thenCompose(
-            found -> {
+            response -> {
+              var found = Ticket.of(queue.directory(), session.lease(), response);
+              predecessor = queue.obstacleIn(response);
               if (!replaces || found.before() == null) {
                 return CompletableFuture.completedStage(found);
               }
@@ -179,7 +183,7 @@ final class LockWaiter {
     } else if (found.isFirst()) {
       take();
     } else {
-      look();
+      predecessor.ifPresentOrElse(this::await, this::look);
     }
   }
 

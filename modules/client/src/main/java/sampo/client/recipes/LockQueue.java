@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -14,6 +15,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.mvccpb.KeyValue;
 
@@ -106,14 +108,44 @@ public record LockQueue(String name, String kind, int places, long call, boolean
     return places != Integer.MAX_VALUE && kind.equals(other.kind);
   }
 
-  /// As [LockRecipe#enter]; the first key that it reads is that of all recipes on the name.
+  /// As [LockRecipe#enter]; the first key that it reads is that of all recipes on the name. For a
+  /// new key of an exclusive recipe, a third response has the key before it, which saves a
+  /// [#search].
   public TxnRequest enter(long lease, ByteString value) {
     var oldest = LockRecipe.first(utf8(name)).toBuilder().setKeysOnly(true);
     var first = RequestOp.newBuilder().setRequestRange(oldest);
-    return LockRecipe.enter(directory(), lease, value).toBuilder()
-        .setSuccess(1, first)
-        .setFailure(1, first)
-        .build();
+    var enter =
+        LockRecipe.enter(directory(), lease, value).toBuilder()
+            .setSuccess(1, first)
+            .setFailure(1, first);
+    if (places == 1) {
+      var youngest = oldest.setSortOrder(RangeRequest.SortOrder.DESCEND).setLimit(2);
+      enter.addSuccess(RequestOp.newBuilder().setRequestRange(youngest));
+    }
+    return enter.build();
+  }
+
+  /// The key that a new one must wait for, if the response to [#enter] names it.
+  public Optional<Obstacle> obstacleIn(TxnResponse entered) {
+    if (entered.getResponsesCount() < 3) {
+      return Optional.empty();
+    }
+    long created = entered.getHeader().getRevision();
+    return entered.getResponses(2).getResponseRange().getKvsList().stream()
+        .filter(older -> older.getCreateRevision() < created)
+        .findFirst()
+        .map(older -> obstacle(older.getKey(), older.getKey(), ByteString.EMPTY, created));
+  }
+
+  /// @param seen the revision at which the key existed
+  private static Obstacle obstacle(ByteString key, ByteString from, ByteString to, long seen) {
+    var deletion =
+        WatchCreateRequest.newBuilder()
+            .setKey(from)
+            .setRangeEnd(to)
+            .setStartRevision(seen + 1)
+            .addFilters(WatchCreateRequest.FilterType.NOPUT);
+    return new Obstacle(key, deletion.build());
   }
 
   /// Finds out whether a key has its turn. The first page has the key itself, which saves a request
@@ -175,13 +207,7 @@ public record LockQueue(String name, String kind, int places, long call, boolean
     }
 
     private CompletionStage<Found> found(ByteString key, ByteString from, ByteString to) {
-      var deletion =
-          WatchCreateRequest.newBuilder()
-              .setKey(from)
-              .setRangeEnd(to)
-              .setStartRevision(begun + 1)
-              .addFilters(WatchCreateRequest.FilterType.NOPUT);
-      return CompletableFuture.completedStage(new Obstacle(key, deletion.build()));
+      return CompletableFuture.completedStage(obstacle(key, from, to, begun));
     }
   }
 

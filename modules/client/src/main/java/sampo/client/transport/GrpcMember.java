@@ -2,7 +2,6 @@ package sampo.client.transport;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
@@ -28,11 +27,6 @@ import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
 import sampo.api.ask.WatchPoll;
 import sampo.etcd.EtcdError;
-import sampo.etcd.etcdserverpb.AuthGrpc;
-import sampo.etcd.etcdserverpb.ClusterGrpc;
-import sampo.etcd.etcdserverpb.KVGrpc;
-import sampo.etcd.etcdserverpb.LeaseGrpc;
-import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.StatusResponse;
 import sampo.net.GrpcErrors;
@@ -207,20 +201,19 @@ public final class GrpcMember
       @Nullable WriteId write,
       Duration timeout) {
     return switch (kind) {
-      case RANGE -> call(KVGrpc.getRangeMethod(), request, token, timeout);
-      case PUT -> call(KVGrpc.getPutMethod(), request, token, timeout);
-      case DELETE_RANGE -> call(KVGrpc.getDeleteRangeMethod(), request, token, timeout);
-      case TXN -> call(KVGrpc.getTxnMethod(), request, token, timeout);
-      case COMPACTION -> call(KVGrpc.getCompactMethod(), request, token, timeout);
-      case STATUS -> call(MaintenanceGrpc.getStatusMethod(), request, token, timeout);
-      case MEMBER_LIST -> call(ClusterGrpc.getMemberListMethod(), request, token, timeout);
-      case AUTHENTICATE -> call(AuthGrpc.getAuthenticateMethod(), request, token, timeout);
+      case RANGE -> call(GrpcMethods.RANGE, request, token, timeout);
+      case PUT -> call(GrpcMethods.PUT, request, token, timeout);
+      case DELETE_RANGE -> call(GrpcMethods.DELETE_RANGE, request, token, timeout);
+      case TXN -> call(GrpcMethods.TXN, request, token, timeout);
+      case COMPACTION -> call(GrpcMethods.COMPACT, request, token, timeout);
+      case STATUS -> call(GrpcMethods.STATUS, request, token, timeout);
+      case MEMBER_LIST -> call(GrpcMethods.MEMBERS, request, token, timeout);
+      case AUTHENTICATE -> call(GrpcMethods.LOGIN, request, token, timeout);
       case WATCH -> watch(request, token, timeout);
-      case LEASE_GRANT -> call(LeaseGrpc.getLeaseGrantMethod(), request, token, timeout);
-      case LEASE_REVOKE -> call(LeaseGrpc.getLeaseRevokeMethod(), request, token, timeout);
-      case LEASE_KEEP_ALIVE -> call(LeaseGrpc.getLeaseKeepAliveMethod(), request, token, timeout);
-      case LEASE_TIME_TO_LIVE ->
-          call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, token, timeout);
+      case LEASE_GRANT -> call(GrpcMethods.GRANT, request, token, timeout);
+      case LEASE_REVOKE -> call(GrpcMethods.REVOKE, request, token, timeout);
+      case LEASE_KEEP_ALIVE -> call(GrpcMethods.KEEP_ALIVE, request, token, timeout);
+      case LEASE_TIME_TO_LIVE -> call(GrpcMethods.TTL, request, token, timeout);
       case MEMBERSHIP, REGISTER_WRITER, CHUNK ->
           throw new IllegalArgumentException("etcd has no request " + kind);
     };
@@ -235,10 +228,10 @@ public final class GrpcMember
       Duration timeout,
       Duration total) {
     if (kind == AskProtocol.Kind.RANGE) {
-      return call(KVGrpc.getRangeMethod(), request, token, timeout, total);
+      return call(GrpcMethods.RANGE, request, token, timeout, total);
     }
     return kind == AskProtocol.Kind.TXN
-        ? call(KVGrpc.getTxnMethod(), request, token, timeout, total)
+        ? call(GrpcMethods.TXN, request, token, timeout, total)
         : ask(kind, request, token, write, timeout);
   }
 
@@ -320,8 +313,11 @@ public final class GrpcMember
     return headers;
   }
 
-  private <Q, R extends MessageLite> CompletionStage<AskProtocol.Answer> call(
-      MethodDescriptor<Q, R> method, ByteString request, @Nullable String token, Duration timeout) {
+  private CompletionStage<AskProtocol.Answer> call(
+      MethodDescriptor<ByteString, ByteString> method,
+      ByteString request,
+      @Nullable String token,
+      Duration timeout) {
     return call(method, request, token, timeout, timeout);
   }
 
@@ -329,21 +325,20 @@ public final class GrpcMember
   ///
   /// @param silence the longest time without a byte of the response
   /// @param total the longest time for all of it
-  private <Q, R extends MessageLite> CompletionStage<AskProtocol.Answer> call(
-      MethodDescriptor<Q, R> method,
+  private CompletionStage<AskProtocol.Answer> call(
+      MethodDescriptor<ByteString, ByteString> method,
       ByteString request,
       @Nullable String token,
       Duration silence,
       Duration total) {
     var answer = new CompletableFuture<AskProtocol.Answer>();
     var sent = new SentCall(threads.time(), threads.own());
-    var message = method.parseRequest(request.newInput());
     var call = channel.newCall(method, within(total).withStreamTracerFactory(sent));
     call.start(
         new ClientCall.Listener<>() {
           @Override
-          public void onMessage(R response) {
-            answer.complete(new AskProtocol.Done(response.toByteString()));
+          public void onMessage(ByteString response) {
+            answer.complete(new AskProtocol.Done(response));
           }
 
           @Override
@@ -351,9 +346,9 @@ public final class GrpcMember
             closed(answer, sent, status);
           }
         },
-        headers(token, !isServedByAll(message)));
+        headers(token, !isServedByAll(method, request)));
     call.request(1);
-    call.sendMessage(message);
+    call.sendMessage(request);
     call.halfClose();
     if (total.compareTo(silence) > 0) {
       sent.whenSilent(silence, () -> call.cancel("the member is silent", null));
@@ -378,8 +373,12 @@ public final class GrpcMember
   }
 
   /// A member without a leader can serve a serializable read.
-  private static boolean isServedByAll(Object request) {
-    return request instanceof RangeRequest range && range.getSerializable();
+  private static boolean isServedByAll(MethodDescriptor<?, ?> method, ByteString request) {
+    try {
+      return method == GrpcMethods.RANGE && RangeRequest.parseFrom(request).getSerializable();
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new IllegalArgumentException(malformed);
+    }
   }
 
   /// gRPC tells the member this deadline, and enforces it with its own timers, in real time.

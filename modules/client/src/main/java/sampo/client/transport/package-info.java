@@ -5,7 +5,7 @@
 /// | `ClientThreads`, `CallbackThreads` | the threads of the client, and of the callbacks |
 /// | `ClientHost` | their source: `SystemThreads`, `OwnSystem` or, without Pekko, `OwnThreads` |
 /// | `MemberConnection` | one member: whether it is reachable |
-/// | `RemotingMember`, `GrpcMember`, `GrpcWatch` | how requests are sent to a member |
+/// | `RemotingMember`, `GrpcMember`, `GrpcMethods`, `GrpcWatch` | the ways to a member |
 /// | `CallDeadline` | the timeouts of a request and of its attempts |
 /// | `ChunkedResponse` | a response that is larger than a message of remoting |
 /// | `PeerPortCheck`, `GrpcFailures` | why a member does not answer |
