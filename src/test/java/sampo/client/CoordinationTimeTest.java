@@ -157,6 +157,19 @@ final class CoordinationTimeTest {
   }
 
   @Test
+  void aGrantThatComesTooLateAfterALossIsNoSecondWarning() {
+    var session = client.session(TTL);
+    time.get(session.current());
+    var granted = proxy.holdResponse("LeaseGrant");
+    time.jump(TTL);
+    granted.awaitArrival();
+    time.jump(TTL);
+    granted.pass();
+    time.until(session::isAlive);
+    assertThat(log.with("granted too late")).isEmpty();
+  }
+
+  @Test
   void aSessionThatCannotOpenSaysSoOnce() {
     proxy.cut();
     var failures = new CopyOnWriteArrayList<Throwable>();

@@ -232,7 +232,7 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
       hasTimer = isBackingOff;
       isBackingOff = true;
       // The line for a lost session has said why no member serves.
-      isNews = !hasWarned && !isOver() && (latest == null || !Retries.isRetryable(failure));
+      isNews = !hasWarned && !isOver() && (latest == null || !mayPass(failure));
       hasWarned |= isNews;
     }
     if (isNews) {
@@ -243,6 +243,11 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
     if (!hasTimer && !isOver()) {
       inner().backOff().thenRun(this::endBackoff);
     }
+  }
+
+  /// A grant that has waited for the end of an outage fails with [ClientException.SessionEnded].
+  private static boolean mayPass(Throwable failure) {
+    return failure instanceof ClientException.SessionEnded || Retries.isRetryable(failure);
   }
 
   private void endBackoff() {
@@ -294,7 +299,7 @@ public final class RenewingSession extends Recipes implements AutoCloseable {
   }
 
   private void retry(LockCall<?> call, Throwable failure) {
-    if (!(failure instanceof ClientException.SessionEnded) && !Retries.isRetryable(failure)) {
+    if (!mayPass(failure)) {
       call.fail(failure);
     } else if (isOver()) {
       call.fail(inner().calls().isClosed() ? new ClientException.Closed() : closed());

@@ -1,8 +1,10 @@
 package sampo.client;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.client.requests.Updates;
@@ -36,11 +38,12 @@ public final class RunningWatch implements AutoCloseable {
     return watch;
   }
 
-  /// @param mapping runs on the threads for callbacks, because it may call codecs
+  /// @param mapping turns an update into any number of elements. It runs on the threads for
+  ///   callbacks, because it may call codecs
   static <T, R> RunningWatch start(
       InnerClient client,
       Updates<T> updates,
-      Updates.Mapping<T, R> mapping,
+      Function<T, List<R>> mapping,
       Consumer<? super R> callback) {
     var watch = until(client, updates::close);
     watch.pull(

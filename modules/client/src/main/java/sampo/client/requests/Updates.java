@@ -1,6 +1,5 @@
 package sampo.client.requests;
 
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /// One run of a watch, which does nothing until its consumer asks for the next update.
@@ -11,10 +10,4 @@ public interface Updates<T> {
 
   /// Ends the run. An update that is awaited may never come.
   void close();
-
-  /// Turns an update into any number of elements for a callback.
-  @FunctionalInterface
-  interface Mapping<T, R> {
-    List<? extends R> apply(T update);
-  }
 }
