@@ -96,10 +96,9 @@ final class EndpointRouter implements Route {
     watches.end(watch);
   }
 
-  /// Behind a proxy, the connection outlasts a restore of etcd. Silence is the only sign of it.
   @Override
   public void noAnswer(MemberConnection connection) {
-    login.connectionLost();
+    login.noResponse();
   }
 
   @Override

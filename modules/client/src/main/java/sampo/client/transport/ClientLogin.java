@@ -3,7 +3,9 @@ package sampo.client.transport;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +40,14 @@ public final class ClientLogin {
   /// Short, because after a restore requests time out until the login is retried.
   private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /// The requests that every etcd serves only with a valid token.
+  private static final Set<AskProtocol.Kind> CHECKED =
+      EnumSet.of(
+          AskProtocol.Kind.RANGE,
+          AskProtocol.Kind.PUT,
+          AskProtocol.Kind.DELETE_RANGE,
+          AskProtocol.Kind.TXN);
+
   private final @Nullable AuthenticateRequest user;
   private final Time time;
   private final AuthToken token = new AuthToken();
@@ -48,16 +58,29 @@ public final class ClientLogin {
 
   private volatile long endNanos;
 
+  /// When a member has last served one of [#CHECKED] with a token.
+  private volatile long servedNanos;
+
   /// @param user the name and the password; null for a client without a user
   public ClientLogin(@Nullable AuthenticateRequest user, Time time) {
     this.user = user;
     this.time = time;
     this.endNanos = time.nanoTime();
+    this.servedNanos = endNanos - MAX_BACKOFF_NANOS;
   }
 
   /// Notes that a connection to an endpoint has ended.
   public void connectionLost() {
     mayBeFromBeforeRestore.set(true);
+  }
+
+  /// Notes that a request has got no response. Behind a proxy the connection outlasts a restore, so
+  /// this is its only sign. But if the members serve other requests with the token, they are only
+  /// overloaded, and the hash of a password would add to their load.
+  public void noResponse() {
+    if (time.nanoTime() - servedNanos >= MAX_BACKOFF_NANOS) {
+      mayBeFromBeforeRestore.set(true);
+    }
   }
 
   /// Sends a request to a member. If the member demands another token, gets one and sends the
@@ -98,15 +121,21 @@ public final class ClientLogin {
     var used = token.last();
     return ask.apply(used.orElse(null))
         .thenCompose(
-            answer ->
-                attempt < ATTEMPTS && mayHelp(kind, answer, attempt)
-                    ? renew(used, authenticate)
-                        .thenCompose(
-                            refusal ->
-                                refusal.isEmpty()
-                                    ? ask(kind, ask, authenticate, attempt + 1)
-                                    : CompletableFuture.completedStage(refusal.get()))
-                    : CompletableFuture.completedStage(answer));
+            answer -> {
+              if (used.isPresent()
+                  && answer instanceof AskProtocol.Done
+                  && CHECKED.contains(kind)) {
+                servedNanos = time.nanoTime();
+              }
+              return attempt < ATTEMPTS && mayHelp(kind, answer, attempt)
+                  ? renew(used, authenticate)
+                      .thenCompose(
+                          refusal ->
+                              refusal.isEmpty()
+                                  ? ask(kind, ask, authenticate, attempt + 1)
+                                  : CompletableFuture.completedStage(refusal.get()))
+                  : CompletableFuture.completedStage(answer);
+            });
   }
 
   /// Whether the request may succeed with a new token, or once more without one.

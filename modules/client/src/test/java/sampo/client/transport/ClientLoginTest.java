@@ -109,6 +109,28 @@ final class ClientLoginTest {
   }
 
   @Test
+  void timeoutsAtAMemberThatServesOtherRequestsCauseNoLogin() {
+    ask(AskProtocol.Kind.PUT, OLD);
+    for (int second = 0; second < 10; second++) {
+      time.advance(Duration.ofSeconds(1));
+      login.noResponse();
+      ask(AskProtocol.Kind.PUT, OLD);
+    }
+    assertThat(given).isEqualTo(1);
+  }
+
+  /// A member may renew a lease without reading the token.
+  @Test
+  void timeoutsCauseALoginIfOnlyRenewalsAreServed() {
+    ask(AskProtocol.Kind.PUT, OLD);
+    time.advance(Duration.ofSeconds(2));
+    ask(AskProtocol.Kind.LEASE_KEEP_ALIVE, OLD);
+    login.noResponse();
+    ask(AskProtocol.Kind.PUT, OLD);
+    assertThat(given).isEqualTo(2);
+  }
+
+  @Test
   void aDemandedLoginDoesNotWaitForTheBackoff() {
     ask(AskProtocol.Kind.PUT, OLD);
     assertThat(failedLoginsWithin(50)).containsExactly(0);
