@@ -11,6 +11,7 @@ import static sampo.client.RecipeRules.failureOf;
 import static sampo.client.RecipeRules.get;
 
 import com.google.protobuf.ByteString;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -94,6 +95,30 @@ abstract class FencedLockRules extends CoordinationFixture {
     await(() -> proxy.watches() == 0);
     rivals.unlock();
     assertThat(lock.tryLock(Long.MAX_VALUE, DAYS)).isTrue();
+  }
+
+  @Test
+  void aWaitThatEndsBehindAnotherOfItsSessionIsForgotten() {
+    rivals.lock();
+    var ahead = session.lock(name);
+    awaitKeys(2);
+    var value = valueOfACancelledWait();
+    await(
+        () -> {
+          System.gc();
+          return value.refersTo(null);
+        });
+    assertThat(ahead).isNotDone();
+  }
+
+  private WeakReference<ByteString> valueOfACancelledWait() {
+    var value = ByteString.copyFromUtf8(name);
+    var wait = session.campaign(name, value);
+    awaitKeys(3);
+    get(client.get(name));
+    wait.toCompletableFuture().cancel(false);
+    awaitKeys(2);
+    return new WeakReference<>(value);
   }
 
   /// CURATOR-205: further interrupts must not end the deletion of the key.

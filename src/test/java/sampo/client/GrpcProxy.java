@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /// Stands between a client and any etcd, so that a test chooses the order of single messages.
 final class GrpcProxy implements AutoCloseable {
@@ -106,6 +107,7 @@ final class GrpcProxy implements AutoCloseable {
     try {
       server =
           NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+              .permitKeepAliveTime(5, TimeUnit.SECONDS) // as etcd does
               .fallbackHandlerRegistry(registry)
               .executor(steps)
               .build()
