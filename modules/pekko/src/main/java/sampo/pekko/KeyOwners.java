@@ -37,6 +37,8 @@ final class KeyOwners<O> {
   /// The last revision whose changes the watch has shown.
   private long watched;
 
+  private boolean isCleared;
+
   void beginPut(ByteString key) {
     puts.merge(key, 1, Integer::sum);
   }
@@ -76,7 +78,7 @@ final class KeyOwners<O> {
   /// The orphans that can get no owner any more, with their revisions.
   Map<ByteString, Long> garbage() {
     var garbage = new HashMap<>(orphans);
-    garbage.keySet().removeIf(puts::containsKey);
+    garbage.keySet().removeIf(key -> isCleared || puts.containsKey(key));
     return garbage;
   }
 
@@ -89,11 +91,13 @@ final class KeyOwners<O> {
     return fences.values().stream().map(Fence::owner).toList();
   }
 
-  /// Forgets all keys.
+  /// Forgets all keys for good. None is garbage afterwards, also if an update that was in flight
+  /// shows it: its owner may still be stopping, and the key ends with the session.
   ///
   /// @return their owners
   List<O> clear() {
     var owners = all();
+    isCleared = true;
     fences.clear();
     orphans.clear();
     return owners;

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
 import sampo.client.WatchUpdate;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
@@ -36,6 +37,21 @@ final class KeyOwnersTest {
   @Property(tries = 2000)
   void exactlyTheUnchangedKeysAreHeldAndNoOrphanStays(@ForAll long seed) {
     new KeyOwnersTest().run(new Random(seed));
+  }
+
+  /// Its deletion would let another node take the key while the owner is still stopping.
+  @Test
+  void aKeyWhoseEventArrivesAfterAllOwnersWereToldIsNoGarbage() {
+    var key = ByteString.copyFromUtf8("k");
+    owners.beginPut(key);
+    var pair = put(key, OWN);
+    assertThat(owners.own(key, pair.getModRevision(), pair)).isEmpty();
+    owners.endPut(key);
+
+    assertThat(owners.clear()).containsExactly(pair);
+    owners.apply(new WatchUpdate.Events(1, history), OWN);
+
+    assertThat(owners.garbage()).isEmpty();
   }
 
   private void run(Random random) {
