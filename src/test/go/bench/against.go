@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"flag"
 	"fmt"
 	"maps"
@@ -9,182 +8,162 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
-
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	clientv3 "go.etcd.io/etcd/client/v3"
-	"google.golang.org/protobuf/proto"
 )
 
-// A smallLoad is one kind of small request from clients that each wait for their response.
-type smallLoad struct {
-	label   string
-	clients int
-	method  string
-	request func() proto.Message
-}
-
-func smallLoads() (loads []smallLoad) {
-	put := func() proto.Message { return &pb.PutRequest{Key: smallKey(), Value: megabyte[:256]} }
-	read := func(serializable bool) func() proto.Message {
-		return func() proto.Message { return &pb.RangeRequest{Key: smallKey(), Serializable: serializable} }
-	}
-	for _, clients := range []int{1000, 4} {
-		by := fmt.Sprintf(", %s clients", thousands(float64(clients)))
-		loads = append(loads,
-			smallLoad{"put of 256 B" + by, clients, "Put", put},
-			smallLoad{"linearizable read" + by, clients, "Range", read(false)},
-			smallLoad{"serializable read" + by, clients, "Range", read(true)})
-	}
-	return loads
-}
-
-const smallKeys = 10_000
-
-func smallKey() []byte { return []byte(podKey(rand.Intn(smallKeys))) }
-
-// A contestant is the cluster of one build, with connections to all of its members.
-type contestant struct {
-	cluster []*member
-	clients []*clientv3.Client
-}
-
-// against compares the CPU time of small requests with that of another build of Sampo.
+// against compares the cost of requests on several builds or settings.
 //
-// The speed of a shared machine changes by more than the difference that matters. So both clusters run all the time,
-// and get the load in turns of a quarter of a second. Work that a turn leaves, such as a collection, still counts.
+// The speed of a shared machine changes by more than the difference that matters. So all clusters run all the time, and
+// get a load in short turns, in a random order. Work that a turn leaves, such as a collection, still counts. The other
+// build runs twice: what its two clusters differ by is no result.
 func against(arguments []string) {
 	var o options
-	flags := flag.NewFlagSet("ops/bench --against COMMIT", flag.ExitOnError)
+	var variants []string
+	flags := flag.NewFlagSet("ops/bench --against COMMIT|PROGRAM", flag.ExitOnError)
 	flags.StringVar(&o.sampo, "sampo", "", "the path of ops/bin/etcd")
 	flags.StringVar(&o.data, "data", "", "the directory for the members' data, which is deleted afterwards")
 	other := flags.String("other", "", "the path of ops/bin/etcd of the other build")
-	only := flags.String("load", "", "measure only the loads whose names contain this text")
-	warmUp := flags.Duration("warm", 5*time.Minute, "of all loads together, before the first measurement")
-	duration := flags.Duration("duration", 8*time.Second, "of each load in a round")
+	flags.Func("with", "`settings` of a cluster in place of this build's defaults: flags, options of the JVM, and the path of "+
+		"another program; repeat it for more clusters", func(text string) error {
+		variants = append(variants, text)
+		return nil
+	})
+	equal := flags.Bool("equal", true, "run the other build twice, to show the precision")
+	only := flags.String("load", "", "measure only the loads whose names contain this text, such as \"lone\"")
+	warmUp := flags.Duration("warm", 5*time.Minute, "of all loads together; with 0, the rounds show the warm-up")
+	duration := flags.Duration("duration", 20*time.Second, "of each load in a round")
 	rounds := flags.Int("rounds", 5, "the table has the sums of all rounds, and the range of their ratios")
 	threads := flags.Bool("threads", false, "also print the CPU time by thread")
 	parse(flags, arguments)
-	loads := slices.DeleteFunc(smallLoads(), func(load smallLoad) bool { return !strings.Contains(load.label, *only) })
-	if len(loads) == 0 || *rounds < 1 {
-		fail("--rounds must be positive, and --load a part of the name of a load, such as \"put\" or \" 4 clients\"")
+	loads := slices.DeleteFunc(pairedLoads(), func(load pairedLoad) bool { return !strings.Contains(load.label, *only) })
+	if len(loads) == 0 || *rounds < 1 || *duration <= 0 {
+		fail("--rounds and --duration must be positive, and --load a part of the name of a load, such as \"put\" or \" 4 clients\"")
 	}
-	var both [2]contestant
-	for i, s := range []system{{"this", o.sampo}, {"other", *other}} {
-		directory := o.directory(s)
+	all := contestants(*other, *equal, o.sampo, variants)
+	for _, c := range all {
+		directory := o.directory(system{name: "cluster"})
 		defer os.RemoveAll(directory)
-		both[i] = startContestant(s, directory)
-		defer killAll(both[i].cluster)
+		c.start(directory)
+		defer killAll(c.cluster)
 	}
 	for end := time.Now().Add(*warmUp); time.Now().Before(end); {
 		say("warming up for another %.0f s", time.Until(end).Seconds())
 		for _, load := range loads {
-			takeTurns(both, load, min(5*time.Second, *warmUp))
+			takeTurns(all, load, min(10*time.Second, *warmUp))
 		}
 	}
-	results := make([][][2]usage, len(loads)) // by load, then by round
+	results := make([][][]cost, len(loads)) // by load, round and contestant
 	for round := range *rounds {
 		for i, load := range loads {
-			used := takeTurns(both, load, *duration)
-			results[i] = append(results[i], used)
-			say("round %d, %s: %.3f", round+1, load.label, used[0].micros()/used[1].micros())
+			costs := takeTurns(all, load, *duration)
+			results[i] = append(results[i], costs)
+			sayRound(round+1, load, all, costs)
 		}
 	}
-	printComparison(loads, results, *threads)
-}
-
-func startContestant(s system, directory string) contestant {
-	c := contestant{cluster: startCluster(s, directory, smallKeys, 256)}
-	leader, _ := choose(c.cluster, false)
-	// The first connection is to the leader, so that few clients are divided alike in both clusters.
-	first := slices.Index(c.cluster, leader)
-	for i := range 100 {
-		c.clients = append(c.clients, connect(c.cluster[(first+i)%len(c.cluster)].endpoint))
+	printComparison(all, loads, results)
+	if *threads {
+		printThreads(all, loads, results)
 	}
-	return c
 }
 
-// usage is what a cluster has needed for some requests.
-type usage struct {
-	requests float64
-	nanos    map[string]float64 // by the name of the thread
+// contestants returns the clusters that are not started yet. The first one is the base of the ratios.
+func contestants(other string, equal bool, own string, variants []string) []*contestant {
+	all := []*contestant{{system: system{"other", other}}}
+	if equal {
+		all = append(all, &contestant{system: system{"other, again", other}})
+	}
+	if len(variants) == 0 {
+		variants = []string{""}
+	}
+	for _, variant := range variants {
+		c := &contestant{system: system{strings.TrimSpace("this " + variant), own}}
+		for _, word := range strings.Fields(variant) {
+			if strings.HasPrefix(word, "-") {
+				c.settings = append(c.settings, word)
+			} else {
+				c.system = system{variant, word}
+			}
+		}
+		all = append(all, c)
+	}
+	return all
 }
 
-// micros is the CPU time of a request without that of the JIT compiler, which ends after some time.
-func (u usage) micros() (sum float64) {
-	for name, nanos := range u.nanos {
-		if !isCompiler(name) {
-			sum += nanos
+// cost is what one cluster has needed for a load.
+type cost struct {
+	usage
+	latencies []float64 // in milliseconds
+	memoryMB  float64   // of a member, at the end
+}
+
+func takeTurns(all []*contestant, load pairedLoad, duration time.Duration) []cost {
+	for _, c := range all {
+		load.prepare(c)
+	}
+	costs := make([]cost, len(all))
+	before := mapped(all, func(c *contestant) threadTimes { return readThreadTimes(c.cluster) })
+	for end := time.Now().Add(duration); time.Now().Before(end) || costs[0].latencies == nil; {
+		for _, i := range rand.Perm(len(all)) {
+			costs[i].latencies = append(costs[i].latencies, load.turn(all[i])...)
 		}
 	}
-	return sum / u.requests / 1000
+	for i, c := range all {
+		costs[i].usage = usage{float64(len(costs[i].latencies)), readThreadTimes(c.cluster).since(before[i])}
+		costs[i].memoryMB = mean(mapped(c.cluster, (*member).memoryMB))
+	}
+	return costs
 }
 
-func (u *usage) add(more usage) {
-	if u.nanos == nil {
-		u.nanos = map[string]float64{}
-	}
-	u.requests += more.requests
-	for name, nanos := range more.nanos {
-		u.nanos[name] += nanos
+func sayRound(round int, load pairedLoad, all []*contestant, costs []cost) {
+	say("round %d, %s, %s requests", round, load.label, thousands(costs[0].requests))
+	for i, c := range costs {
+		say("  %6.0f µs (%.3f) + %5.0f compiling, mean latency %6.2f ms (%.2f), %3.0f MB: %s", c.micros(),
+			c.micros()/costs[0].micros(), c.microsOf(isCompiler), mean(c.latencies), mean(c.latencies)/mean(costs[0].latencies),
+			c.memoryMB, all[i].system.name)
 	}
 }
 
-func takeTurns(both [2]contestant, load smallLoad, duration time.Duration) (used [2]usage) {
-	const turn = 250 * time.Millisecond
-	before := [2]threadTimes{readThreadTimes(both[0].cluster), readThreadTimes(both[1].cluster)}
-	for end := time.Now().Add(duration); time.Now().Before(end); {
-		for _, i := range []int{0, 1, 1, 0} {
-			used[i].requests += both[i].run(load, turn)
+// sumOfRounds returns the cost of one contestant.
+func sumOfRounds(rounds [][]cost, contestant int) (sum cost) {
+	for _, round := range rounds {
+		sum.add(round[contestant].usage)
+		sum.latencies = append(sum.latencies, round[contestant].latencies...)
+		sum.memoryMB = round[contestant].memoryMB
+	}
+	return sum
+}
+
+func printComparison(all []*contestant, loads []pairedLoad, results [][][]cost) {
+	var rows [][]string
+	for l, load := range loads {
+		base := sumOfRounds(results[l], 0)
+		for i, c := range all {
+			sum := sumOfRounds(results[l], i)
+			ratios := mapped(results[l], func(round []cost) float64 { return round[i].micros() / round[0].micros() })
+			rows = append(rows, []string{load.label, c.system.name, rounded(sum.micros()), decimals(sum.micros()/base.micros(), 3),
+				fmt.Sprintf("%.3f to %.3f", slices.Min(ratios), slices.Max(ratios)), rounded(sum.microsOf(isCompiler)),
+				decimals(mean(sum.latencies)/mean(base.latencies), 2), decimals(sum.requests/base.requests, 2), rounded(sum.memoryMB)})
 		}
 	}
-	for i := range both {
-		used[i].nanos = readThreadTimes(both[i].cluster).since(before[i])
-	}
-	return used
+	printTable([]string{"load", "cluster", "CPU time of a request, µs", "ratio", "in the rounds", "the JIT compiler's, µs",
+		"ratio of mean latency", "ratio of throughput", "anonymous memory of a member, MB"}, rows)
 }
 
-// run returns the number of requests, all of which have their responses.
-func (c contestant) run(load smallLoad, duration time.Duration) float64 {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	var done atomic.Int64
-	var codec byteCounter
-	end := time.Now().Add(duration)
-	inParallel(load.clients, func(worker int) {
-		for client := c.clients[worker%len(c.clients)]; time.Now().Before(end); done.Add(1) {
-			check(codec.call(ctx, client, load.method, load.request()))
+func printThreads(all []*contestant, loads []pairedLoad, results [][][]cost) {
+	var rows [][]string
+	for l, load := range loads {
+		var sums []cost
+		names := map[string]float64{}
+		for i := range all {
+			sums = append(sums, sumOfRounds(results[l], i))
+			maps.Copy(names, sums[i].nanos)
 		}
-	})
-	return float64(done.Load())
-}
-
-func printComparison(loads []smallLoad, results [][][2]usage, byThread bool) {
-	var rows, threadRows [][]string
-	for i, load := range loads {
-		var sum [2]usage
-		var ratios []float64
-		for _, round := range results[i] {
-			sum[0].add(round[0])
-			sum[1].add(round[1])
-			ratios = append(ratios, round[0].micros()/round[1].micros())
-		}
-		rows = append(rows, []string{load.label, rounded(sum[0].micros()) + " : " + rounded(sum[1].micros()),
-			fmt.Sprintf("%.2f", sum[0].micros()/sum[1].micros()),
-			fmt.Sprintf("%.2f to %.2f", slices.Min(ratios), slices.Max(ratios)),
-			fmt.Sprintf("%.2f", sum[0].requests/sum[1].requests)})
-		names := maps.Clone(sum[0].nanos)
-		maps.Copy(names, sum[1].nanos)
 		for _, name := range slices.Sorted(maps.Keys(names)) {
-			this, other := sum[0].nanos[name]/sum[0].requests/1000, sum[1].nanos[name]/sum[1].requests/1000
-			if max(this, other) > sum[1].micros()/500 {
-				threadRows = append(threadRows, []string{load.label, name, fmt.Sprintf("%.1f : %.1f", this, other)})
+			micros := mapped(sums, func(sum cost) float64 { return sum.nanos[name] / sum.requests / 1000 })
+			if slices.Max(micros) > sums[0].micros()/500 {
+				rows = append(rows, []string{load.label, name, pairOf(micros)})
 			}
 		}
 	}
-	printTable([]string{"load", "CPU time of a request, µs", "ratio", "in the rounds", "ratio of throughput"}, rows)
-	if byThread {
-		printTable([]string{"load", "threads", "CPU time of a request, µs"}, threadRows)
-	}
+	printTable([]string{"load", "threads", "CPU time of a request in each cluster, µs"}, rows)
 }

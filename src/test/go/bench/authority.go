@@ -83,7 +83,8 @@ func (a *authority) write(name, kind string, content []byte) {
 func (a *authority) file(name string) string { return filepath.Join(a.directory, name) }
 
 // startSecureCluster starts members with mutual TLS for clients and peers, as kubeadm does, and waits until they serve.
-func (a *authority) startSecureCluster(s system, size int) (cluster []*member) {
+// The settings are flags, and options of the JVM, which begin with a single hyphen.
+func (a *authority) startSecureCluster(s system, size int, settings ...string) (cluster []*member) {
 	for i := range size {
 		m := &member{system: s, name: fmt.Sprint("m", i+1), dataDir: a.file(fmt.Sprint("m", i+1)),
 			endpoint: "https://" + freeAddress(), peerURL: "https://" + freeAddress(), tls: a.root}
@@ -91,6 +92,7 @@ func (a *authority) startSecureCluster(s system, size int) (cluster []*member) {
 			m.flags = append(m.flags, side+"cert-file="+a.file("member.pem"), side+"key-file="+a.file("key.pem"),
 				side+"trusted-ca-file="+a.file("ca.pem"), side+"client-cert-auth")
 		}
+		m.configure(settings)
 		cluster = append(cluster, m)
 	}
 	for _, m := range cluster {

@@ -48,6 +48,21 @@ func newMember(s system, directory, name, peerScheme string, quota int64) *membe
 	return m
 }
 
+// configure adds flags, and options of the JVM after those of SAMPO_JAVA_OPTS.
+func (m *member) configure(settings []string) {
+	var options []string
+	for _, setting := range settings {
+		if strings.HasPrefix(setting, "--") {
+			m.flags = append(m.flags, setting)
+		} else {
+			options = append(options, setting)
+		}
+	}
+	if len(options) > 0 {
+		m.wrapper = []string{"env", "SAMPO_JAVA_OPTS=" + os.Getenv("SAMPO_JAVA_OPTS") + " " + strings.Join(options, " ")}
+	}
+}
+
 // Unless the user chooses others, the ports are below the range from which Linux takes the ports of clients.
 var lastPort = 6000
 

@@ -20,7 +20,7 @@ const usageText = `Compares Sampo with etcd under the same loads, in turn, and p
   ops/bench --impaired [--help]     client libraries under faults of members and networks; needs iproute2 and strace
   ops/bench --java-clients [--help] SampoClient beside jetcd: the first response, puts and a lock
   ops/bench --full [--help]         controllers of Kubernetes that fill the quota
-  ops/bench --against COMMIT [--help]   the CPU time of small requests beside that of an earlier Sampo
+  ops/bench --against COMMIT|PROGRAM [--help]   the cost of requests beside that of other builds or settings
   ops/bench --age [--help]          whether anything grows in a long life of a cluster; needs root
   ops/bench --soak|--install|--deletion|--start|--members|--insight [SIZE|--help]   Sampo alone, with limits
 
@@ -123,15 +123,26 @@ func prepareAge(w *workspace, arguments []string) []string {
 	return append([]string{"--root=" + w.Root, "--jdk=" + w.JDK, "--data=" + w.Data}, arguments...)
 }
 
-// prepareAgainst lets the other commit build itself, with its own scripts and JVM options, and keeps it for the next run.
+// prepareAgainst takes a commit, or the path of a program that takes etcd's flags.
 func prepareAgainst(w *workspace, arguments []string) []string {
 	name := slices.Concat(arguments, []string{""})[0]
+	program := name
+	if file, err := os.Stat(name); err != nil || file.IsDir() {
+		program = w.buildCommit(name)
+	}
+	w.buildSampo()
+	w.printHeading(". The ratios are to " + name + ".")
+	return append([]string{"--sampo=" + w.file("ops/bin/etcd"), "--other=" + program, "--data=" + w.Data}, arguments[1:]...)
+}
+
+// buildCommit lets a commit build itself, with its own scripts and JVM options, and keeps it for the next run.
+func (w *workspace) buildCommit(name string) string {
 	found, err := exec.Command("git", "-C", w.Root, "rev-parse", "--quiet", "--verify", "--short=8", "--end-of-options",
 		name+"^{commit}").Output()
 	if err != nil {
-		fail("--against needs a commit of this repository, such as a release in CHANGELOG.md, not %q", name)
+		fail("--against needs a commit of this repository, such as a release in CHANGELOG.md, or the path of a program, "+
+			"such as ops/bin/etcd, not %q", name)
 	}
-	w.buildSampo()
 	commit := strings.TrimSpace(string(found))
 	other := w.file("target/against/" + commit)
 	w.script(`[[ -d $2 ]] || { mkdir -p "$2.new"; git -C "$root" archive "$1" | tar -x -C "$2.new"; mv "$2.new" "$2"; }`,
@@ -142,6 +153,5 @@ func prepareAgainst(w *workspace, arguments []string) []string {
 	}
 	say("preparing commit %s", commit)
 	printed(filepath.Join(other, "ops/sampo"), "server", "--help")
-	w.printHeading(". Pairs are this build : " + commit + ".")
-	return append([]string{"--sampo=" + w.file("ops/bin/etcd"), "--other=" + program, "--data=" + w.Data}, arguments[1:]...)
+	return program
 }

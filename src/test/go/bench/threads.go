@@ -46,3 +46,33 @@ func (now threadTimes) since(before threadTimes) map[string]float64 {
 }
 
 func isCompiler(thread string) bool { return strings.Contains(thread, "CompilerThre") }
+
+// usage is what a cluster has needed for some requests.
+type usage struct {
+	requests float64
+	nanos    map[string]float64 // by the name of the thread
+}
+
+// micros is the CPU time of a request without that of the JIT compiler, which ends after some time.
+func (u usage) micros() float64 {
+	return u.microsOf(func(name string) bool { return !isCompiler(name) })
+}
+
+func (u usage) microsOf(counts func(thread string) bool) (sum float64) {
+	for name, nanos := range u.nanos {
+		if counts(name) {
+			sum += nanos
+		}
+	}
+	return sum / u.requests / 1000
+}
+
+func (u *usage) add(more usage) {
+	if u.nanos == nil {
+		u.nanos = map[string]float64{}
+	}
+	u.requests += more.requests
+	for name, nanos := range more.nanos {
+		u.nanos[name] += nanos
+	}
+}
