@@ -2,8 +2,11 @@ package actors;
 
 import actors.Raft.LeaderTimer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import sampo.raft.MemberId;
 
 /// Decides when a leader sends [Raft.Committed]: the commit index in a message of its own.
@@ -31,6 +34,9 @@ final class CommitNotices {
   /// The notices that wait. The timer runs while there are any.
   private final Map<MemberId, Long> held = new LinkedHashMap<>();
 
+  /// The peers that have got a notice in this heartbeat interval.
+  private final Set<MemberId> noticed = new HashSet<>();
+
   /// Counts commits, up to twice [#STREAK]. Each heartbeat interval takes [#STREAK] of them away,
   /// and a wait in vain all.
   private int streak;
@@ -49,6 +55,13 @@ final class CommitNotices {
 
   void noteHeartbeatInterval() {
     streak = Math.max(streak - STREAK, 0);
+    noticed.clear();
+  }
+
+  /// Whether each of these peers has got a notice in this heartbeat interval. A notice takes the
+  /// connection of the heartbeats, and restarts the election timeout as they do.
+  boolean haveReached(List<MemberId> peers) {
+    return noticed.containsAll(peers);
   }
 
   /// Notes that clients of a peer wait until the log is committed up to `index`.
@@ -93,6 +106,7 @@ final class CommitNotices {
 
   private void send(MemberId peer, long commit) {
     noteTold(peer, commit);
+    noticed.add(peer);
     state.tell(peer, new Raft.Committed(state.self(), state.term(), commit));
   }
 }

@@ -52,7 +52,7 @@ final class Leader extends Role {
     this.transfer = new LeadershipTransfer(state, replicator);
     this.proposals =
         new LeaderProposals(state, replicator, new MembershipChanges(state, replicator, transfer));
-    this.intervalsWithoutHeartbeat = state.settings().idleHeartbeatIntervals();
+    this.intervalsWithoutHeartbeat = state.settings().busyHeartbeatIntervals();
   }
 
   /// Begins to lead the current term.
@@ -121,6 +121,7 @@ final class Leader extends Role {
       case LeaderTimer.HEARTBEAT_TICK -> onHeartbeatTick();
       case LeaderTimer.HOLD_BACK_TIMEOUT -> onHoldBackTimeout();
       case LeaderTimer.COMMIT_NOTICE_TIMEOUT -> onCommitNoticeTimeout();
+      case LeaderTimer.READ_ROUND_TIMEOUT -> onReadRoundTimeout();
       case LeaderTimer.QUORUM_TIMEOUT -> onQuorumTimeout();
       case LeaderTimer.TRANSFER_TIMEOUT -> onTransferTimeout();
       case Raft.FollowerTimer _, Raft.ElectionTimer _, Raft.BootstrapTimer _ -> ignore();
@@ -253,15 +254,12 @@ final class Leader extends Role {
 
   // -- heartbeats
 
-  /// Sends a heartbeat to every peer. An idle leader, which has nothing else to tell, leaves some
-  /// out ([RaftSettings#idleHeartbeatIntervals]).
+  /// Sends a heartbeat to every peer, unless it may leave this one out.
   private Behavior<Message> onHeartbeatTick() {
+    boolean isDue = ++intervalsWithoutHeartbeat >= intervalsBetweenHeartbeats();
     notices.noteHeartbeatInterval();
     proposals.noteHeartbeatInterval();
-    intervalsWithoutHeartbeat++;
-    if (intervalsWithoutHeartbeat >= state.settings().idleHeartbeatIntervals()
-        || !replicator.isIdle()
-        || !reads.isIdle()) {
+    if (isDue) {
       intervalsWithoutHeartbeat = 0;
       sendHeartbeats();
     }
@@ -270,6 +268,17 @@ final class Leader extends Role {
       reads.confirm(state.self(), reads.round(), replicator.peers());
     }
     return this;
+  }
+
+  /// Heartbeats also repeat what may be lost, so none is left out while anything is overdue. A peer
+  /// gets a notice only if it has acknowledged more entries, so nothing is while notices flow.
+  private int intervalsBetweenHeartbeats() {
+    if (!reads.isIdle()) {
+      return 1;
+    } else if (!transfer.isInProgress() && notices.haveReached(replicator.peers())) {
+      return state.settings().busyHeartbeatIntervals();
+    }
+    return replicator.isIdle() ? state.settings().idleHeartbeatIntervals() : 1;
   }
 
   private void sendHeartbeats() {
@@ -282,6 +291,7 @@ final class Leader extends Role {
       }
     }
     heardSinceTick.clear();
+    reads.noteAllAsked();
   }
 
   private Behavior<Message> onHeartbeatReply(Raft.HeartbeatReply reply) {
@@ -350,6 +360,11 @@ final class Leader extends Role {
 
   private Behavior<Message> onRead(Raft.Read read) {
     reads.add(read.source().get(), replicator.peers());
+    return this;
+  }
+
+  private Behavior<Message> onReadRoundTimeout() {
+    reads.askSpared();
     return this;
   }
 

@@ -1,6 +1,7 @@
 package actors;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import sampo.raft.MemberId;
@@ -14,7 +15,8 @@ import sampo.raft.proposal.ReadBatch;
 ///    quorum, as in a cluster of three, it is answered at once.
 /// 2. Other requests wait until an entry of this term is committed and no round is in flight.
 /// 3. A round begins for all requests that wait. It notes the commit index and sends a heartbeat
-///    with a new round number to every peer.
+///    with a new round number to the quorum that was quickest when all peers were asked last. The
+///    other peers are asked after [RaftSettings#maxHoldBack], or at once if no quorum has answered.
 /// 4. Once a quorum has answered that round, the noted index is the read index of its requests. A
 ///    follower gets it in a reply; the applier serves the leader's own reads.
 final class LeaderReads {
@@ -31,9 +33,17 @@ final class LeaderReads {
   private final RaftState state;
   private final ReadRounds<Request> rounds;
 
+  /// This member, and the first voters that have answered since all peers were asked, up to a
+  /// quorum. It only chooses who is asked: any quorum confirms a round.
+  private final Set<MemberId> quickest = new HashSet<>();
+
+  /// The peers that have not been asked in this round. The timer runs while there are any.
+  private List<MemberId> spared = List.of();
+
   LeaderReads(RaftState state) {
     this.state = state;
     this.rounds = new ReadRounds<>();
+    quickest.add(state.self());
   }
 
   /// The number of the round in flight, or of the last one.
@@ -80,19 +90,60 @@ final class LeaderReads {
       return;
     }
     rounds.begin(state.commitIndex());
+    spared = sparable(peers);
     for (MemberId peer : peers) {
-      state.tell(peer, new Raft.Heartbeat(state.self(), state.term(), 0, rounds.round()));
+      if (!spared.contains(peer)) {
+        ask(peer);
+      }
+    }
+    if (!spared.isEmpty()) {
+      state.start(Raft.LeaderTimer.READ_ROUND_TIMEOUT, state.settings().maxHoldBack());
     }
     confirm(state.self(), rounds.round(), peers);
+  }
+
+  private List<MemberId> sparable(List<MemberId> peers) {
+    return state.settings().maxHoldBack().isPositive() && state.membership().hasQuorumIn(quickest)
+        ? peers.stream().filter(peer -> !quickest.contains(peer)).toList()
+        : List.of();
+  }
+
+  private void ask(MemberId peer) {
+    state.tell(peer, new Raft.Heartbeat(state.self(), state.term(), 0, rounds.round()));
+  }
+
+  /// Asks the peers that this round has spared, because the others are late.
+  void askSpared() {
+    spared.forEach(this::ask);
+    noteAllAsked();
+  }
+
+  /// Notes that every peer has got a heartbeat with the number of the last round.
+  void noteAllAsked() {
+    quickest.retainAll(Set.of(state.self()));
+    spareNone();
+  }
+
+  private void spareNone() {
+    if (!spared.isEmpty()) {
+      spared = List.of();
+      state.cancel(Raft.LeaderTimer.READ_ROUND_TIMEOUT);
+    }
   }
 
   /// Notes the answer of a member to the heartbeat of a round, and answers the requests of the
   /// round once a quorum has answered.
   void confirm(MemberId by, long round, List<MemberId> peers) {
+    if (round == rounds.round()
+        && state.membership().isVoter(by)
+        && !state.membership().hasQuorumIn(quickest)) {
+      quickest.add(by);
+    }
     var confirmed = rounds.confirm(by, round, state.membership());
     if (confirmed.reads().isEmpty()) {
       return;
     }
+    spareNone();
     var own = new ArrayList<ReadBatch>();
     for (Request request : confirmed.reads()) {
       switch (request) {

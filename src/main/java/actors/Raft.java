@@ -411,6 +411,8 @@ public final class Raft {
     HOLD_BACK_TIMEOUT,
     /// A commit index has waited long enough for entries that would carry it.
     COMMIT_NOTICE_TIMEOUT,
+    /// The peers that were asked to confirm a read are late.
+    READ_ROUND_TIMEOUT,
     /// The leader checks whether a quorum has answered since the last check (thesis §6.2).
     QUORUM_TIMEOUT,
     /// A leadership transfer did not complete in time.

@@ -15,7 +15,7 @@ import java.util.List;
 /// @param firstElection when a member that starts stands for election, if it hears no leader
 /// @param readRetryInterval how long a follower waits for a read index before it asks again
 /// @param maxHoldBack how long entries that do not fill a message may wait for a peer to
-///   acknowledge those before them; zero for not at all
+///   acknowledge those before them, and a read for the quickest quorum; zero for not at all
 /// @param maxAppendBytes the entries of one AppendEntries, in bytes; one entry may be larger
 /// @param maxForwardBytes the proposals of one message to the leader, in bytes
 /// @param maxUncommittedBytes the entries a leader takes beyond its commit index, in bytes; the
@@ -95,6 +95,12 @@ public record RaftSettings(
   int idleHeartbeatIntervals() {
     long intervals = electionTimeout.toNanos() / heartbeatInterval.toNanos();
     return intervals >= 2 * IDLE_HEARTBEATS ? 2 : 1;
+  }
+
+  /// The same for a leader whose [CommitNotices] reach every peer in each interval. Its heartbeats
+  /// only measure round trips, and ensure a response between two checks of the quorum.
+  int busyHeartbeatIntervals() {
+    return idleHeartbeatIntervals() == 1 ? 1 : 2 * idleHeartbeatIntervals();
   }
 
   /// The size of the entries that may be in flight to one peer: enough to fill a long link, and

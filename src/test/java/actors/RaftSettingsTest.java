@@ -13,8 +13,9 @@ final class RaftSettingsTest {
   /// A member that starts must not wait for its leader for long, and one lost heartbeat must not
   /// cause an election.
   @ParameterizedTest
-  @CsvSource({"100,1000,2", "100,900,1", "100,200,1", "100,50000,2"})
-  void anIdleLeaderLeavesOutAtMostEverySecondHeartbeat(long heartbeat, long election, int every) {
+  @CsvSource({"100,1000,2,4", "100,900,1,1", "100,200,1,1", "100,50000,2,4"})
+  void anIdleLeaderLeavesOutAtMostEverySecondHeartbeat(
+      long heartbeat, long election, int every, int whileBusy) {
     var settings =
         RaftSettings.of(
             ConfigFactory.parseString(
@@ -30,5 +31,6 @@ final class RaftSettingsTest {
             FirstElection.EARLY,
             1);
     assertThat(settings.idleHeartbeatIntervals()).isEqualTo(every);
+    assertThat(settings.busyHeartbeatIntervals()).isEqualTo(whileBusy);
   }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.wire.JournalSerializer;
@@ -28,7 +29,10 @@ final class RequestBudgetsTest {
 
   private final SimulatedCluster cluster =
       new SimulatedCluster(
-          new BehaviorPool(), Weather.calm(3, 1 << 20), Chance.of(1), new Trace(false));
+          new BehaviorPool(),
+          Weather.calm(3, 1 << 20, Duration.ofMillis(5)),
+          Chance.of(1),
+          new Trace(false));
 
   /// @param actorMessages those to the Raft actors, journals and appliers, with those of peers
   private record Cost(long peerMessages, long actorMessages, long syncs, long journalBytes) {
@@ -45,7 +49,7 @@ final class RequestBudgetsTest {
   @CsvSource({
     "write, leader,   6, 22, 3",
     "write, follower, 7, 23, 3",
-    "read,  leader,   4,  6, 0",
+    "read,  leader,   2,  4, 0",
     "read,  follower, 2,  4, 0"
   })
   void aLoneRequestKeepsItsBudget(
@@ -81,6 +85,22 @@ final class RequestBudgetsTest {
     assertThat(cost.journalBytes())
         .as("bytes in journals")
         .isBetween((long) syncs * VALUE_BYTES, (long) syncs * (VALUE_BYTES + OVERHEAD_BYTES));
+  }
+
+  /// One of the two is the follower that the leader asks first. The next heartbeat would be late.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aFailedFollowerDelaysAReadAtTheLeaderOnlyByTheHoldBack(int follower) {
+    cluster.start();
+    cluster.runFor(3 * WINDOW_NANOS);
+    var leader = Objects.requireNonNull(cluster.leader());
+    cluster.members().stream().filter(one -> !one.equals(leader)).toList().get(follower).pause();
+
+    var read = RangeRequest.newBuilder().setKey(KEY).build();
+    var response = KeyClient.call(Objects.requireNonNull(leader.kv()), read, KeyClient.CALLER);
+    cluster.runFor(Duration.ofMillis(15).toNanos());
+
+    assertThat(response).isCompleted();
   }
 
   private Cost soFar() {

@@ -248,6 +248,11 @@ record Weather(
   ///
   /// @param maxAppendBytes the largest size of the entries of one AppendEntries, in bytes
   static Weather calm(int members, int maxAppendBytes) {
+    return calm(members, maxAppendBytes, Duration.ZERO);
+  }
+
+  /// As [#calm(int, int)], with a leader that holds messages back.
+  static Weather calm(int members, int maxAppendBytes, Duration maxHoldBack) {
     return new Weather(
         members,
         new RaftSettings(
@@ -256,7 +261,7 @@ record Weather(
             Duration.ofSeconds(1),
             FirstElection.EARLY,
             Duration.ofMillis(300),
-            Duration.ZERO,
+            maxHoldBack,
             maxAppendBytes,
             1 << 20,
             1 << 20,
