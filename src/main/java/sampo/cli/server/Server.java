@@ -83,6 +83,7 @@ public final class Server implements Callable<Integer> {
   public Integer call() throws Exception {
     PrivateFiles.restrictNewFiles();
     StopSignals.begin();
+    CompilerPriority.lower();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, bug) -> LOGGER.error("the thread {} has ended", thread.getName(), bug));
     ApplicationConf.adoptPekkoProperties();
