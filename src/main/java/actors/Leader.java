@@ -270,8 +270,8 @@ final class Leader extends Role {
     return this;
   }
 
-  /// Heartbeats also repeat what may be lost, so none is left out while anything is overdue. A peer
-  /// gets a notice only if it has acknowledged more entries, so nothing is while notices flow.
+  /// Heartbeats also repeat what may be lost, so none is left out while anything may be overdue.
+  /// The notices to a peer end at its match index, so they soon stop if entries to it are lost.
   private int intervalsBetweenHeartbeats() {
     if (!reads.isIdle()) {
       return 1;

@@ -115,7 +115,8 @@ final class LeaderReads {
   /// Asks the peers that this round has spared, because the others are late.
   void askSpared() {
     spared.forEach(this::ask);
-    noteAllAsked();
+    quickest.removeIf(member -> !rounds.isConfirmedBy(member));
+    spareNone();
   }
 
   /// Notes that every peer has got a heartbeat with the number of the last round.

@@ -97,8 +97,8 @@ public record RaftSettings(
     return intervals >= 2 * IDLE_HEARTBEATS ? 2 : 1;
   }
 
-  /// The same for a leader whose [CommitNotices] reach every peer in each interval. Its heartbeats
-  /// only measure round trips, and ensure a response between two checks of the quorum.
+  /// The same for a leader whose [CommitNotices] reach every peer in each interval. At least two
+  /// heartbeats remain between two checks of the quorum.
   int busyHeartbeatIntervals() {
     return idleHeartbeatIntervals() == 1 ? 1 : 2 * idleHeartbeatIntervals();
   }

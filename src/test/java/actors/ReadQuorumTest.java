@@ -125,6 +125,20 @@ final class ReadQuorumTest {
   }
 
   @Test
+  void aFollowerThatWasInTimeStaysAmongTheQuickestIfAnotherIsLate() {
+    member = leader(5);
+    read();
+    answer(D, B, C);
+    read();
+    answer(B);
+
+    member.fire(LeaderTimer.READ_ROUND_TIMEOUT);
+    answer(D, C);
+
+    assertThat(read()).containsExactly(B, D);
+  }
+
+  @Test
   void asksAllIfNothingMayBeHeldBack() {
     member = TestMember.establishedLeader(3, 1);
     read();

@@ -80,6 +80,11 @@ public final class ReadRounds<T> {
     return confirmed;
   }
 
+  /// Whether a member has answered the latest round.
+  public boolean isConfirmedBy(MemberId member) {
+    return confirmedBy.contains(member);
+  }
+
   /// Removes and returns all reads that are not confirmed, because this member stops being the
   /// leader.
   public List<T> abandon() {
