@@ -16,7 +16,8 @@ import sampo.storage.Directories;
 ///
 /// In a member's first minutes that compiler needs as much CPU time as the requests. With a lower
 /// priority it takes the time in which a CPU would be idle. It keeps a share of a busy CPU, because
-/// a collection may have to wait for its thread. Threads that it starts later inherit the priority.
+/// a collection may have to wait for its thread. On a machine with many CPUs the JVM may start more
+/// compiler threads later, which have the priority of the thread that starts them.
 final class CompilerPriority {
   private static final Logger LOGGER = LoggerFactory.getLogger(CompilerPriority.class);
 
@@ -51,15 +52,9 @@ final class CompilerPriority {
     }
   }
 
-  /// The threads whose priority may be changed: none under a filter of system calls, which may end
-  /// the process for that, as systemd's `SystemCallFilter=~@resources` does.
-  ///
   /// @param process its directory in `/proc`
   static List<Compiler> compilers(Path process) throws IOException {
     var found = new ArrayList<Compiler>();
-    if (!Files.readAllLines(process.resolve("status"), ISO_8859_1).contains("Seccomp:\t0")) {
-      return found;
-    }
     for (Path thread : Directories.list(process.resolve("task"))) {
       String stat = Files.readString(thread.resolve("stat"), ISO_8859_1);
       if (stat.contains(" (C2 CompilerThre) ")) {

@@ -31,16 +31,7 @@ final class CompilerPriorityTest {
 
   @Test
   void findsOnlyTheOptimizingCompilerWithItsNiceValue() throws IOException {
-    Files.writeString(process.resolve("status"), "Name:\tjava\nSeccomp:\t0\nSeccomp_filters:\t0\n");
-
     assertThat(CompilerPriority.compilers(process))
         .containsExactly(new CompilerPriority.Compiler(73, 3));
-  }
-
-  @Test
-  void findsNoneUnderAFilterOfSystemCalls() throws IOException {
-    Files.writeString(process.resolve("status"), "Name:\tjava\nSeccomp:\t2\nSeccomp_filters:\t1\n");
-
-    assertThat(CompilerPriority.compilers(process)).isEmpty();
   }
 }
