@@ -21,7 +21,8 @@ import process.fixture.Member;
 /// 2. It calls Defragment, after which the member compares the size with the limit. It calls again
 ///    until the reopening begins, because an open cursor postpones that.
 /// 3. The opening has begun once the large `LOG` is gone: either backend removes it first.
-/// 4. It has ended once `CURRENT` names a new manifest, and all older logs are deleted.
+/// 4. It has ended once `CURRENT` names a new manifest, and all older logs are deleted. The numbers
+///    of the files do not tell which are older: LevelDB in Java numbers the new log first.
 final class Reopenings {
 
   /// For [RunVerdict#needs].
@@ -47,11 +48,11 @@ final class Reopenings {
   private record Begun(Path store, long manifest) {
 
     boolean hasEnded() {
-      long now = currentManifest(store);
-      return now > manifest
+      return currentManifest(store) > manifest
           && Stream.of(Objects.requireNonNull(store.toFile().list()))
-              .filter(name -> name.endsWith(".log"))
-              .allMatch(name -> number(name) > now);
+                  .filter(name -> name.endsWith(".log"))
+                  .count()
+              == 1;
     }
   }
 
@@ -65,7 +66,11 @@ final class Reopenings {
     var begun = begin(member);
     if (begun.isPresent()) {
       var _ = Nemesis.await(Nemesis.TIMEOUT, () -> !member.isRunning() || begun.get().hasEnded());
-      ended += begun.get().hasEnded() ? 1 : 0;
+      if (begun.get().hasEnded()) {
+        ended++;
+      } else if (member.isRunning()) {
+        violations.add(member + " has not ended a reopening: " + member.lastLogLines());
+      }
     }
   }
 
@@ -122,7 +127,8 @@ final class Reopenings {
     return Long.parseLong(fileName.replaceAll("\\D", ""));
   }
 
-  /// The members that had ended before [#interrupt] killed them, which their restart would hide.
+  /// The members that hung in a reopening, or had ended before [#interrupt] killed them. Their
+  /// restart would hide both.
   List<String> violations() {
     return violations;
   }
