@@ -141,12 +141,13 @@ func printComparison(all []*contestant, loads []pairedLoad, results [][][]cost) 
 			sum := sumOfRounds(results[l], i)
 			ratios := mapped(results[l], func(round []cost) float64 { return round[i].micros() / round[0].micros() })
 			rows = append(rows, []string{load.label, c.system.name, rounded(sum.micros()), decimals(sum.micros()/base.micros(), 3),
-				fmt.Sprintf("%.3f to %.3f", slices.Min(ratios), slices.Max(ratios)), rounded(sum.microsOf(isCompiler)),
+				fmt.Sprintf("%.3f to %.3f", slices.Min(ratios), slices.Max(ratios)),
+				decimals(sum.steadyMicros()/base.steadyMicros(), 3), rounded(sum.microsOf(isCompiler)),
 				decimals(mean(sum.latencies)/mean(base.latencies), 2), decimals(sum.requests/base.requests, 2), rounded(sum.memoryMB)})
 		}
 	}
-	printTable([]string{"load", "cluster", "CPU time of a request, µs", "ratio", "in the rounds", "the JIT compiler's, µs",
-		"ratio of mean latency", "ratio of throughput", "anonymous memory of a member, MB"}, rows)
+	printTable([]string{"load", "cluster", "CPU time of a request, µs", "ratio", "in the rounds", "ratio without the collector",
+		"the JIT compiler's, µs", "ratio of mean latency", "ratio of throughput", "anonymous memory of a member, MB"}, rows)
 }
 
 func printThreads(all []*contestant, loads []pairedLoad, results [][][]cost) {

@@ -47,6 +47,10 @@ func (now threadTimes) since(before threadTimes) map[string]float64 {
 
 func isCompiler(thread string) bool { return strings.Contains(thread, "CompilerThre") }
 
+func isCollector(thread string) bool {
+	return strings.HasPrefix(thread, "G1 ") || strings.HasPrefix(thread, "GC Thread")
+}
+
 // usage is what a cluster has needed for some requests.
 type usage struct {
 	requests float64
@@ -57,6 +61,10 @@ type usage struct {
 func (u usage) micros() float64 {
 	return u.microsOf(func(name string) bool { return !isCompiler(name) })
 }
+
+// steadyMicros also leaves out the garbage collector. A run has only a few of its marking cycles, so chance decides
+// how many.
+func (u usage) steadyMicros() float64 { return u.micros() - u.microsOf(isCollector) }
 
 func (u usage) microsOf(counts func(thread string) bool) (sum float64) {
 	for name, nanos := range u.nanos {
