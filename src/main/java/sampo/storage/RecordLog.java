@@ -41,6 +41,9 @@ public final class RecordLog implements AutoCloseable {
   /// The suffix of a volume that is being deleted.
   private static final String DELETED = ".deleted";
 
+  /// The number of appends from which a volume is full at a quarter of its size.
+  private static final int MANY_APPENDS = 2000;
+
   /// A record.
   ///
   /// @param type the type of the value, in ASCII
@@ -90,6 +93,9 @@ public final class RecordLog implements AutoCloseable {
 
   /// The approximate size of the volume that is written.
   private long writtenBytes;
+
+  /// The appends of this process to that volume.
+  private long appends;
 
   private RecordLog(Path directory, Opener opener, long volumeBytes, boolean syncs)
       throws IOException {
@@ -266,13 +272,20 @@ public final class RecordLog implements AutoCloseable {
       throw new IllegalArgumentException(
           "record " + records.getFirst().number() + " after " + last);
     }
-    if (writtenBytes >= volumeBytes && last >= written.first) {
+    if (isFull() && last >= written.first) {
       beginVolume();
     }
     rows.write(sink -> records.forEach(record -> sink.put(key(record), record.value())), syncs);
     records.forEach(record -> writtenBytes += record.value().length);
+    appends++;
     last = records.getLast().number();
     noteEnd();
+  }
+
+  /// LevelDB keeps the whole volume in memory. A new one costs several syncs, which matter little
+  /// beside those of many small appends, so these get smaller volumes.
+  private boolean isFull() {
+    return writtenBytes >= (appends < MANY_APPENDS ? volumeBytes : volumeBytes / 4);
   }
 
   private void beginVolume() {
@@ -282,6 +295,7 @@ public final class RecordLog implements AutoCloseable {
     volumes.put(next.first, next);
     written = next;
     writtenBytes = 0;
+    appends = 0;
     full.close();
   }
 

@@ -12,6 +12,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class RecordLogTest {
@@ -65,6 +66,25 @@ final class RecordLogTest {
     try (Stream<Path> files = Files.walk(directory)) {
       return files.filter(file -> file.toString().endsWith(suffix)).toList();
     }
+  }
+
+  /// LevelDB keeps the last volume in memory.
+  @ParameterizedTest
+  @CsvSource({"100, 1, 2501", "1000, 1, 2001", "100, 10, 10001"})
+  void manySmallAppendsEndAVolumeAtAQuarterOfItsSize(int bytes, int batch, long second)
+      throws IOException {
+    long volumeBytes = Math.max(1_000_000, 2500L * bytes);
+    try (var log = RecordLog.open(directory, NativeLevelDb::openVolume, volumeBytes, false)) {
+      while (log.last() < 2 * second - 1) {
+        log.append(
+            LongStream.rangeClosed(log.last() + 1, log.last() + batch)
+                .mapToObj(number -> new RecordLog.NumberedRecord(number, "T", new byte[bytes]))
+                .toList());
+      }
+    }
+    assertThat(RecordLog.volumes(directory))
+        .extracting(volume -> Long.parseLong(volume.getFileName().toString()))
+        .containsExactly(1L, second, 2 * second - 1);
   }
 
   @ParameterizedTest
