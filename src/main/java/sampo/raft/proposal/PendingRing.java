@@ -19,6 +19,9 @@ final class PendingRing<W extends Pending<?>> {
   private final int mask;
   private final AtomicInteger size = new AtomicInteger();
 
+  /// The slot that was filled last, or nearly: threads write it without any order.
+  private int newest;
+
   /// A ring for at least `capacity` requests.
   PendingRing(int capacity) {
     slots = new AtomicReferenceArray<>(Integer.highestOneBit(Math.max(1, capacity - 1)) << 1);
@@ -38,6 +41,7 @@ final class PendingRing<W extends Pending<?>> {
       long number = numbers.getAsLong();
       request.begin(number, nowNanos);
       if (slots.compareAndSet(slot(number), null, request)) {
+        newest = slot(number);
         return true;
       }
     }
@@ -61,11 +65,21 @@ final class PendingRing<W extends Pending<?>> {
     return true;
   }
 
-  /// Does the same as [#takeSince], but costs nothing while no request is pending. That is most of
-  /// the time also in a member with some load, and a scan would empty the CPU's cache.
+  /// Does the same as [#takeSince], but scans all slots only if a request is that old, because a
+  /// scan empties the CPU's cache. While other threads add requests, it may leave one to the next
+  /// call.
   void sweep(long nanos, Consumer<W> taken) {
-    if (size.get() > 0) {
-      takeSince(nanos, taken);
+    int unseen = size.get();
+    for (int back = 0, first = newest; unseen > 0 && back <= mask; back++) {
+      W request = slots.get(slot(first - back));
+      if (request == null) {
+        continue;
+      }
+      if (request.sinceNanos() - nanos <= 0) {
+        takeSince(nanos, taken);
+        return;
+      }
+      unseen--;
     }
   }
 

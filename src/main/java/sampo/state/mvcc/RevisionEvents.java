@@ -3,6 +3,7 @@ package sampo.state.mvcc;
 import com.google.protobuf.ByteString;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 import sampo.etcd.mvccpb.Event;
@@ -54,9 +55,12 @@ public record RevisionEvents(long revision, List<Event> events, long bytes) {
   }
 
   private static List<Event> events(List<Change> changes) {
-    return changes.size() > MANY
-        ? new Events(List.copyOf(changes))
-        : changes.stream().map(RevisionEvents::event).toList();
+    if (changes.size() > MANY) {
+      return new Events(List.copyOf(changes));
+    }
+    var events = new Event[changes.size()];
+    Arrays.setAll(events, i -> event(changes.get(i)));
+    return List.of(events);
   }
 
   /// The events of many changes, each created when it is read. One request can delete as many keys

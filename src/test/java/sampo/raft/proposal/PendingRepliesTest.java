@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -135,10 +137,34 @@ final class PendingRepliesTest {
     assertThat(byStart.size()).isZero();
   }
 
+  /// Requests end in any order, so the old ones may be in any slot, and behind any newer one.
+  @Test
+  void aCheckFindsExactlyTheRequestsThatHaveTimedOut() {
+    var random = new Random(1);
+    var began = new HashMap<PendingReply<PutResponse>, Long>();
+    long timeout = Duration.ofSeconds(7).toNanos();
+    for (int step = 0; step < 5000; step++) {
+      if (replies.size() < 8) {
+        var proposal = put();
+        var reply = replies.register(proposal, PutResponse.class::cast);
+        if (random.nextInt(3) > 0) {
+          replies.complete(proposal.build(), RESPONSE);
+        } else {
+          began.put(reply, nanos.get());
+        }
+      }
+      long now = nanos.addAndGet(random.nextLong(timeout / 10));
+      replies.sweep();
+      began.forEach((reply, since) -> assertThat(reply.isDone()).isEqualTo(now - since >= timeout));
+      began.keySet().removeIf(PendingReply::isDone);
+    }
+    assertThat(replies.failed()).isGreaterThan(1000);
+  }
+
   /// An idle member checks for timeouts ten times a second. 100,000 searches through all slots
   /// would take some seconds.
   @Test
-  void aCheckForTimeoutsCostsNothingWhileNoRequestIsPending() {
+  void aCheckForTimeoutsCostsLittleWhileNoRequestIsOld() {
     var idle =
         new PendingReplies(
             new RequestIds(1, 1), 50_000, Duration.ofSeconds(7), TimeoutCause.UNKNOWN, nanos::get);
@@ -147,9 +173,12 @@ final class PendingRepliesTest {
     for (int i = 0; i < 100_000; i++) {
       idle.sweep();
     }
+    var late = register(idle);
+    for (int i = 0; i < 100_000; i++) {
+      idle.sweep();
+    }
     assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - began))
         .isLessThan(Duration.ofMillis(500));
-    var late = register(idle);
     nanos.addAndGet(Duration.ofSeconds(7).toNanos());
     idle.sweep();
     assertFailed(late, EtcdError.TIMEOUT);
