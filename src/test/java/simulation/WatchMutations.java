@@ -49,8 +49,8 @@ final class WatchMutations {
             "all members send only one event of each revision",
             Property.WATCH_GUARANTEES,
             "sampo.state.mvcc.RevisionEvents",
-            "changes.stream().map(RevisionEvents::event)",
-            "changes.stream().limit(1).map(RevisionEvents::event)"),
+            "new Event[changes.size()]",
+            "new Event[1]"),
         Mutation.of(
             "the previous pair of a deletion is missing",
             Property.WATCH_GUARANTEES,
