@@ -65,11 +65,10 @@ final class Reopenings {
   void complete(Member member) throws InterruptedException {
     var begun = begin(member);
     if (begun.isPresent()) {
-      var _ = Nemesis.await(Nemesis.TIMEOUT, () -> !member.isRunning() || begun.get().hasEnded());
-      if (begun.get().hasEnded()) {
-        ended++;
-      } else if (member.isRunning()) {
+      if (!Nemesis.await(Nemesis.TIMEOUT, () -> !member.isRunning() || begun.get().hasEnded())) {
         violations.add(member + " has not ended a reopening: " + member.lastLogLines());
+      } else if (member.isRunning()) {
+        ended++;
       }
     }
   }
