@@ -11,58 +11,77 @@ import (
 	"time"
 )
 
+// pairing is what the flags of ops/bench --against ask for.
+type pairing struct {
+	options
+	other            string
+	variants         []string
+	equal, threads   bool
+	loads            []pairedLoad
+	warmUp, duration time.Duration
+	rounds           int
+}
+
+func parsePairing(arguments []string) (p pairing) {
+	flags := flag.NewFlagSet("ops/bench --against COMMIT|PROGRAM", flag.ExitOnError)
+	flags.StringVar(&p.sampo, "sampo", "", "the path of ops/bin/etcd")
+	flags.StringVar(&p.data, "data", "", "the directory for the members' data, which is deleted afterwards")
+	flags.StringVar(&p.other, "other", "", "the path of ops/bin/etcd of the other build")
+	flags.Func("with", "`settings` of a cluster in place of this build's defaults: flags, options of the JVM, and the path of "+
+		"another program; repeat it for more clusters", func(text string) error {
+		p.variants = append(p.variants, text)
+		return nil
+	})
+	flags.BoolVar(&p.equal, "equal", true, "run the other build twice, to show the precision")
+	only := flags.String("load", "", "measure only the loads whose names contain this text, such as \"lone\"")
+	flags.DurationVar(&p.warmUp, "warm", 5*time.Minute, "of all loads together; with 0, the rounds show the warm-up")
+	flags.DurationVar(&p.duration, "duration", 20*time.Second, "of each load in a round")
+	flags.IntVar(&p.rounds, "rounds", 5, "the table has the sums of all rounds, and the range of their ratios")
+	flags.BoolVar(&p.threads, "threads", false, "also print the CPU time by thread")
+	parse(flags, arguments)
+	p.loads = slices.DeleteFunc(pairedLoads(), func(load pairedLoad) bool { return !strings.Contains(load.label, *only) })
+	if len(p.loads) == 0 {
+		fail("no load has %q in its name. The loads are:\n  %s", *only,
+			strings.Join(mapped(pairedLoads(), func(load pairedLoad) string { return load.label }), "\n  "))
+	}
+	if p.rounds < 1 || p.duration <= 0 {
+		fail("--rounds and --duration must be positive")
+	}
+	return p
+}
+
 // against compares the cost of requests on several builds or settings.
 //
 // The speed of a shared machine changes by more than the difference that matters. So all clusters run all the time, and
 // get a load in short turns, in a random order. Work that a turn leaves, such as a collection, still counts. The other
 // build runs twice: what its two clusters differ by is no result.
 func against(arguments []string) {
-	var o options
-	var variants []string
-	flags := flag.NewFlagSet("ops/bench --against COMMIT|PROGRAM", flag.ExitOnError)
-	flags.StringVar(&o.sampo, "sampo", "", "the path of ops/bin/etcd")
-	flags.StringVar(&o.data, "data", "", "the directory for the members' data, which is deleted afterwards")
-	other := flags.String("other", "", "the path of ops/bin/etcd of the other build")
-	flags.Func("with", "`settings` of a cluster in place of this build's defaults: flags, options of the JVM, and the path of "+
-		"another program; repeat it for more clusters", func(text string) error {
-		variants = append(variants, text)
-		return nil
-	})
-	equal := flags.Bool("equal", true, "run the other build twice, to show the precision")
-	only := flags.String("load", "", "measure only the loads whose names contain this text, such as \"lone\"")
-	warmUp := flags.Duration("warm", 5*time.Minute, "of all loads together; with 0, the rounds show the warm-up")
-	duration := flags.Duration("duration", 20*time.Second, "of each load in a round")
-	rounds := flags.Int("rounds", 5, "the table has the sums of all rounds, and the range of their ratios")
-	threads := flags.Bool("threads", false, "also print the CPU time by thread")
-	parse(flags, arguments)
-	loads := slices.DeleteFunc(pairedLoads(), func(load pairedLoad) bool { return !strings.Contains(load.label, *only) })
-	if len(loads) == 0 || *rounds < 1 || *duration <= 0 {
-		fail("--rounds and --duration must be positive, and --load a part of the name of a load, such as \"put\" or \" 4 clients\"")
-	}
-	all := contestants(*other, *equal, o.sampo, variants)
-	for _, c := range all {
-		directory := o.directory(system{name: "cluster"})
+	p := parsePairing(arguments)
+	all := contestants(p.other, p.equal, p.sampo, p.variants)
+	// The cluster that starts first is mostly a little dearer, which must not always favour this build.
+	for _, i := range rand.Perm(len(all)) {
+		directory := p.directory(system{name: "cluster"})
 		defer os.RemoveAll(directory)
-		c.start(directory)
-		defer killAll(c.cluster)
+		all[i].start(directory)
+		defer killAll(all[i].cluster)
 	}
-	for end := time.Now().Add(*warmUp); time.Now().Before(end); {
+	for end := time.Now().Add(p.warmUp); time.Now().Before(end); {
 		say("warming up for another %.0f s", time.Until(end).Seconds())
-		for _, load := range loads {
-			takeTurns(all, load, min(10*time.Second, *warmUp))
+		for _, load := range p.loads {
+			takeTurns(all, load, min(10*time.Second, p.warmUp))
 		}
 	}
-	results := make([][][]cost, len(loads)) // by load, round and contestant
-	for round := range *rounds {
-		for i, load := range loads {
-			costs := takeTurns(all, load, *duration)
+	results := make([][][]cost, len(p.loads)) // by load, round and contestant
+	for round := range p.rounds {
+		for i, load := range p.loads {
+			costs := takeTurns(all, load, p.duration)
 			results[i] = append(results[i], costs)
 			sayRound(round+1, load, all, costs)
 		}
 	}
-	printComparison(all, loads, results)
-	if *threads {
-		printThreads(all, loads, results)
+	printComparison(all, p.loads, results)
+	if p.threads {
+		printThreads(all, p.loads, results)
 	}
 }
 
@@ -93,12 +112,14 @@ func contestants(other string, equal bool, own string, variants []string) []*con
 type cost struct {
 	usage
 	latencies []float64 // in milliseconds
+	events    []float64 // the milliseconds from a write to its event
 	memoryMB  float64   // of a member, at the end
 }
 
 func takeTurns(all []*contestant, load pairedLoad, duration time.Duration) []cost {
 	for _, c := range all {
 		load.prepare(c)
+		c.events.take()
 	}
 	costs := make([]cost, len(all))
 	before := mapped(all, func(c *contestant) threadTimes { return readThreadTimes(c.cluster) })
@@ -109,6 +130,7 @@ func takeTurns(all []*contestant, load pairedLoad, duration time.Duration) []cos
 	}
 	for i, c := range all {
 		costs[i].usage = usage{float64(len(costs[i].latencies)), readThreadTimes(c.cluster).since(before[i])}
+		costs[i].events = c.events.take()
 		costs[i].memoryMB = mean(mapped(c.cluster, (*member).memoryMB))
 	}
 	return costs
@@ -128,6 +150,7 @@ func sumOfRounds(rounds [][]cost, contestant int) (sum cost) {
 	for _, round := range rounds {
 		sum.add(round[contestant].usage)
 		sum.latencies = append(sum.latencies, round[contestant].latencies...)
+		sum.events = append(sum.events, round[contestant].events...)
 		sum.memoryMB = round[contestant].memoryMB
 	}
 	return sum
@@ -143,11 +166,20 @@ func printComparison(all []*contestant, loads []pairedLoad, results [][][]cost) 
 			rows = append(rows, []string{load.label, c.system.name, rounded(sum.micros()), decimals(sum.micros()/base.micros(), 3),
 				fmt.Sprintf("%.3f to %.3f", slices.Min(ratios), slices.Max(ratios)),
 				decimals(sum.steadyMicros()/base.steadyMicros(), 3), rounded(sum.microsOf(isCompiler)),
-				decimals(mean(sum.latencies)/mean(base.latencies), 2), decimals(sum.requests/base.requests, 2), rounded(sum.memoryMB)})
+				decimals(mean(sum.latencies)/mean(base.latencies), 2), decimals(sum.requests/base.requests, 2), meanAndP99(sum.events),
+				rounded(sum.memoryMB)})
 		}
 	}
 	printTable([]string{"load", "cluster", "CPU time of a request, µs", "ratio", "in the rounds", "ratio without the collector",
-		"the JIT compiler's, µs", "ratio of mean latency", "ratio of throughput", "anonymous memory of a member, MB"}, rows)
+		"the JIT compiler's, µs", "ratio of mean latency", "ratio of throughput", "from a write to its event, ms: mean (p99)",
+		"anonymous memory of a member, MB"}, rows)
+}
+
+func meanAndP99(millis []float64) string {
+	if len(millis) == 0 {
+		return "-"
+	}
+	return fmt.Sprintf("%.2f (%.1f)", mean(millis), p99(millis))
 }
 
 func printThreads(all []*contestant, loads []pairedLoad, results [][][]cost) {

@@ -3,6 +3,7 @@ package main
 import (
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -24,6 +25,35 @@ func TestSettingsAreFlagsOrFollowTheUsersOptions(t *testing.T) {
 	require.Equal(t, member{flags: []string{"--a=b"}, wrapper: []string{"env", "SAMPO_JAVA_OPTS=-Xmx1g -Xint -Dc=d"}}, m)
 }
 
+func TestTheCostLeavesOutTheCompilerAndThenTheCollector(t *testing.T) {
+	u := usage{2, map[string]float64{"raft": 2000, "G1 Conc": 20_000, "GC Thread": 200_000, "C2 CompilerThre": 2_000_000}}
+	require.Equal(t, []float64{111, 1}, []float64{u.micros(), u.steadyMicros()})
+}
+
+func TestAnEventTellsTheTimeSinceItsWrite(t *testing.T) {
+	var delays eventDelays
+	written := time.Now()
+	value := withTime("0123456789", written)
+	require.Len(t, value, 10)
+	delays.note([]byte(value), written.Add(250*time.Millisecond))
+	require.Equal(t, []float64{250}, delays.take())
+	require.Empty(t, delays.take())
+}
+
+func TestAMistakeIsRejectedBeforeACommitIsBuilt(t *testing.T) {
+	for line, message := range map[string]string{
+		"HEAD --load nothing": "lone requests of Kubernetes",
+		"HEAD --rounds 0":     "must be positive",
+		"HEAD --unknown":      "not defined",
+		"against_test.go":     "needs a commit",
+	} {
+		text, code := runScript(t, "bench --against "+line)
+		require.NotZero(t, code, text)
+		require.Contains(t, text, message)
+		require.NotContains(t, text, "preparing commit")
+	}
+}
+
 func TestAShortComparisonOfSettingsHasARatio(t *testing.T) {
 	if testing.Short() {
 		t.Skip("only in the full run")
@@ -34,4 +64,5 @@ func TestAShortComparisonOfSettingsHasARatio(t *testing.T) {
 	ratio, err := strconv.ParseFloat(captured(`\| this -Xss2m \| [\d,]+ \| ([\d.]+) \|`, text), 64)
 	require.NoError(t, err, text)
 	require.Positive(t, ratio, text)
+	require.Regexp(t, `\| this -Xss2m \|.*\| [\d.]+ \([\d.]+\) \|`, text, "the delay of events")
 }

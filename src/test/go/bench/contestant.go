@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"math/rand"
 	"slices"
+	"sync"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -23,6 +25,32 @@ type contestant struct {
 	random    *rand.Rand
 	lone      int
 	revisions map[string]int64
+	events    eventDelays
+}
+
+// eventDelays collects the milliseconds from the lone writes to their events. A value ends with the time of its write.
+type eventDelays struct {
+	lock   sync.Mutex
+	millis []float64
+}
+
+func withTime(value string, written time.Time) string {
+	return string(binary.BigEndian.AppendUint64([]byte(value[:len(value)-8]), uint64(written.Sub(started))))
+}
+
+func (d *eventDelays) note(value []byte, arrived time.Time) {
+	written := started.Add(time.Duration(binary.BigEndian.Uint64(value[len(value)-8:])))
+	d.lock.Lock()
+	defer d.lock.Unlock()
+	d.millis = append(d.millis, arrived.Sub(written).Seconds()*1000)
+}
+
+// take returns the delays since its last call.
+func (d *eventDelays) take() (millis []float64) {
+	d.lock.Lock()
+	defer d.lock.Unlock()
+	millis, d.millis = d.millis, nil
+	return millis
 }
 
 // A pairedLoad is one kind of request.
@@ -67,7 +95,11 @@ func (c *contestant) start(directory string) {
 	c.connect(len(c.cluster))
 	for i, client := range c.clients {
 		go func() {
-			for range client.Watch(context.Background(), fmt.Sprintf("/registry/r%d/", i), clientv3.WithPrefix(), clientv3.WithPrevKV()) {
+			prefix := fmt.Sprintf("/registry/r%d/", i)
+			for response := range client.Watch(context.Background(), prefix, clientv3.WithPrefix(), clientv3.WithPrevKV()) {
+				for _, event := range response.Events {
+					c.events.note(event.Kv.Value, time.Now())
+				}
 			}
 		}()
 	}
@@ -96,7 +128,8 @@ func (c *contestant) sendLone() []float64 {
 		checked(client.Get(ctx, key))
 	} else {
 		unchanged := clientv3.Compare(clientv3.ModRevision(key), "=", c.revisions[key])
-		response := checked(client.Txn(ctx).If(unchanged).Then(clientv3.OpPut(key, value)).Else(clientv3.OpGet(key)).Commit())
+		put := clientv3.OpPut(key, withTime(value, begun))
+		response := checked(client.Txn(ctx).If(unchanged).Then(put).Else(clientv3.OpGet(key)).Commit())
 		if !response.Succeeded {
 			fail("%s has lost an update of %s", c.system.name, key)
 		}

@@ -123,27 +123,35 @@ func prepareAge(w *workspace, arguments []string) []string {
 	return append([]string{"--root=" + w.Root, "--jdk=" + w.JDK, "--data=" + w.Data}, arguments...)
 }
 
-// prepareAgainst takes a commit, or the path of a program that takes etcd's flags.
+// prepareAgainst takes a commit, or the path of a program that takes etcd's flags. It rejects a mistake before the
+// builds, which take many minutes.
 func prepareAgainst(w *workspace, arguments []string) []string {
 	name := slices.Concat(arguments, []string{""})[0]
-	program := name
-	if file, err := os.Stat(name); err != nil || file.IsDir() {
-		program = w.buildCommit(name)
+	program, commit := name, ""
+	if file, err := os.Stat(name); err != nil || file.IsDir() || file.Mode()&0o111 == 0 {
+		commit = w.findCommit(name)
+	}
+	parsePairing(arguments[1:])
+	if commit != "" {
+		program = w.buildCommit(commit)
 	}
 	w.buildSampo()
 	w.printHeading(". The ratios are to " + name + ".")
 	return append([]string{"--sampo=" + w.file("ops/bin/etcd"), "--other=" + program, "--data=" + w.Data}, arguments[1:]...)
 }
 
-// buildCommit lets a commit build itself, with its own scripts and JVM options, and keeps it for the next run.
-func (w *workspace) buildCommit(name string) string {
+func (w *workspace) findCommit(name string) string {
 	found, err := exec.Command("git", "-C", w.Root, "rev-parse", "--quiet", "--verify", "--short=8", "--end-of-options",
 		name+"^{commit}").Output()
 	if err != nil {
 		fail("--against needs a commit of this repository, such as a release in CHANGELOG.md, or the path of a program, "+
 			"such as ops/bin/etcd, not %q", name)
 	}
-	commit := strings.TrimSpace(string(found))
+	return strings.TrimSpace(string(found))
+}
+
+// buildCommit lets a commit build itself, with its own scripts and JVM options, and keeps it for the next run.
+func (w *workspace) buildCommit(commit string) string {
 	other := w.file("target/against/" + commit)
 	w.script(`[[ -d $2 ]] || { mkdir -p "$2.new"; git -C "$root" archive "$1" | tar -x -C "$2.new"; mv "$2.new" "$2"; }`,
 		commit, other)

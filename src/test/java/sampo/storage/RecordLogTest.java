@@ -70,11 +70,16 @@ final class RecordLogTest {
 
   /// LevelDB keeps the last volume in memory.
   @ParameterizedTest
-  @CsvSource({"100, 1, 2501", "1000, 1, 2001", "100, 10, 10001"})
-  void manySmallAppendsEndAVolumeAtAQuarterOfItsSize(int bytes, int batch, long second)
+  @CsvSource({
+    "NATIVE, 100, 1, 2501",
+    "NATIVE, 1000, 1, 2001",
+    "NATIVE, 100, 10, 10001",
+    "JAVA, 100, 1, 2501"
+  })
+  void manySmallAppendsEndAVolumeAtAQuarterOfItsSize(Kind kind, int bytes, int batch, long second)
       throws IOException {
     long volumeBytes = Math.max(1_000_000, 2500L * bytes);
-    try (var log = RecordLog.open(directory, NativeLevelDb::openVolume, volumeBytes, false)) {
+    try (var log = RecordLog.open(directory, kind.opener, volumeBytes, false)) {
       while (log.last() < 2 * second - 1) {
         log.append(
             LongStream.rangeClosed(log.last() + 1, log.last() + batch)
