@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"time"
@@ -30,7 +31,7 @@ func parsePairing(arguments []string) (p pairing) {
 	flags.Func("with", "`settings` of a cluster in place of this build's defaults: flags, options of the JVM, and the path of "+
 		"another program; repeat it for more clusters", func(text string) error {
 		p.variants = append(p.variants, text)
-		return nil
+		return checkPrograms(text)
 	})
 	flags.BoolVar(&p.equal, "equal", true, "run the other build twice, to show the precision")
 	only := flags.String("load", "", "measure only the loads whose names contain this text, such as \"lone\"")
@@ -48,6 +49,16 @@ func parsePairing(arguments []string) (p pairing) {
 		fail("--rounds and --duration must be positive")
 	}
 	return p
+}
+
+// checkPrograms rejects a word of a variant that is neither a setting nor a program.
+func checkPrograms(variant string) error {
+	for _, word := range strings.Fields(variant) {
+		if _, err := exec.LookPath(word); err != nil && !strings.HasPrefix(word, "-") {
+			return fmt.Errorf("%q is no program; write a flag with its value as --name=value", word)
+		}
+	}
+	return nil
 }
 
 // against compares the cost of requests on several builds or settings.

@@ -45,6 +45,7 @@ func TestAMistakeIsRejectedBeforeACommitIsBuilt(t *testing.T) {
 		"HEAD --load nothing": "lone requests of Kubernetes",
 		"HEAD --rounds 0":     "must be positive",
 		"HEAD --unknown":      "not defined",
+		"HEAD --with 200":     "is no program",
 		"against_test.go":     "needs a commit",
 	} {
 		text, code := runScript(t, "bench --against "+line)
@@ -64,5 +65,8 @@ func TestAShortComparisonOfSettingsHasARatio(t *testing.T) {
 	ratio, err := strconv.ParseFloat(captured(`\| this -Xss2m \| [\d,]+ \| ([\d.]+) \|`, text), 64)
 	require.NoError(t, err, text)
 	require.Positive(t, ratio, text)
-	require.Regexp(t, `\| this -Xss2m \|.*\| [\d.]+ \([\d.]+\) \|`, text, "the delay of events")
+	// A value without the time of its write would tell the age of the benchmark, which has started two clusters.
+	delay, err := strconv.ParseFloat(captured(`\| this -Xss2m \|.*\| ([\d.]+) \([\d.]+\) \|`, text), 64)
+	require.NoError(t, err, text)
+	require.Less(t, delay, 1000*checked(strconv.ParseFloat(captured(`serving after ([\d.]+) s`, text), 64)), text)
 }

@@ -97,6 +97,7 @@ func (c *contestant) start(directory string) {
 		go func() {
 			prefix := fmt.Sprintf("/registry/r%d/", i)
 			for response := range client.Watch(context.Background(), prefix, clientv3.WithPrefix(), clientv3.WithPrevKV()) {
+				check(response.Err())
 				for _, event := range response.Events {
 					c.events.note(event.Kv.Value, time.Now())
 				}
