@@ -25,9 +25,9 @@ type pairing struct {
 
 func parsePairing(arguments []string) (p pairing) {
 	flags := flag.NewFlagSet("ops/bench --against COMMIT|PROGRAM", flag.ExitOnError)
-	flags.StringVar(&p.sampo, "sampo", "", "the path of ops/bin/etcd")
+	flags.StringVar(&p.sampo, "sampo", "", "the path of ops/bin/etcd; ops/bench sets it")
 	flags.StringVar(&p.data, "data", "", "the directory for the members' data, which is deleted afterwards")
-	flags.StringVar(&p.other, "other", "", "the path of ops/bin/etcd of the other build")
+	flags.StringVar(&p.other, "other", "", "the path of ops/bin/etcd of the other build; ops/bench sets it")
 	flags.Func("with", "`settings` of a cluster in place of this build's defaults: flags, options of the JVM, and the path of "+
 		"another program; repeat it for more clusters", func(text string) error {
 		p.variants = append(p.variants, text)
@@ -36,7 +36,7 @@ func parsePairing(arguments []string) (p pairing) {
 	flags.BoolVar(&p.equal, "equal", true, "run the other build twice, to show the precision")
 	only := flags.String("load", "", "measure only the loads whose names contain this text, such as \"lone\"")
 	flags.DurationVar(&p.warmUp, "warm", 5*time.Minute, "of all loads together; with 0, the rounds show the warm-up")
-	flags.DurationVar(&p.duration, "duration", 20*time.Second, "of each load in a round")
+	flags.DurationVar(&p.duration, "duration", 20*time.Second, "of each load in a round, such as 20s or 2m")
 	flags.IntVar(&p.rounds, "rounds", 5, "the table has the sums of all rounds, and the range of their ratios")
 	flags.BoolVar(&p.threads, "threads", false, "also print the CPU time by thread")
 	parse(flags, arguments)
@@ -150,7 +150,7 @@ func takeTurns(all []*contestant, load pairedLoad, duration time.Duration) []cos
 func sayRound(round int, load pairedLoad, all []*contestant, costs []cost) {
 	say("round %d, %s, %s requests", round, load.label, thousands(costs[0].requests))
 	for i, c := range costs {
-		say("  %6.0f µs (%.3f) + %5.0f compiling, mean latency %6.2f ms (%.2f), %3.0f MB: %s", c.micros(),
+		say("  CPU time %6.0f µs (%.3f) + %5.0f compiling, mean latency %6.2f ms (%.2f), %3.0f MB: %s", c.micros(),
 			c.micros()/costs[0].micros(), c.microsOf(isCompiler), mean(c.latencies), mean(c.latencies)/mean(costs[0].latencies),
 			c.memoryMB, all[i].system.name)
 	}

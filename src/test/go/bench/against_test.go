@@ -30,6 +30,12 @@ func TestTheCostLeavesOutTheCompilerAndThenTheCollector(t *testing.T) {
 	require.Equal(t, []float64{111, 1}, []float64{u.micros(), u.steadyMicros()})
 }
 
+func TestOnlyAJVMCanLackAnAOTCache(t *testing.T) {
+	const jvm = "r-xp /jdk/lib/server/libjvm.so\n"
+	require.Equal(t, []bool{true, false, false},
+		mapped([]string{jvm + "rw-p /jdk/lib/server/classes.jsa\n", jvm + "rw-p /target/sampo.aot\n", "r-xp /bin/etcd\n"}, lacksAOTCache))
+}
+
 func TestAnEventTellsTheTimeSinceItsWrite(t *testing.T) {
 	var delays eventDelays
 	written := time.Now()
@@ -62,11 +68,11 @@ func TestAShortComparisonOfSettingsHasARatio(t *testing.T) {
 	text, code := runScript(t, "bench --against "+members.Program(t, "bin/etcd")+
 		" --equal=false --with -Xss2m --load lone --warm 0 --rounds 1 --duration 2s")
 	require.Zero(t, code, text)
-	ratio, err := strconv.ParseFloat(captured(`\| this -Xss2m \| [\d,]+ \| ([\d.]+) \|`, text), 64)
+	ratio, err := strconv.ParseFloat(captured(`\| this -Xss2m[^|]*\| [\d,]+ \| ([\d.]+) \|`, text), 64)
 	require.NoError(t, err, text)
 	require.Positive(t, ratio, text)
 	// A value without the time of its write would tell the age of the benchmark, which has started two clusters.
-	delay, err := strconv.ParseFloat(captured(`\| this -Xss2m \|.*\| ([\d.]+) \([\d.]+\) \|`, text), 64)
+	delay, err := strconv.ParseFloat(captured(`\| this -Xss2m.*\| ([\d.]+) \([\d.]+\) \|`, text), 64)
 	require.NoError(t, err, text)
 	require.Less(t, delay, 1000*checked(strconv.ParseFloat(captured(`serving after ([\d.]+) s`, text), 64)), text)
 }

@@ -5,7 +5,9 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math/rand"
+	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -89,6 +91,9 @@ func pairedLoads() []pairedLoad {
 func (c *contestant) start(directory string) {
 	begun := time.Now()
 	c.cluster = newAuthority(directory, rsaKey).startSecureCluster(c.system, 3, append(c.settings, "--quota-backend-bytes=8589934592")...)
+	if lacksAOTCache(string(checked(os.ReadFile(c.cluster[0].proc("maps"))))) {
+		c.system.name += " **without an AOT cache**"
+	}
 	say("serving after %.1f s and %.1f s of a member's CPU time: %s", time.Since(begun).Seconds(),
 		mean(mapped(c.cluster, (*member).cpuSeconds)), c.system.name)
 	c.random, c.revisions = rand.New(rand.NewSource(1)), map[string]int64{}
@@ -104,6 +109,11 @@ func (c *contestant) start(directory string) {
 			}
 		}()
 	}
+}
+
+// lacksAOTCache takes the memory maps of a member. A JVM without the cache is dearer for many minutes, whatever its code.
+func lacksAOTCache(maps string) bool {
+	return strings.Contains(maps, "/libjvm.so") && !strings.Contains(maps, ".aot")
 }
 
 func (c *contestant) connect(count int) {

@@ -159,7 +159,11 @@ func (w *workspace) buildCommit(commit string) string {
 	if _, err := os.Stat(program); err != nil {
 		fail("commit %s has no ops/bin/etcd", commit)
 	}
-	say("preparing commit %s", commit)
+	say("preparing commit %s; a build and a training take several minutes each", commit)
 	printed(filepath.Join(other, "ops/sampo"), "server", "--help")
+	// That trains only after a build, and an earlier run may have ended between the two.
+	printed("bash", "-euc", `source "${0%/*}/lib.sh"; if declare -F train_if_needed >/dev/null; then train_if_needed; fi`,
+		filepath.Join(other, "ops/sampo"))
+	say("preparing this checkout")
 	return program
 }
