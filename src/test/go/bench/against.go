@@ -130,7 +130,7 @@ type cost struct {
 func takeTurns(all []*contestant, load pairedLoad, duration time.Duration) []cost {
 	for _, c := range all {
 		load.prepare(c)
-		c.events.take()
+		c.events.take() // a late event of the load before
 	}
 	costs := make([]cost, len(all))
 	before := mapped(all, func(c *contestant) threadTimes { return readThreadTimes(c.cluster) })
