@@ -72,8 +72,9 @@ final class Availability {
   }
 
   /// The text is quoted, because the process that has sent it is no member yet.
-  static String waits(Silence one) {
-    return "It runs, and says that it " + one.reason().replaceFirst("\\.?$", ".");
+  static Finding waits(Silence one, Finding.Severity severity, String member) {
+    var text = "It runs, and says that it " + one.reason().replaceFirst("\\.?$", ".");
+    return new Finding(WAITS, severity, member, text, "");
   }
 
   private boolean isSplit() {
@@ -87,7 +88,7 @@ final class Availability {
     if (one.kind() == Kind.WAITS) {
       failing.add(id);
       // The reason has the remedy, and the member list shows no more.
-      findings.add(new Finding(WAITS, isNew(id) ? info : warning, links.name(id), waits(one), ""));
+      findings.add(waits(one, isNew(id) ? info : warning, links.name(id)));
     } else if (links.hasDiverged(id)) {
       failing.add(id);
     } else if (one.kind() == Kind.OTHER_CLUSTER && !links.isHeard(one)) {

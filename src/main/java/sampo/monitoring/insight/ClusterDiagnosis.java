@@ -147,12 +147,7 @@ public final class ClusterDiagnosis {
       }
       case Contact.Silent one when isSilent(one.silence().id()) -> {}
       case Contact.Silent(var endpoint, _, var why) when why.kind() == Silence.Kind.WAITS ->
-          add(
-              Availability.WAITS,
-              answers.isEmpty() ? critical : warning,
-              endpoint,
-              Availability.waits(why),
-              "");
+          findings.add(Availability.waits(why, answers.isEmpty() ? critical : warning, endpoint));
       case Contact.Silent(var endpoint, _, var why) -> {
         // The others relay the report of a member whose own page is off.
         if (why.kind() != Silence.Kind.NO_REPORTS
