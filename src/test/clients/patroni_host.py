@@ -2,6 +2,7 @@
 
 import asyncio
 import logging
+import os
 import time
 
 from patroni.dcs.etcd3 import Etcd3
@@ -31,9 +32,12 @@ async def connect(name: str, endpoints: list[str], password: str) -> Client:
         "ttl": 30,
         "retry_timeout": 7,  # with the defaults of 10 s, a fault would end before Patroni gives up
         "loop_wait": 6,
-        "hosts": [url.removeprefix("http://") for url in endpoints],
+        "hosts": [url.partition("://")[2] or url for url in endpoints],
         "use_proxies": len(endpoints) == 1,  # else Patroni discovers the other members
     }
+    if endpoints[0].startswith("https://"):
+        settings["protocol"] = "https"
+        settings |= {key: os.environ[f"ETCDCTL_{key.upper()}"] for key in ("cacert", "cert", "key")}
     if password:
         settings |= {"username": "root", "password": password}
     store = await asyncio.to_thread(Etcd3, settings, get_mpp({}))

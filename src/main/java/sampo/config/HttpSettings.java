@@ -11,6 +11,7 @@ import java.util.Locale;
 /// @param cors origins of web pages that may send requests; `*` for any (`--cors`)
 /// @param hosts host names that requests without TLS may have; `*` for any (`--host-whitelist`)
 /// @param gateway whether the JSON gateway is on (`--enable-grpc-gateway`)
+/// @param certificateLogin whether a client certificate logs in there (`--grpc-gateway-cert-auth`)
 /// @param metrics the number of metrics (`--metrics`)
 public record HttpSettings(
     List<HttpUrl> metricsUrls,
@@ -18,6 +19,7 @@ public record HttpSettings(
     List<String> cors,
     List<String> hosts,
     boolean gateway,
+    boolean certificateLogin,
     Metrics metrics) {
 
   /// The values of `--metrics`.

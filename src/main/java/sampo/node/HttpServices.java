@@ -100,8 +100,8 @@ final class HttpServices implements AutoCloseable {
         : routes;
   }
 
-  /// With the gateway and auth both on, a connection whose certificate names a user is refused. The
-  /// gateway cannot pass the certificate on, so its requests would run without that user.
+  /// With the gateway and auth both on, a connection whose certificate names a user is rejected,
+  /// unless that user logs in by it. Its requests would otherwise run without that user.
   private static AccessRules access(MemberComponents parts, MemberContext member) {
     var settings = parts.settings().service().http();
     Predicate<SSLSession> refused =
@@ -113,7 +113,8 @@ final class HttpServices implements AutoCloseable {
         Set.copyOf(settings.hosts()),
         Set.copyOf(settings.cors()),
         refused,
-        parts.certificates()::userOf);
+        parts.certificates()::userOf,
+        settings.certificateLogin());
   }
 
   /// Drops the responses that arrive after the executor has stopped: their clients are gone.

@@ -3,9 +3,13 @@ package sampo.api.gateway;
 import io.grpc.Metadata;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import sampo.api.ClientAddress;
+import sampo.api.grpc.call.Callers;
+import sampo.api.http.Request;
 import sampo.service.request.Caller;
 
 /// Converts the headers of an HTTP request to the metadata of a gRPC call.
@@ -22,9 +26,20 @@ final class CallHeaders {
 
   private CallHeaders() {}
 
+  /// The metadata of a request, with the user of its certificate.
+  static Metadata of(Request request) {
+    var metadata = of(request.headers());
+    var user = request.certificateUser();
+    if (user != null) {
+      metadata.put(Callers.HTTP_CERTIFICATE_USER, user.getBytes(StandardCharsets.UTF_8));
+    }
+    return metadata;
+  }
+
   /// Forwards the token in `Authorization` and the headers that begin with `Grpc-Metadata-`, except
-  /// those of binary metadata, which no service of etcd reads.
-  static Metadata of(HttpHeaders http) {
+  /// those of binary metadata, which no service of etcd reads, and by which a client could name its
+  /// own user.
+  private static Metadata of(HttpHeaders http) {
     var metadata = new Metadata();
     for (var header : http) {
       var name = METADATA.matcher(header.getKey());
@@ -43,8 +58,8 @@ final class CallHeaders {
   }
 
   /// The sender of a request, without its address.
-  static Caller caller(HttpHeaders http) {
-    return new Caller(Runnable::run, new Caller.Credentials(of(http).get(TOKEN), null));
+  static Caller caller(HttpHeaders http, @Nullable String certificateUser) {
+    return new Caller(Runnable::run, new Caller.Credentials(of(http).get(TOKEN), certificateUser));
   }
 
   private static String token(String authorization) {

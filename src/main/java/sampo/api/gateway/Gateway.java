@@ -102,8 +102,9 @@ public final class Gateway implements Endpoint, StreamEndpoint, Senders {
   }
 
   @Override
-  public Flow flow(HttpRequest head, @Nullable SocketAddress client) {
-    return CallHeaders.caller(head.headers()).from(client).flow(permissions);
+  public Flow flow(
+      HttpRequest head, @Nullable String certificateUser, @Nullable SocketAddress client) {
+    return CallHeaders.caller(head.headers(), certificateUser).from(client).flow(permissions);
   }
 
   @Override
@@ -133,7 +134,7 @@ public final class Gateway implements Endpoint, StreamEndpoint, Senders {
 
   private <Q extends Message, R extends Message> Inbound open(
       Rpc<Q, R> rpc, Request head, Outbound answer) {
-    var call = channel(CallHeaders.of(head.headers())).newCall(rpc.method(), CallOptions.DEFAULT);
+    var call = channel(CallHeaders.of(head)).newCall(rpc.method(), CallOptions.DEFAULT);
     var stream = new GatewayStream<>(rpc, call, answer, readers, maxMessageBytes, memory.calls());
     stream.start();
     return stream;
@@ -171,7 +172,7 @@ public final class Gateway implements Endpoint, StreamEndpoint, Senders {
     }
     try {
       Q message = Json.read(request.body(), rpc.emptyRequest());
-      var headers = CallHeaders.of(request.headers());
+      var headers = CallHeaders.of(request);
       PassedCompletion.put(headers, response);
       var call = channel(headers).newCall(rpc.method(), CallOptions.DEFAULT);
       response.cancelWith(call);

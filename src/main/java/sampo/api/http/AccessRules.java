@@ -1,6 +1,9 @@
 package sampo.api.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,15 +19,18 @@ import org.jspecify.annotations.Nullable;
 ///   for any. This protects against DNS rebinding, where a web page lets its own host name resolve
 ///   to this member.
 /// @param origins the allowed origins of web pages; empty or `*` for any
-/// @param users whether the client certificate of a connection belongs to a user. The JSON gateway
-///   refuses such connections, as etcd's does: it would ignore the certificate, and the client
-///   would not have the permissions that it expects.
+/// @param users whether the client certificate of a connection belongs to a user. Without `logsIn`,
+///   the JSON gateway rejects such connections, as etcd's does: it would ignore the certificate,
+///   and the client would not have the permissions that it expects.
 /// @param names returns the user name in the client certificate of a connection; null for none
+/// @param logsIn whether that name logs in at the JSON gateway (`--grpc-gateway-cert-auth`). A
+///   browser presents its certificate for the requests of any web page, so these are rejected.
 public record AccessRules(
     Set<String> hosts,
     Set<String> origins,
     Predicate<SSLSession> users,
-    Function<SSLSession, @Nullable String> names) {
+    Function<SSLSession, @Nullable String> names,
+    boolean logsIn) {
 
   /// etcd's defaults: no restrictions.
   public static final AccessRules OPEN = new AccessRules(Set.of(), Set.of(), _ -> false);
@@ -34,6 +40,15 @@ public record AccessRules(
   /// The paths of the JSON gateway.
   private static final List<String> GATEWAY = List.of("/v3/", "/v3beta/");
 
+  /// The headers that a web page can neither remove nor change. Each POST and each WebSocket of a
+  /// browser has the first, and each other request over TLS the second. Their values do not count,
+  /// because a page that has rebound its host name to this member has the same origin.
+  private static final List<String> OF_BROWSERS = List.of("origin", "sec-fetch-site");
+
+  /// The headers that reverse proxies add.
+  private static final List<String> OF_PROXIES =
+      List.of("forwarded", "x-forwarded-for", "x-real-ip", "via");
+
   public AccessRules {
     hosts = Set.copyOf(hosts);
     origins = Set.copyOf(origins);
@@ -41,7 +56,7 @@ public record AccessRules(
 
   /// Rules under which no certificate logs a user in.
   public AccessRules(Set<String> hosts, Set<String> origins, Predicate<SSLSession> users) {
-    this(hosts, origins, users, _ -> null);
+    this(hosts, origins, users, _ -> null, false);
   }
 
   /// Whether a request with this `Host` header is allowed.
@@ -49,15 +64,65 @@ public record AccessRules(
     return allows(hosts, name(header == null ? "" : header));
   }
 
-  /// Whether a connection may send a request to this URI.
+  /// The response to a request that the JSON gateway does not accept with the certificate of its
+  /// connection; null for any other request.
   ///
   /// @param session null without TLS
-  boolean serves(String uri, @Nullable SSLSession session) {
-    return session == null || GATEWAY.stream().noneMatch(uri::startsWith) || !users.test(session);
+  @Nullable Response refusal(HttpRequest request, @Nullable SSLSession session) {
+    if (session == null || !isForGateway(request)) {
+      return null;
+    }
+    if (!logsIn && users.test(session)) {
+      return Response.failure(
+          HttpResponseStatus.BAD_REQUEST,
+          "CommonName of client sending a request against gateway will be ignored and not used as"
+              + " expected");
+    }
+    if (hasAny(request, OF_BROWSERS) && opensGateway(session)) {
+      return Response.failure(
+          HttpResponseStatus.FORBIDDEN,
+          "A browser cannot use the JSON gateway with the certificate of a user, because any web"
+              + " page could then use it too. A program that is no browser must not send the"
+              + " headers Origin and Sec-Fetch-Site.");
+    }
+    return null;
   }
 
-  /// The CORS headers of the response to a web page of this origin.
-  Map<CharSequence, String> headers(@Nullable String origin) {
+  /// The user whose certificate counts for a request; null if none does. The certificate of a
+  /// reverse proxy stands for none of its clients.
+  ///
+  /// @param session null without TLS
+  @Nullable String user(HttpRequest request, @Nullable SSLSession session) {
+    return session == null || hasAny(request, OF_PROXIES) || (!logsIn && isForGateway(request))
+        ? null
+        : names.apply(session);
+  }
+
+  private boolean opensGateway(@Nullable SSLSession session) {
+    return logsIn && session != null && names.apply(session) != null;
+  }
+
+  /// Decides by the decoded path, as the routes do.
+  private static boolean isForGateway(HttpRequest request) {
+    try {
+      return GATEWAY.stream().anyMatch(new QueryStringDecoder(request.uri()).path()::startsWith);
+    } catch (IllegalArgumentException undecodable) {
+      return true;
+    }
+  }
+
+  private static boolean hasAny(HttpRequest request, List<String> headers) {
+    return headers.stream().anyMatch(request.headers()::contains);
+  }
+
+  /// The CORS headers of the response to a web page of this origin. It may read nothing with a
+  /// certificate that logs in, not even the metrics.
+  ///
+  /// @param session null without TLS
+  Map<CharSequence, String> headers(@Nullable String origin, @Nullable SSLSession session) {
+    if (origin != null && opensGateway(session)) {
+      return Map.of();
+    }
     if (allows(origins, ANY)) {
       return permission(ANY);
     }

@@ -28,6 +28,7 @@ import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,8 +198,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     boolean keepAlive = HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
     var origin = request.headers().get(HttpHeaderNames.ORIGIN);
     var info = new RequestInfo(request.protocolVersion(), origin, keepAlive);
-    var tls = tls(context);
-    var user = tls == null ? null : site.access().names().apply(tls.engine().getSession());
+    var user = site.access().user(request, session(context));
     var future = answer(request, user, refusal).toCompletableFuture();
     response = future;
     future
@@ -227,7 +227,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       return false;
     }
     try {
-      var head = Request.withBody(request);
+      var head = Request.withBody(request).from(site.access().user(request, session(context)));
       if (!site.streams().serves(head.path())) {
         return false;
       }
@@ -247,8 +247,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (HttpUtil.is100ContinueExpected(request)) {
           context.writeAndFlush(goOn());
         }
-        var headers = site.access().headers(origin);
-        stream = new StreamExchange(this, context, request, headers, site.streams());
+        var headers = site.access().headers(origin, session(context));
+        var head = Request.withoutBody(request).from(site.access().user(request, session(context)));
+        stream =
+            new StreamExchange(
+                this, context, request, headers, answer -> site.streams().open(head, answer));
         return;
       } catch (IllegalArgumentException undecodable) {
         refusal = badRequest(undecodable.getMessage());
@@ -272,7 +275,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (malformed != null) {
       return badRequest(malformed.getMessage());
     }
-    var tls = tls(context);
+    var tls = session(context);
     var host = request.headers().get(HttpHeaderNames.HOST);
     if (host == null && request.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
       return badRequest("missing required Host header");
@@ -285,19 +288,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
               + ": start it with that name in --host-whitelist, or use TLS. This keeps web pages"
               + " from reaching it under a name of their own (DNS rebinding).");
     }
-    if (!site.access().serves(request.uri(), tls == null ? null : tls.engine().getSession())) {
-      return Response.failure(
-          HttpResponseStatus.BAD_REQUEST,
-          "CommonName of client sending a request against gateway will be ignored and not used as"
-              + " expected");
-    }
-    return request.method().equals(HttpMethod.OPTIONS) ? Response.text("") : null;
+    var refusal = site.access().refusal(request, tls);
+    return refusal == null && request.method().equals(HttpMethod.OPTIONS)
+        ? Response.text("")
+        : refusal;
   }
 
-  private static @Nullable SslHandler tls(ChannelHandlerContext context) {
+  /// The TLS session of a connection, or of a stream of HTTP/2; null without TLS.
+  static @Nullable SSLSession session(ChannelHandlerContext context) {
     var channel = context.channel();
     var socket = channel instanceof Http2Exchange ? channel.parent() : channel;
-    return socket.pipeline().get(SslHandler.class);
+    var tls = socket.pipeline().get(SslHandler.class);
+    return tls == null ? null : tls.engine().getSession();
   }
 
   private static Response badRequest(@Nullable String why) {
@@ -323,7 +325,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, response.status(), response.body())
             : new DefaultHttpResponse(HttpVersion.HTTP_1_1, response.status());
     var headers = message.headers();
-    site.access().headers(request.origin).forEach(headers::set);
+    site.access().headers(request.origin, session(context)).forEach(headers::set);
     response.headers().forEach(headers::set);
     headers.set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
     headers.set(HttpHeaderNames.DATE, DATE.format(Instant.now()));

@@ -86,7 +86,8 @@ final class LargeBodies extends ChannelDuplexHandler {
 
     @Override
     public Flow flow() {
-      return site.senders().flow(head, context.channel().remoteAddress());
+      var user = site.access().user(head, HttpConnection.session(context));
+      return site.senders().flow(head, user, context.channel().remoteAddress());
     }
 
     @Override

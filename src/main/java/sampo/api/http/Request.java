@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param path the decoded path, without the query
 /// @param query the values of each query parameter, in order
 /// @param body empty if there is none
-/// @param certificateUser the user name in the client's certificate; null if there is none
+/// @param certificateUser the user name in the client's certificate; null if none counts
 public record Request(
     HttpMethod method,
     String path,

@@ -12,7 +12,10 @@ public interface Senders {
   Senders ANONYMOUS = new Senders() {};
 
   /// The user and the connection in whose share a large body waits.
-  default Flow flow(HttpRequest head, @Nullable SocketAddress client) {
+  ///
+  /// @param certificateUser as in [Request]
+  default Flow flow(
+      HttpRequest head, @Nullable String certificateUser, @Nullable SocketAddress client) {
     return new Flow("", client);
   }
 

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import sampo.api.LingeringClose;
 
 /// A stream over HTTP/1.1: the request body and the response body are both sent in chunks.
@@ -42,13 +43,13 @@ final class StreamExchange implements StreamEndpoint.Outbound {
       ChannelHandlerContext context,
       HttpRequest request,
       Map<CharSequence, String> headers,
-      StreamEndpoint streams) {
+      Function<StreamEndpoint.Outbound, StreamEndpoint.Inbound> open) {
     this.connection = connection;
     this.context = context;
     this.headers = headers;
     this.chunked = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
     this.keepAlive = chunked && HttpUtil.isKeepAlive(request);
-    this.inbound = streams.open(Request.withoutBody(request), this);
+    this.inbound = open.apply(this);
   }
 
   /// Passes on a part of the request body.

@@ -47,6 +47,16 @@ final class HttpFlags {
   private boolean gateway;
 
   @Option(
+      names = "--grpc-gateway-cert-auth",
+      arity = "0..1",
+      fallbackValue = "true",
+      defaultValue = "false",
+      description =
+          "With --client-cert-auth: a client certificate logs in at the JSON gateway too, except"
+              + " in a browser (etcd has no such flag).")
+  private boolean certificateLogin;
+
+  @Option(
       names = "--metrics",
       paramLabel = "basic|extensive",
       defaultValue = "basic",
@@ -60,6 +70,7 @@ final class HttpFlags {
         cors,
         hosts,
         gateway,
+        certificateLogin,
         HttpSettings.Metrics.of(metrics));
   }
 }

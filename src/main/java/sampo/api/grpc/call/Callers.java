@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.SocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ClientAddress;
@@ -17,6 +18,10 @@ public final class Callers {
   /// The user name in the client certificate of a connection.
   public static final Attributes.Key<String> CERTIFICATE_USER =
       Attributes.Key.create("user-of-certificate");
+
+  /// The same name, in UTF-8, for a call of the JSON gateway. It counts only within this process.
+  public static final Metadata.Key<byte[]> HTTP_CERTIFICATE_USER =
+      Metadata.Key.of("sampo-certificate-user-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -41,7 +46,7 @@ public final class Callers {
   static Caller of(
       ServerCall<?, ?> call, Metadata headers, Executor thread, Caller.Completion completion) {
     var token = token(headers);
-    var user = call.getAttributes().get(CERTIFICATE_USER);
+    var user = certificateUser(call, headers);
     var client =
         token == null && user == null
             ? Caller.Credentials.NONE
@@ -55,6 +60,15 @@ public final class Callers {
     return address instanceof InProcessSocketAddress
         ? ClientAddress.parse(headers.get(HTTP_CLIENT))
         : address;
+  }
+
+  private static @Nullable String certificateUser(ServerCall<?, ?> call, Metadata headers) {
+    var attributes = call.getAttributes();
+    if (attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress) {
+      var name = headers.get(HTTP_CERTIFICATE_USER);
+      return name == null ? null : new String(name, StandardCharsets.UTF_8);
+    }
+    return attributes.get(CERTIFICATE_USER);
   }
 
   private static @Nullable String token(Metadata headers) {
