@@ -2,6 +2,7 @@ package actors;
 
 import actors.peers.Peers;
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -49,12 +50,24 @@ public record RaftContext(
   /// @param isForced whether this member gives all others up (`--force-new-cluster`)
   /// @param known whether a member has joined the cluster, according to the store of this member;
   ///   thread-safe
+  /// @param peerUrls those of the flags, which a member that is forced takes if it has moved
   public record Bootstrap(
       boolean asksFirst,
       boolean rejoins,
       boolean hasLostJournal,
       boolean isForced,
-      Predicate<MemberId> known) {
+      Predicate<MemberId> known,
+      List<String> peerUrls) {
+
+    /// For a member that keeps its peer URLs.
+    public Bootstrap(
+        boolean asksFirst,
+        boolean rejoins,
+        boolean hasLostJournal,
+        boolean isForced,
+        Predicate<MemberId> known) {
+      this(asksFirst, rejoins, hasLostJournal, isForced, known, List.of());
+    }
 
     /// Takes a member without data for a new one.
     public static final Bootstrap TRUSTING = new Bootstrap(false, false, false, false, _ -> false);

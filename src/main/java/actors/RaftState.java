@@ -5,6 +5,7 @@ import actors.Raft.Timer;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
@@ -228,12 +229,17 @@ final class RaftState {
   }
 
   /// Makes this member the only one of its cluster. Then it can commit all entries of its log.
-  void giveOthersUp() {
+  ///
+  /// @param urls its peer URLs from now on, unless it has one of them already; may be empty
+  void giveOthersUp(List<String> urls) {
     // A restored member may have had no term yet, and an entry needs one.
     if (term() == 0) {
       startTerm(1, null, List.of());
     }
     var alone = membership().only(self());
+    if (!urls.isEmpty() && Collections.disjoint(urls, alone.urlsOf(self()))) {
+      alone = alone.with(self(), Membership.Standing.VOTER, urls);
+    }
     var entry = membershipEntry(MemberChange.Kind.FORCE, alone, Math.max(1, log.last().term()));
     log.append(entry);
     write(List.of(entry), List.of());

@@ -69,7 +69,7 @@ public final class Recovering extends ExtensibleBehavior<Message> {
     if (raftContext.bootstrap().isForced()
         && !Bootstrapping.hasLostJournal(raftContext, recovered)) {
       var state = state(recovered);
-      state.giveOthersUp();
+      state.giveOthersUp(raftContext.bootstrap().peerUrls());
       return follow(context, state, early);
     }
     boolean mayHaveVoted =

@@ -391,7 +391,7 @@ public final class SampoNode implements AutoCloseable {
       return;
     }
     if (closing.compareAndSet(false, true)) {
-      fail(core.explainFailure());
+      fail(core.explainFailure() + MemberStartup.wayBack(core, settings));
       close(GRACE_AFTER_FAILURE);
     }
   }
@@ -408,6 +408,7 @@ public final class SampoNode implements AutoCloseable {
   /// only stops.
   public void leave() {
     long deadline = System.nanoTime() + LEAVING.toNanos();
+    boolean wasRemoved = state instanceof Running before && before.core().wasRemoved();
     while (!left) {
       try {
         var _ = running().frontend().services().members().leave().join();
@@ -427,6 +428,9 @@ public final class SampoNode implements AutoCloseable {
     }
     if (left) {
       LOGGER.info("{} has left the cluster", settings.name());
+    }
+    if (left && !wasRemoved) {
+      MemberStartup.onLeft(settings);
     }
     close();
   }

@@ -51,6 +51,7 @@ final class ImportRulesTest {
           api wire
           service
           actors monitoring
+          remedy
           config
           backup
           state

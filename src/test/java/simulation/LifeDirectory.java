@@ -73,7 +73,7 @@ final class LifeDirectory {
 
   Disk read() {
     if (isRemoved) {
-      return Disk.Vacant.REMOVED;
+      return new Disk.Removed(clusterId, member.value(), addresses(members));
     }
     return continuesAt > 0 ? new Disk.Continuing(continuesAt) : new Disk.Used(clusterId, voided);
   }

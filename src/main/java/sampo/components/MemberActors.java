@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import sampo.api.ask.AskProtocol;
+import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 import sampo.datadir.DataDirectory;
 import sampo.peerport.InboundFilter;
@@ -138,7 +139,8 @@ public record MemberActors(
             config.file().getBoolean("sampo.raft.rejoin-after-loss"),
             folder.hasLostJournal(),
             parts.settings().service().membership().forceNewCluster(),
-            parts.state().members()::hasJoined),
+            parts.state().members()::hasJoined,
+            parts.settings().initialAdvertisePeerUrls().stream().map(HttpUrl::text).toList()),
         RandomGeneratorFactory.of("L64X128MixRandom").create(new SecureRandom().nextLong()));
   }
 

@@ -1,5 +1,6 @@
 package sampo.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +44,16 @@ public record MembershipSettings(
 
   /// As [Settings#notes].
   List<String> notes() {
-    return bumpAmount > 0 && !forceNewCluster
-        ? List.of("--force-new-cluster-bump-amount has no effect without --force-new-cluster")
-        : List.of();
+    var notes = new ArrayList<String>();
+    if (bumpAmount > 0 && !forceNewCluster) {
+      notes.add("--force-new-cluster-bump-amount has no effect without --force-new-cluster");
+    }
+    if (restore.acceptsLoss() && !restore.isDeclared()) {
+      notes.add(
+          "--initial-snapshot-accept-loss has no effect without --initial-snapshot, -to or"
+              + " -timeline");
+    }
+    return notes;
   }
 
   /// These settings with or without `--force-new-cluster`.

@@ -12,13 +12,27 @@ import java.time.format.DateTimeParseException;
 /// @param identity the file with the private keys of age (`--initial-snapshot-identity`)
 /// @param declaredAt a time with its offset; earlier restores do not use the declaration up
 ///   (`--initial-snapshot-declared-at`)
+/// @param acceptsLoss whether a declared state is restored without a backup location that fails
+///   (`--initial-snapshot-accept-loss`)
 public record RestoreSettings(
     boolean automatic,
     String snapshot,
     String to,
     String timeline,
     String identity,
-    String declaredAt) {
+    String declaredAt,
+    boolean acceptsLoss) {
+
+  /// Settings whose restore needs the backup location.
+  public RestoreSettings(
+      boolean automatic,
+      String snapshot,
+      String to,
+      String timeline,
+      String identity,
+      String declaredAt) {
+    this(automatic, snapshot, to, timeline, identity, declaredAt, false);
+  }
 
   /// Settings whose declaration is used up by a restore of its state at any time.
   public RestoreSettings(

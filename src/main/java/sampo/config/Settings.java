@@ -66,7 +66,7 @@ public record Settings(
     /// wait, because no earlier one can exist. No flag says so.
     TRANSIENT;
 
-    /// Whether the member asks the others to add it. It also joins again if it was removed.
+    /// Whether the member asks the others to add it. One that an operator has removed does not.
     public boolean joinsByItself() {
       return this == AUTO || this == JOINING;
     }

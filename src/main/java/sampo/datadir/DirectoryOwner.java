@@ -112,6 +112,7 @@ record DirectoryOwner(
     }
     Files.deleteIfExists(folder.resolve(RestoredMembers.FILE));
     Files.deleteIfExists(folder.resolve(StoredMembers.FILE));
+    Files.deleteIfExists(folder.resolve(IdleDirectory.NOTE));
     DirectoryManifest.EMPTY.write(folder);
   }
 

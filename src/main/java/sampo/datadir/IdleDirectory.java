@@ -19,8 +19,9 @@ import sampo.storage.Directories;
 /// them deletes data.
 public final class IdleDirectory {
 
-  private static final String NOTE = "continue-from";
+  static final String NOTE = "continue-from";
   private static final String FORCING = "forcing";
+  private static final String LEFT = "left";
   private static final String STAGED = "member.staged";
 
   private final Path dataDir;
@@ -51,10 +52,13 @@ public final class IdleDirectory {
       return Disk.Vacant.EMPTY;
     }
     var manifest = manifest();
-    if (manifest != null && manifest.isRemoved()) {
-      return Disk.Vacant.REMOVED;
-    }
     String note = Objects.requireNonNullElse(CheckedText.read(member.resolve(NOTE)), "").strip();
+    if (manifest != null && manifest.isRemoved()) {
+      return note.equals(LEFT)
+          ? Disk.Vacant.LEFT
+          : new Disk.Removed(
+              manifest.cluster(), manifest.member(), StoredMembers.lastPeers(member, manifest));
+    }
     // The note of 0.4.0 has no revision.
     return note.matches(FORCING + "( \\d{1,18})?")
         ? new Disk.Continuing(Long.parseLong("0" + note.substring(FORCING.length()).strip()))
@@ -154,7 +158,12 @@ public final class IdleDirectory {
     CheckedText.replace(member.resolve(NOTE), FORCING + " " + firstRevision + "\n");
   }
 
-  /// Deletes either note, durably.
+  /// Makes the directory of a member that has removed itself [Disk.Vacant#LEFT], durably.
+  public void noteLeft() throws IOException {
+    CheckedText.replace(member.resolve(NOTE), LEFT + "\n");
+  }
+
+  /// Deletes any note, durably.
   public void clearNote() throws IOException {
     if (Files.deleteIfExists(member.resolve(NOTE))) {
       Directories.sync(member);

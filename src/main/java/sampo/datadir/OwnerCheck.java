@@ -29,7 +29,7 @@ record OwnerCheck(
             ? isOwnByFlags(given)
             : isOwnByMembership(
                 restored == null ? given : restored.complete(given), membership, name);
-    if (!isOwn) {
+    if (!isOwn && !given.service().membership().forceNewCluster()) {
       Settings flags = given.beganWith(manifest.origin());
       throw new InvalidSettings(
           "%s belongs to %s, and these flags describe %s: give the flags it was first started with"
@@ -37,8 +37,18 @@ record OwnerCheck(
                       folder,
                       owner(manifest.member(), manifest.cluster()),
                       owner(flags.memberId().value(), flags.initialCluster().clusterId()))
-              + " (--initial-cluster, --initial-cluster-token, --name), or another --data-dir");
+              + " (--initial-cluster, --initial-cluster-token, --name), or another --data-dir"
+              + formerly(membership, name)
+              + ". If all other members are lost, start once with --force-new-cluster"
+              + " --force-new-cluster-bump-amount=1000000000");
     }
+  }
+
+  private String formerly(@Nullable Membership membership, @Nullable String name) {
+    return membership == null || name == null
+        ? ""
+        : ". It last ran with --name=%s --initial-advertise-peer-urls=%s; one of the two may change at a time"
+            .formatted(name, String.join(",", membership.urlsOf(settings.memberId())));
   }
 
   /// Until the data name the members, the flags must describe the member and the cluster in the

@@ -5,8 +5,11 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import sampo.config.ApplicationConf;
+import sampo.config.HttpUrl;
 import sampo.config.Settings;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
@@ -79,6 +82,17 @@ public record StoredMembers(
     }
     String owner = Objects.requireNonNullElse(table.nameOf(self), name);
     return new StoredMembers(manifest.cluster(), self, owner, members, null, "");
+  }
+
+  /// The addresses of the peers in the file, also after a removal; empty without the file.
+  static Set<String> lastPeers(Path directory, DirectoryManifest manifest) throws IOException {
+    JsonObject json = read(directory);
+    StoredMembers copy = json == null ? null : decode(json, manifest);
+    return copy == null
+        ? Set.of()
+        : copy.members.peersOf(copy.self).stream()
+            .flatMap(peer -> HttpUrl.addresses(copy.members.urlsOf(peer)).stream())
+            .collect(Collectors.toSet());
   }
 
   /// The table is empty if the store cannot be used. [DirectoryRepair] deals with that.

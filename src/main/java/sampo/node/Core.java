@@ -75,24 +75,31 @@ public final class Core {
   ///
   /// @throws InvalidSettings if the data folder or another setting cannot be used
   public static Core start(Settings settings) {
-    return Threads.uninterrupted("member-start", () -> start(settings, Time.SYSTEM, true));
+    return Threads.uninterrupted("member-start", () -> start(settings, settings, true));
   }
 
   /// As [#start], at another port than the peer port, so that no peer changes the log.
   static Core startUnreachable(Settings settings) {
-    return start(settings.withoutPeerPort());
+    return startUnreachable(settings, settings);
+  }
+
+  /// @param given the settings that are compared with the owner of the directory
+  static Core startUnreachable(Settings settings, Settings given) {
+    return Threads.uninterrupted(
+        "member-start", () -> start(settings.withoutPeerPort(), given, true));
   }
 
   /// @param mayRepair whether to start once more if the store is damaged and can be replaced
-  private static Core start(Settings settings, Time time, boolean mayRepair) {
+  private static Core start(Settings settings, Settings given, boolean mayRepair) {
+    var time = Time.SYSTEM;
     var folder = DataDirectory.claim(settings, time);
     try {
-      return start(folder, settings, time);
+      return start(folder, given, time);
     } catch (BackendException unusable) {
       folder.close();
       if (mayRepair && unusable.trouble() == IoFailure.DAMAGED && folder.repairsStore()) {
         new StoreFiles(DataDirectory.store(DataDirectory.of(settings.dataDir()))).note(unusable);
-        return start(settings, time, false);
+        return start(settings, given, false);
       }
       throw new InvalidSettings(folder.explain(unusable));
     } catch (RuntimeException refused) {

@@ -18,7 +18,8 @@ import sampo.storage.IoFailure;
 
 /// Makes a member the only one of a new cluster, before it opens a port for clients or peers.
 ///
-/// 1. The member runs until it has applied its whole log, and that it is alone.
+/// 1. The member runs until it has applied its whole log, and that it is alone, at the peer URL of
+///    its flags. The directory may have been that of a member with another name and URL.
 /// 2. The revision of its closed store is raised ([sampo.state.mvcc.RevisionBump]).
 /// 3. It runs once more, which deletes the log before the bump.
 ///
@@ -40,7 +41,7 @@ public final class ForcedCluster {
     }
     var directory = new IdleDirectory(settings.dataDir());
     try {
-      if (directory.read() instanceof Disk.Vacant) {
+      if (directory.read().hasNoData()) {
         LOGGER.warn("--force-new-cluster has no effect: {} has no data", settings.dataDir());
       } else {
         bumpBy(settings, settings.service().membership().bumpAmount(), directory);
@@ -100,7 +101,7 @@ public final class ForcedCluster {
   /// @return the revision of its store
   private static long runUntil(Settings settings, Predicate<RaftStatus> isDone)
       throws InterruptedException {
-    Core core = Core.startUnreachable(settings);
+    Core core = Core.startUnreachable(settings, settings.forced());
     try {
       core.awaitRecovery();
       requireComplete(core, settings);

@@ -16,6 +16,9 @@ import sampo.config.Survivor;
 import sampo.datadir.DataDirectory;
 import sampo.datadir.IdleDirectory;
 import sampo.node.tasks.RootUser;
+import sampo.remedy.Remedy;
+import sampo.remedy.Step;
+import sampo.remedy.Supervisor;
 import sampo.startup.AddedUrl;
 import sampo.startup.Decision;
 import sampo.startup.Disk;
@@ -38,6 +41,7 @@ public final class MemberStartup {
   private final Settings settings;
   private final Time time = Time.SYSTEM;
   private final IdleDirectory directory;
+  private final Supervisor supervisor;
   private @Nullable StartupProbes probes;
   private Decision.@Nullable Wait logged;
   private int roundsSinceLogged;
@@ -45,6 +49,7 @@ public final class MemberStartup {
   private MemberStartup(Settings settings) {
     this.settings = settings;
     this.directory = new IdleDirectory(settings.dataDir());
+    this.supervisor = Supervisor.of(settings, System.getenv());
   }
 
   /// The startup of `sampo server`, which also recovers a cluster.
@@ -104,6 +109,26 @@ public final class MemberStartup {
     }
   }
 
+  /// Lets a member that has removed itself ask to be added at its next startup.
+  public static void onLeft(Settings settings) {
+    try {
+      new IdleDirectory(settings.dataDir()).noteLeft();
+    } catch (IOException failed) {
+      LOGGER.warn("to let this member join again later, add it with \"sampo member add\"", failed);
+    }
+  }
+
+  /// A sentence with the command for a member that has stopped because of its data; else empty.
+  public static String wayBack(Core core, Settings settings) {
+    var status = core.status();
+    if (!status.wasRejected() && !status.isSecondCluster() && !status.hasLostLog()) {
+      return "";
+    }
+    var flags = StartupFlags.of(settings);
+    var remedy = Remedy.rejoin(flags.address(), flags.cluster().members().size() > 1);
+    return Supervisor.of(settings, System.getenv()).lines(List.of(remedy));
+  }
+
   private Settings decide(
       StartupFlags flags, boolean isRejected, ToIntFunction<List<String>> program)
       throws InterruptedException {
@@ -125,7 +150,7 @@ public final class MemberStartup {
       throws InterruptedException {
     try (var survey = new PeerSurvey(settings)) {
       Disk disk = isRejected ? Disk.Vacant.REJECTED : readDisk(flags);
-      if (disk instanceof Disk.Vacant) {
+      if (disk.hasNoData()) {
         settings.given().requireConsistent();
       }
       if (flags.survivor() != null || (flags.restore().isOn() && !(disk instanceof Disk.Used))) {
@@ -146,6 +171,9 @@ public final class MemberStartup {
 
   private Disk readDisk(StartupFlags flags) throws IOException {
     Disk disk = directory.read();
+    if (disk instanceof Disk.Removed && supervisor.kind() == Supervisor.Kind.STATEFUL_SET) {
+      return Disk.Vacant.LEFT;
+    }
     Survivor survivor = flags.survivor();
     if (disk instanceof Disk.Used(long cluster, String voided)) {
       if (survivor == null && flags.canRestore() && !voided.isEmpty()) {
@@ -180,7 +208,8 @@ public final class MemberStartup {
           }
           return settings.identifiedAs(identity);
         }
-        case Decision.Reject(_, String reason) -> throw new InvalidSettings(reason);
+        case Decision.Reject(var cause, String reason) ->
+            throw new InvalidSettings(reason + forLog(startup.remedies(cause, List.of())));
         case Decision.Ask() -> {}
         case Decision.Wait wait -> {
           var own = settings.initialAdvertisePeerUrls().getFirst();
@@ -190,7 +219,7 @@ public final class MemberStartup {
               return settings.advertising(List.of(added.get()));
             }
           }
-          show(wait);
+          show(wait, startup.remedies(wait.cause(), wait.members()));
           survey.explain(probes().reason());
           time.sleep(INTERVAL);
         }
@@ -198,11 +227,19 @@ public final class MemberStartup {
     }
   }
 
-  private void show(Decision.Wait wait) {
-    probes().show(wait);
+  /// Each command has a line of its own, so that it can be copied. The log has the error itself.
+  private String forLog(List<Remedy> remedies) {
+    return supervisor.lines(
+        remedies.stream()
+            .filter(each -> !(each.steps().getFirst() instanceof Step.ShowLog))
+            .toList());
+  }
+
+  private void show(Decision.Wait wait, List<Remedy> remedies) {
+    probes().show(wait, remedies);
     if (!wait.equals(logged) || ++roundsSinceLogged == ROUNDS_PER_LINE) {
       boolean isUsual = wait.cause() == Decision.Cause.OTHERS || !wait.equals(logged);
-      (isUsual ? LOGGER.atInfo() : LOGGER.atWarn()).log("{}", wait.reason());
+      (isUsual ? LOGGER.atInfo() : LOGGER.atWarn()).log("{}{}", wait.reason(), forLog(remedies));
       logged = wait;
       roundsSinceLogged = 0;
     }

@@ -30,6 +30,8 @@ import sampo.config.InvalidSettings;
 import sampo.config.Settings;
 import sampo.memory.ClientMemory;
 import sampo.monitoring.metrics.Metrics;
+import sampo.remedy.Remedy;
+import sampo.remedy.Supervisor;
 import sampo.startup.Decision;
 import sampo.util.time.Time;
 
@@ -51,10 +53,15 @@ final class StartupProbes implements AutoCloseable {
   /// A reason that is not repeated for so long has given way to work, such as a restore.
   private static final Duration OUTDATED = Duration.ofSeconds(30);
 
-  private record Shown(String reason, long firstNanos, long lastNanos) {}
+  private record Shown(String reason, List<Remedy> remedies, long firstNanos, long lastNanos) {}
+
+  private static final Shown AT_WORK =
+      new Shown(
+          "restores a backup, or waits for the others: its log has the details", List.of(), 0, 0);
 
   private final CloseStack open = new CloseStack();
   private final Settings settings;
+  private final Supervisor supervisor;
   private final Time time;
   private final Certificates tls;
   private final HttpPorts ports;
@@ -64,6 +71,7 @@ final class StartupProbes implements AutoCloseable {
   /// @throws InvalidSettings if the member could not listen at its URLs
   StartupProbes(Settings settings, Time time) {
     this.settings = settings;
+    this.supervisor = Supervisor.of(settings, System.getenv());
     this.time = time;
     this.tls = open.add(Certificates.open(settings, new NodeConfig(settings), new Metrics()));
     this.ports = open.add(HttpPorts.inPlaceOfGrpc());
@@ -88,11 +96,11 @@ final class StartupProbes implements AutoCloseable {
   }
 
   /// Tells each request why the member waits.
-  void show(Decision.Wait wait) {
+  void show(Decision.Wait wait, List<Remedy> remedies) {
     long now = time.nanoTime();
     var before = shown;
     long first = before == null ? now : before.firstNanos;
-    shown = new Shown(withoutLocation(wait), first, now);
+    shown = new Shown(withoutLocation(wait), remedies, first, now);
     if (!isAtClientUrls && now - first >= USUAL_WAIT.toNanos()) {
       isAtClientUrls = true;
       listenAtClientUrls();
@@ -104,7 +112,9 @@ final class StartupProbes implements AutoCloseable {
     if (wait.cause() == Decision.Cause.LOCATION) {
       return ("waits, and bootstraps no empty cluster: the backups of %s cannot be read, restored"
               + " or written to. Check the location, the permissions for it, and"
-              + " --initial-snapshot-identity. Its log has the error")
+              + " --initial-snapshot-identity. Its log has the error. To go on without the"
+              + " location, append :accept-loss to --continue-from, or declare a state with"
+              + " --initial-snapshot-accept-loss")
           .formatted(wait.members());
     }
     return wait.reason().replaceAll("(?<=\\s)(s3:/)?/\\S*[^\\s.,:;]", "its backup location");
@@ -112,10 +122,17 @@ final class StartupProbes implements AutoCloseable {
 
   /// Why the member has not started, without a subject. Everybody may read it.
   String reason() {
+    return current().reason;
+  }
+
+  private Shown current() {
     var last = shown;
-    return last == null || time.nanoTime() - last.lastNanos > OUTDATED.toNanos()
-        ? "restores a backup, or waits for the others: its log has the details"
-        : last.reason;
+    return last == null || time.nanoTime() - last.lastNanos > OUTDATED.toNanos() ? AT_WORK : last;
+  }
+
+  private Supervisor.Explained explained() {
+    var now = current();
+    return supervisor.explain(now.reason, now.remedies);
   }
 
   private void listenAtClientUrls() {
@@ -131,16 +148,21 @@ final class StartupProbes implements AutoCloseable {
                 Collectors.toMap(PortCheck::address, url -> url, (a, b) -> a.secure() ? a : b));
     var access = new AccessRules(Set.copyOf(http.hosts()), Set.copyOf(http.cors()), _ -> false);
     try {
-      listen(urls.values(), Dashboard.whileWaiting(this::reason), access);
+      listen(urls.values(), Dashboard.whileWaiting(this::explained, this::text), access);
     } catch (IOException taken) {
       LOGGER.warn("cannot say at the client URLs why this member waits: {}", taken.getMessage());
     }
   }
 
+  private String text() {
+    var now = current();
+    return "this member " + now.reason + supervisor.lines(now.remedies);
+  }
+
   private Response probe(Request request) {
     return request.path().equals("/livez")
         ? Response.failure(HttpResponseStatus.OK, "ok")
-        : Response.failure(HttpResponseStatus.SERVICE_UNAVAILABLE, "this member " + reason());
+        : Response.failure(HttpResponseStatus.SERVICE_UNAVAILABLE, text());
   }
 
   @Override

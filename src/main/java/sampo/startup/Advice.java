@@ -1,5 +1,6 @@
 package sampo.startup;
 
+import actors.peers.RemovedFromCluster;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
+import sampo.raft.MemberId;
 import sampo.startup.Decision.Cause;
 import sampo.startup.Decision.Reject;
 import sampo.startup.Decision.Wait;
@@ -51,6 +53,26 @@ final class Advice {
   }
 
   // -- joining and bootstrapping
+
+  static Wait removed(StartupFlags flags) {
+    return waits(
+        Cause.REMOVED,
+        List.of(flags.address()),
+        "was removed from its cluster, keeps its data, and waits until it is stopped or added again"
+            + " with \"sampo member add\"");
+  }
+
+  static Reject removedForGood(Disk.Removed disk) {
+    return new Reject(Cause.REMOVED, RemovedFromCluster.explain(new MemberId(disk.memberId())));
+  }
+
+  static Wait looksFor(List<String> members) {
+    return waits(
+        Cause.OTHERS,
+        members,
+        "asks %s for some seconds before it bootstraps, because its backups are of a cluster with them"
+            .formatted(members));
+  }
 
   static Reject snapshotNeedsOneMember() {
     return new Reject(
@@ -153,10 +175,13 @@ final class Advice {
     return waits(
         Cause.SILENT,
         silent,
-        ("has no data, and bootstraps no cluster while %s may have one. They must"
+        ("has no data, and bootstraps no cluster while %s may have one.%s They must"
                 + " run; if they are lost, start them without data. If they are gone for good,"
                 + " %s")
-            .formatted(silent, evidence.isSilenceLong() ? gone : MANUAL));
+            .formatted(
+                silent,
+                silent.stream().allMatch(evidence::isNamed) ? "" : " The backups record them.",
+                evidence.isSilenceLong() ? gone : MANUAL));
   }
 
   static Wait noReplicas(String failure) {
@@ -335,15 +360,22 @@ final class Advice {
                     member.backups().location(),
                     member.backups().problem(),
                     flags.survivor() == null
-                        ? ""
+                        ? despiteLocation(flags)
                         : ". To continue without the writes that only the backups have, append"
                             + " :accept-loss to --continue-from"));
+  }
+
+  private static String despiteLocation(StartupFlags flags) {
+    return flags.restore().isDeclared() && !flags.restore().acceptsLoss()
+        ? ". To restore the declared state without it, give --initial-snapshot-accept-loss"
+        : "";
   }
 
   static Wait failed(StartupFlags flags, Decision.Exclusive decision, String failure) {
     String remedy =
         switch (decision) {
-          case Decision.Restore restore -> (FLAGS + ". " + restore.otherwise()).strip();
+          case Decision.Restore restore ->
+              (FLAGS + despiteLocation(flags) + ". " + restore.otherwise()).strip();
           case Decision.Continue _, Decision.BootstrapAlone _ ->
               "To continue without that, append :accept-loss to --continue-from";
         };

@@ -66,31 +66,33 @@ public sealed interface Decision {
   /// @param firstRevision the least revision of the new cluster
   record Continue(long firstRevision) implements Exclusive {}
 
-  /// Why a member does not start. The comment of each is its remedy.
+  /// Why a member does not start. [Remedies] has the way out of each.
   enum Cause {
-    /// None: other members are at work, or have a cause of their own.
+    /// Other members are at work, or have a cause of their own.
     OTHERS,
-    /// Add this member, or give it the state `auto`.
+    /// An operator has removed this member.
+    REMOVED,
+    /// The cluster does not list this member.
     NOT_ADDED,
-    /// Name the members of the cluster in `--initial-cluster`, the same at all of them.
+    /// The members do not all name the same ones in `--initial-cluster`.
     INITIAL_CLUSTER,
-    /// Start these members, without data if they are lost.
+    /// These members do not respond, and may have data.
     SILENT,
-    /// Start the members with data. If too few are left, give them `--continue-from`.
+    /// The members that run have no leader.
     NO_LEADER,
-    /// Stop the members of the wrong cluster, and move their data aside.
+    /// Several clusters run, or one that lacks data.
     OTHER_CLUSTER,
-    /// Give all members with data one `--continue-from`, which names one of them.
+    /// Not all members with data have one `--continue-from`, which names one of them.
     SURVIVOR,
-    /// Make the backup location of these members readable and writable, with its key.
+    /// The backup location of this member cannot be read or written, or its key is missing.
     LOCATION,
-    /// Give this cluster a location of its own, or declare a timeline to take the other's place.
+    /// The backups are those of other members.
     OTHER_INSTALLATION,
-    /// Declare a timeline.
+    /// No timeline is certain to be the newest.
     AMBIGUOUS,
-    /// Give these members the settings of the recovery, with `--auto-restore`.
+    /// These members lack the settings of the recovery.
     RECOVERY_FLAGS,
-    /// Restore the newer state, or add `:accept-loss` to `--continue-from`.
+    /// This member has a newer state than the survivors, and cannot bring it in.
     LOSS
   }
 }

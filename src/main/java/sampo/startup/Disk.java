@@ -6,15 +6,27 @@ import org.jspecify.annotations.Nullable;
 /// The contents of the member's data directory.
 public sealed interface Disk {
 
+  /// Whether it has no entries that count.
+  default boolean hasNoData() {
+    return this instanceof Vacant || this instanceof Removed;
+  }
+
   /// A directory without entries that count.
   enum Vacant implements Disk {
     /// No member has run here.
     EMPTY,
-    /// Its member was removed from the cluster.
-    REMOVED,
+    /// Its member has left the cluster by its own request, or is a pod that its StatefulSet wants
+    /// again. So it may ask to be added.
+    LEFT,
     /// Its member has started without asking, has no entry yet, and was rejected by a peer.
     REJECTED
   }
+
+  /// An operator has removed its member from the cluster. That holds until the member is added
+  /// again, or the directory is emptied.
+  ///
+  /// @param members the addresses of the other members before the removal; empty if unknown
+  record Removed(long clusterId, long memberId, Set<String> members) implements Disk {}
 
   /// A member or a restore has written here. Files that are not understood count too.
   ///

@@ -233,7 +233,8 @@ public final class Evidence {
         powers(),
         givesWay,
         backups,
-        claims);
+        claims,
+        disk instanceof Disk.Removed);
   }
 
   /// The response of this process. Its intent is all that 0.4.0 reads.

@@ -90,12 +90,15 @@ final class RecoveryRules {
   }
 
   /// An unread location may have the newest state, or name more members.
-  private Optional<Decision> unreadLocation() {
+  ///
+  /// @param acceptsLoss whether a location that cannot be read is given up
+  private Optional<Decision> unreadLocation(boolean acceptsLoss) {
     var unread =
         reports.stream()
             .filter(
                 each ->
                     each.backups().status() != Backups.Status.READ
+                        && !(acceptsLoss && each.backups().status() == Backups.Status.UNREADABLE)
                         && !isReadElsewhere(each.backups()));
     return unread
         .max(Comparator.comparing(this::isThis))
@@ -168,7 +171,7 @@ final class RecoveryRules {
     if (order.acceptsLoss()) {
       return doneBy(named.get().holder, new Decision.Continue(firstRevision()));
     }
-    return unreadLocation().orElseGet(() -> continueFromNewest(named.get(), order));
+    return unreadLocation(false).orElseGet(() -> continueFromNewest(named.get(), order));
   }
 
   private Stream<Holding> directories(boolean isComplete) {
@@ -243,7 +246,7 @@ final class RecoveryRules {
 
   /// A declaration stays in the settings after its restore, and would bring old data back at the
   /// next loss. So it counts once.
-  private boolean declares(StartupReport member) {
+  static boolean declares(List<StartupReport> reports, StartupReport member) {
     String declaration = member.powers().declaration();
     return !declaration.isEmpty()
         && reports.stream()
@@ -253,18 +256,24 @@ final class RecoveryRules {
                         && each.powers().declaration().equals(declaration));
   }
 
+  private boolean declares(StartupReport member) {
+    return declares(reports, member);
+  }
+
   private Decision restore() {
     var declaring = reports.stream().filter(this::declares).toList();
     boolean isDeclaredHere = declaring.stream().anyMatch(this::isThis);
     // By a timeline, the operator says that the members which only the backups name are gone.
+    boolean acceptsLoss = isDeclaredHere && flags.restore().acceptsLoss();
     boolean areGone =
-        isDeclaredHere && !flags.restore().timeline().isEmpty() && evidence.isSilenceLong();
+        (acceptsLoss || (isDeclaredHere && !flags.restore().timeline().isEmpty()))
+            && evidence.isSilenceLong();
     var silent =
         evidence.silent().stream().filter(each -> !areGone || evidence.isNamed(each)).toList();
     if (!silent.isEmpty()) {
       return Advice.silent(evidence, silent);
     }
-    return unreadLocation()
+    return unreadLocation(acceptsLoss)
         .or(() -> olderRelease(isDeclaredHere))
         .orElseGet(
             () -> {

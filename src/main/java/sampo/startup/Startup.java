@@ -3,6 +3,7 @@ package sampo.startup;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import sampo.config.Identity;
 import sampo.config.Settings;
 import sampo.config.Survivor;
+import sampo.remedy.Remedy;
 
 /// One startup of a member, from the first evidence until the member may open its directory. The
 /// caller repeats [#step] with new responses, and meanwhile responds to others with [#standing].
@@ -74,6 +76,11 @@ public final class Startup {
     return evidence().toAsk();
   }
 
+  /// The ways out of the last [Decision.Wait] or [Decision.Reject]; see [Remedies].
+  public List<Remedy> remedies(Decision.Cause cause, List<String> members) {
+    return new Remedies(evidence()).of(cause, members);
+  }
+
   private Evidence evidence() {
     boolean isLong =
         timesAsked.values().stream().allMatch(times -> times >= LONG_SILENCE)
@@ -88,7 +95,7 @@ public final class Startup {
   ///   after the last step; empty for the first step
   public Decision.Step step(Map<String, Standing> round) throws IOException, InterruptedException {
     responses = Map.copyOf(round);
-    if (disk != Disk.Vacant.REJECTED) {
+    if (disk != Disk.Vacant.REJECTED && flags.state() != Settings.ClusterState.NEW) {
       round.keySet().stream()
           .filter(each -> round.get(each) instanceof Standing.Waiting)
           .forEach(fellows::add);
@@ -141,7 +148,7 @@ public final class Startup {
   private Decision decideWithReplicas() throws InterruptedException {
     try {
       if (flags.state() != Settings.ClusterState.NEW
-          && (disk instanceof Disk.Vacant || disk instanceof Disk.Inspected)) {
+          && (disk.hasNoData() || disk instanceof Disk.Inspected)) {
         replicas = machine.replicas();
       }
       return StartupRules.decide(evidence());
@@ -204,13 +211,18 @@ public final class Startup {
     return switch (decision) {
       case Decision.BootstrapAlone(var identity) -> new Decision.Bootstrap(identity);
       case Decision.Restore restore -> {
-        machine.reserve(Objects.requireNonNull(staged).cluster, responders(), restore.isDeclared());
+        reserve(
+            Objects.requireNonNull(staged).cluster,
+            restore.isDeclared(),
+            restore.isDeclared() && flags.restore().acceptsLoss());
         machine.acceptStaged();
         yield new Decision.Resume();
       }
       case Decision.Continue(long firstRevision) -> {
         if (disk instanceof Disk.Inspected) {
-          reserveForSurvivor(Objects.requireNonNull(flags.survivor()), firstRevision);
+          Survivor order = Objects.requireNonNull(flags.survivor());
+          reserve(
+              new Machine.NewCluster(order.clusterId(), firstRevision), false, order.acceptsLoss());
         }
         machine.continueAlone(firstRevision);
         yield new Decision.Resume();
@@ -218,12 +230,12 @@ public final class Startup {
     };
   }
 
-  private void reserveForSurvivor(Survivor order, long firstRevision) throws Machine.Unavailable {
+  private void reserve(Machine.NewCluster cluster, boolean isDeclared, boolean mayFail)
+      throws Machine.Unavailable {
     try {
-      machine.reserve(
-          new Machine.NewCluster(order.clusterId(), firstRevision), responders(), false);
+      machine.reserve(cluster, responders(), isDeclared);
     } catch (Machine.Unavailable failed) {
-      if (!order.acceptsLoss()) {
+      if (!mayFail) {
         throw failed;
       }
     }

@@ -17,6 +17,7 @@ import sampo.config.Survivor;
 /// @param asked the addresses that it asks
 /// @param givesWay null unless it has data that `--continue-from` keeps out of their cluster
 /// @param claims whether it is about to begin a cluster, which no other process may then
+/// @param isRemoved see [Disk.Removed]; false up to 0.5.0
 public record StartupReport(
     String name,
     String address,
@@ -25,7 +26,8 @@ public record StartupReport(
     Powers powers,
     @Nullable GivesWay givesWay,
     Backups backups,
-    boolean claims) {
+    boolean claims,
+    boolean isRemoved) {
 
   /// The actions that its flags allow.
   ///

@@ -16,9 +16,10 @@ import sampo.startup.Standing.Serving;
 
 /// Decides how a member starts. The first rule that applies counts:
 ///
-/// 1. A member with data resumes, unless `--continue-from` names its cluster.
-/// 2. With the state `new`, a member bootstraps without asking, as in etcd, unless its backup
-///    location or a peer shows that the cluster has existed.
+/// 1. A member with data resumes, unless `--continue-from` names its cluster. One that an operator
+///    has removed joins again only if it is added.
+/// 2. With the state `new`, a member bootstraps, as in etcd, unless a peer shows that it belongs to
+///    a cluster with data. It looks for such a peer first if its backup location records one.
 /// 3. If a known member has a leader, this one joins its cluster.
 /// 4. If one runs without a leader, this one waits. Members without data would otherwise learn the
 ///    ids from each other, and elect a leader without data.
@@ -50,8 +51,10 @@ public final class StartupRules {
     return switch (evidence.disk()) {
       case Disk.Continuing(long firstRevision) -> new Decision.Continue(firstRevision);
       case Disk.Used used -> isGivenUp(used) ? Decision.Read.DISK : new Decision.Resume();
-      // Opening the directory of a removed member fails, with the advice.
-      case Disk.Vacant.REMOVED -> flags.state().joinsByItself() ? byPeers() : new Decision.Resume();
+      // Opening the directory fails, with the advice.
+      case Disk.Vacant.LEFT -> flags.state().joinsByItself() ? byPeers() : new Decision.Resume();
+      case Disk.Removed removed ->
+          flags.state().joinsByItself() ? afterRemoval(removed) : Advice.removedForGood(removed);
       case Disk.Vacant.EMPTY -> byState();
       case Disk.Vacant.REJECTED -> flags.state() == ClusterState.NEW ? afterRejection() : byPeers();
       case Disk.Inspected _ -> byPeers();
@@ -72,10 +75,62 @@ public final class StartupRules {
         if (evidence.backups().status() == Backups.Status.UNREAD) {
           yield Decision.Read.BACKUPS;
         }
-        yield evidence.ownRecord().isPresent() ? byPeers() : bootstrap(Basis.ASSUMED);
+        yield evidence.ownRecord().isPresent() ? unlessExpected() : bootstrap(Basis.ASSUMED);
       }
       case EXISTING, AUTO, JOINING -> byPeers();
     };
+  }
+
+  /// The operator may have given the member the flags of another cluster, which has not removed it.
+  /// A recovery changes the id of a cluster, but not all its addresses.
+  private Decision afterRemoval(Disk.Removed removed) {
+    Decision decision = byPeers();
+    boolean isOtherCluster =
+        serving(
+                each ->
+                    each.clusterId() == removed.clusterId()
+                        || !Collections.disjoint(each.addresses(), removed.members()))
+            .isEmpty();
+    boolean holds =
+        switch (decision) {
+          case Decision.Wait _ -> true;
+          case Decision.RequestJoin _ -> !isOtherCluster;
+          // A peer that has not applied the removal yet.
+          case Decision.Join(var listed) ->
+              listed.basis() == Basis.REJOINS && listed.member().value() == removed.memberId();
+          case Decision.Step _, Decision.Read _, Decision.Exclusive _ -> false;
+        };
+    return holds ? Advice.removed(flags) : decision;
+  }
+
+  /// A backup location must not keep a cluster from starting. So a member that it records counts
+  /// only if it responds.
+  private Decision unlessExpected() {
+    if (!serving(this::expectsJoin).isEmpty() || RecoveryRules.isWanted(evidence)) {
+      return byPeers();
+    }
+    if (hasUnasked()) {
+      return new Decision.Ask();
+    }
+    return evidence.silent().isEmpty() || evidence.isSilenceLong()
+        ? bootstrap(Basis.ASSUMED)
+        : Advice.looksFor(evidence.silent());
+  }
+
+  /// A member that has never run may be the one that its cluster needs for a quorum.
+  private boolean expectsJoin(Serving peer) {
+    var listed = peer.memberAt(flags.address());
+    boolean isSameCluster = peer.clusterId() == flags.cluster().clusterId();
+    boolean isLate =
+        isSameCluster
+            && !peer.hasLeader()
+            && listed
+                .filter(each -> each.getID() == flags.cluster().memberId(flags.name()).value())
+                .filter(each -> each.getName().isEmpty())
+                .isPresent();
+    boolean isRecorded =
+        evidence.ownRecord().filter(each -> each.clusterId() == peer.clusterId()).isPresent();
+    return !peer.isBlank() && !isLate && (listed.isPresent() || isSameCluster || isRecorded);
   }
 
   private Decision bootstrap(Basis basis) {
@@ -146,7 +201,10 @@ public final class StartupRules {
         && !data.isComplete()
         && named != null
         && named.name().equals(flags.name())) {
-      return Advice.survivorHasNoData(named);
+      // The remedy needs the reports of the others.
+      return evidence.silent().isEmpty() || evidence.isSilenceLong()
+          ? Advice.survivorHasNoData(named)
+          : Advice.others(evidence.silent());
     }
     var running = serving(_ -> true);
     if (!running.isEmpty()) {

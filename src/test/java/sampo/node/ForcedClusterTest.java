@@ -21,6 +21,7 @@ import sampo.config.Settings;
 import sampo.config.flags.Flags;
 import sampo.datadir.IdleDirectory;
 import sampo.datadir.RestoredDirectory;
+import sampo.datadir.StoredMembers;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.raft.Lineage;
 import sampo.service.request.Caller;
@@ -97,6 +98,21 @@ final class ForcedClusterTest {
     Files.move(store(), directory.resolve("empty"));
     Files.move(directory.resolve("aside"), store());
     assertThat(put(settings())).isEqualTo(1001);
+  }
+
+  @Test
+  void aDirectoryContinuesUnderAnotherNameAndAddressOnlyIfItIsForced() throws Exception {
+    assertThat(put(settings())).isEqualTo(2);
+    var old = flags;
+    flags = MemberFlags.alone(directory, "m2");
+    Files.move(old.dataDir(), flags.dataDir());
+
+    assertThatThrownBy(() -> put(settings()))
+        .hasMessageContainingAll("--name=m1", old.peerUrl(), "--force-new-cluster");
+    assertThat(put(settings(FORCE, BUMP + 1000))).isEqualTo(1003);
+    assertThat(put(settings())).as("without the flag").isEqualTo(1004);
+    var stored = StoredMembers.find(settings());
+    assertThat(stored.members().urlsOf(stored.self())).containsExactly(flags.peerUrl());
   }
 
   @Test

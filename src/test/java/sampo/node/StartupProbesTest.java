@@ -52,10 +52,10 @@ final class StartupProbesTest {
             ? " --cacert={dir}/ca.pem --cert={dir}/root.pem --key={dir}/root-key.pem"
             : "";
     try (var probes = new StartupProbes(settings, time)) {
-      probes.show(WAIT);
+      probes.show(WAIT, List.of());
       PortCheck.requireFree(settings);
       time.advance(Duration.ofSeconds(10));
-      probes.show(WAIT);
+      probes.show(WAIT, List.of());
       for (var user : List.of("", " --user=root:pw")) {
         var doctor = RunInJvm.run(url, 0, List.of(words("doctor" + tls + user)));
         assertThat(doctor.exit()).as(doctor.err()).isEqualTo(2);

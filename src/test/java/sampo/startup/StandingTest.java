@@ -26,7 +26,7 @@ final class StandingTest {
        "backups":{"status":"READ","location":"/b","isBucket":true,"problem":"p","timelines":[],
          "newest":2,"lastWriters":["a"],"isDeclarationUsed":true,
          "records":[{"clusterId":1,"token":2,"addresses":["a:1"],"revision":3,"millis":4}]},
-       "claims":true}
+       "claims":true, "isRemoved": true}
       """;
 
   private static Standing.Waiting waiting(Intent intent, long cluster) {

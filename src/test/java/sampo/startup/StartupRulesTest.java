@@ -28,6 +28,7 @@ final class StartupRulesTest {
   private String cluster = "a=http://a:1,b=http://b:1,c=http://c:1";
   private String state = "auto";
   private Set<String> replicas = Set.of();
+  private boolean isSilenceLong = true;
 
   private void start(String name, Disk disk, Backups backups, String... more) {
     var words =
@@ -62,7 +63,12 @@ final class StartupRulesTest {
                 .forEach(
                     to -> responses.put(to, standings.getOrDefault(to, new Standing.Silent())));
             return new Evidence(
-                each.flags(), each.replicas(), each.disk(), each.backups(), responses, true);
+                each.flags(),
+                each.replicas(),
+                each.disk(),
+                each.backups(),
+                responses,
+                isSilenceLong);
           });
     }
     return StartupRules.decide(waiting.get(name + ":1"));
@@ -140,12 +146,90 @@ final class StartupRulesTest {
   }
 
   @Test
-  void theStateNewBootstrapsBesideSilentMembersUnlessTheBackupsRecordThem() {
+  void theStateNewOnlyLooksForTheMembersThatItsBackupsRecord() {
     state = "new";
+    isSilenceLong = false;
     empty("a", Backups.NONE);
     assertThat(of("a")).isInstanceOf(Decision.Bootstrap.class);
-    empty("ab", backups(5));
-    waits("a", Cause.SILENT, "[c:1]");
+    cluster = "a=http://a:1";
+    empty("a", backups(5));
+    waits("a", Cause.OTHERS, "asks [b:1, c:1] for some seconds");
+    isSilenceLong = true;
+    assertThat(of("a")).isInstanceOf(Decision.Bootstrap.class);
+    runs("c", 0, 5);
+    waits("a", Cause.NO_LEADER, "c:1");
+    runs("c", 'c', 5);
+    assertThat(of("a")).isInstanceOf(Decision.Join.class);
+  }
+
+  @Test
+  void aMemberThatHasNeverRunCompletesTheQuorumOfTheStateNew() {
+    state = "new";
+    empty("a", backups(5));
+    var list = firstMembers();
+    list.getHeaderBuilder().setRevision(5).setRaftTerm(2);
+    list.getMembersBuilderList().stream()
+        .filter(each -> !each.getPeerURLs(0).contains("a:1"))
+        .forEach(each -> each.setName("started"));
+    others.put("c:1", new Standing.Serving(list.build()));
+    assertThat(of("a")).isInstanceOf(Decision.Bootstrap.class);
+  }
+
+  @Test
+  void aRemovedMemberAsksNobodyToAddItUnlessItHasLeftItself() {
+    start("a", new Disk.Removed(7, 'a', Set.of()), Backups.NONE);
+    waits("a", Cause.REMOVED, "was removed");
+    runs("c", 'c', 5);
+    waits("a", Cause.REMOVED, "was removed");
+
+    var list = ((Standing.Serving) others.get("c:1")).list().toBuilder().removeMembers(0);
+    others.put("c:1", new Standing.Serving(list.build()));
+    waits("a", Cause.REMOVED, "was removed");
+    // The cluster has been recovered since.
+    start("a", new Disk.Removed(6, 'a', Set.of("b:1")), Backups.NONE);
+    waits("a", Cause.REMOVED, "was removed");
+    start("a", Disk.Vacant.LEFT, Backups.NONE);
+    assertThat(of("a")).isInstanceOf(Decision.RequestJoin.class);
+
+    start("a", new Disk.Removed(7, 'a', Set.of()), Backups.NONE);
+    list.addMembersBuilder().setID('A').addPeerURLs("http://a:1");
+    others.put("c:1", new Standing.Serving(list.build()));
+    assertThat(of("a")).isInstanceOf(Decision.Join.class);
+  }
+
+  @Test
+  void aDeclaredFileIsRestoredWithoutTheLocationOnlyIfTheLossIsAccepted() {
+    var down =
+        new Backups(
+            Backups.Status.UNREADABLE,
+            "s3://b",
+            true,
+            "down",
+            List.of(),
+            0,
+            List.of(),
+            Set.of(),
+            false);
+    String accept = "--initial-snapshot-accept-loss";
+    empty("abc", down, AUTO_RESTORE, accept);
+    waits("a", Cause.LOCATION, "down");
+    empty("a", down, AUTO_RESTORE, "--initial-snapshot=/backups");
+    waits("a", Cause.LOCATION, accept);
+    empty("a", down, AUTO_RESTORE, "--initial-snapshot=/backups", accept);
+    restores("a", BUMP);
+  }
+
+  /// The list of a member of the flags' cluster before its first entry.
+  private MemberListResponse.Builder firstMembers() {
+    var flags = waiting.get("a:1").flags().cluster();
+    var list = MemberListResponse.newBuilder();
+    flags
+        .namesById()
+        .forEach(
+            (id, name) ->
+                list.addMembersBuilder().setID(id.value()).addPeerURLs("http://" + name + ":1"));
+    list.getHeaderBuilder().setRevision(1).setClusterId(flags.clusterId());
+    return list;
   }
 
   @Test
@@ -280,14 +364,7 @@ final class StartupRulesTest {
   @Test
   void aMemberWithoutDataIsJoinedOnlyInABootstrap() {
     empty("ab", Backups.NONE);
-    var flags = waiting.get("a:1").flags().cluster();
-    var list = MemberListResponse.newBuilder();
-    flags
-        .namesById()
-        .forEach(
-            (id, name) ->
-                list.addMembersBuilder().setID(id.value()).addPeerURLs("http://" + name + ":1"));
-    list.getHeaderBuilder().setRevision(1).setClusterId(flags.clusterId());
+    var list = firstMembers();
     others.put("c:1", new Standing.Serving(list.build()));
     assertThat(of("a")).isInstanceOf(Decision.Join.class);
     list.getHeaderBuilder().setClusterId(7);

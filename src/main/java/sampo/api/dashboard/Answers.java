@@ -14,6 +14,7 @@ import sampo.api.http.Response;
 import sampo.etcd.Code;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
+import sampo.remedy.Supervisor;
 import sampo.service.Kv;
 
 /// The responses to the requests of the page.
@@ -42,10 +43,21 @@ final class Answers {
 
   /// An error: `{"error": "...", "code": "PERMISSION_DENIED"}`.
   static Response failure(HttpResponseStatus status, String code, String reason) {
+    return json(status, error(code, reason));
+  }
+
+  /// The error of a member that has not started, with the `command` that ends its wait.
+  static Response waiting(Supervisor.Explained reason) {
+    var error = error(Dashboard.WAITING, reason.text());
+    error.addProperty("command", reason.command());
+    return json(HttpResponseStatus.SERVICE_UNAVAILABLE, error);
+  }
+
+  private static JsonObject error(String code, String reason) {
     var error = new JsonObject();
     error.addProperty("error", reason);
     error.addProperty("code", code);
-    return json(status, error);
+    return error;
   }
 
   private static Response json(HttpResponseStatus status, JsonElement content) {

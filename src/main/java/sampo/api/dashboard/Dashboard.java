@@ -21,6 +21,7 @@ import sampo.api.http.Endpoint;
 import sampo.api.http.Request;
 import sampo.api.http.Response;
 import sampo.api.http.Routes;
+import sampo.remedy.Supervisor;
 import sampo.service.request.Caller;
 import sampo.service.request.MemberContext;
 
@@ -117,17 +118,19 @@ public final class Dashboard {
   }
 
   /// The page of a member that has not started. All other requests fail with the reason.
-  public static Endpoint whileWaiting(Supplier<String> reason) {
+  ///
+  /// @param text the reason for other requests than those of the page and of `doctor`
+  public static Endpoint whileWaiting(
+      Supplier<Supervisor.Explained> reason, Supplier<String> text) {
     var status = HttpResponseStatus.SERVICE_UNAVAILABLE;
     return Endpoint.now(
         request ->
             switch (request.path()) {
               case "/" -> root(request);
               case PAGE -> Files.ALL.page(request);
-              case String path when path.startsWith(API) ->
-                  Answers.failure(status, WAITING, reason.get());
+              case String path when path.startsWith(API) -> Answers.waiting(reason.get());
               case String path when path.startsWith(FILES) -> file(request);
-              default -> Response.failure(status, "this member " + reason.get());
+              default -> Response.failure(status, text.get());
             });
   }
 

@@ -162,7 +162,11 @@ public final class MemberReports implements AutoCloseable {
               && (none.kind == Kind.REJECTS || none.kind == Kind.NO_REPORTS);
       var header = isCompared ? header(endpoint) : ResponseHeader.getDefaultInstance();
       var silence =
-          new Silence(hex(header.getMemberId()), none.kind, String.valueOf(none.getMessage()));
+          new Silence(
+              hex(header.getMemberId()),
+              none.kind,
+              String.valueOf(none.getMessage()),
+              none.command);
       return new Contact.Silent(endpoint, hex(header.getClusterId()), silence);
     }
   }
@@ -195,7 +199,7 @@ public final class MemberReports implements AutoCloseable {
       for (var member : members) {
         if (urls(member).contains(endpoint)) {
           return new Contact.Silent(
-              endpoint, clusterId, new Silence(member.id, why.kind(), why.reason()));
+              endpoint, clusterId, new Silence(member.id, why.kind(), why.reason(), why.command()));
         }
       }
     }
@@ -316,7 +320,8 @@ public final class MemberReports implements AutoCloseable {
     return new Silence(
         asked.member.id,
         isUnknown ? Kind.NO_RESPONSE : failure.kind,
-        String.valueOf(failure.getMessage()));
+        String.valueOf(failure.getMessage()),
+        failure.command);
   }
 
   /// Whether advertised URLs work from this machine. Behind a tunnel they do not.

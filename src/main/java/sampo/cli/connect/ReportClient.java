@@ -40,9 +40,17 @@ final class ReportClient implements AutoCloseable {
 
     final Kind kind;
 
+    /// See [sampo.monitoring.insight.Silence#command].
+    final String command;
+
     NoReport(Kind kind, String reason) {
+      this(kind, reason, "");
+    }
+
+    NoReport(Kind kind, String reason, String command) {
       super(reason, null, false, false);
       this.kind = kind;
+      this.command = command;
     }
   }
 
@@ -180,7 +188,8 @@ final class ReportClient implements AutoCloseable {
       }
       var error = body.getAsJsonObject().get("error").getAsString();
       if (new JsonPrimitive(Dashboard.WAITING).equals(body.getAsJsonObject().get("code"))) {
-        throw new NoReport(Kind.WAITS, error);
+        var command = body.getAsJsonObject().get("command");
+        throw new NoReport(Kind.WAITS, error, command == null ? "" : command.getAsString());
       }
       throw status == 503 ? notRelayed(endpoint) : rejected(endpoint, error, status == 403);
     } catch (JsonParseException | IllegalStateException | NullPointerException noJson) {

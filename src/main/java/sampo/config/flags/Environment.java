@@ -41,6 +41,7 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
 
   private static final List<String> RECOVERY_FLAGS =
       List.of(
+          "initial-cluster",
           "initial-cluster-state",
           "auto-restore",
           "continue-from",
@@ -48,6 +49,7 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
           "initial-snapshot-to",
           "initial-snapshot-timeline",
           "initial-snapshot-declared-at",
+          "initial-snapshot-accept-loss",
           "initial-snapshot-identity");
 
   @Override

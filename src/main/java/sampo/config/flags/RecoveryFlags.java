@@ -48,6 +48,16 @@ final class RecoveryFlags {
   private String declaredAt = "";
 
   @Option(
+      names = "--initial-snapshot-accept-loss",
+      arity = "0..1",
+      fallbackValue = "true",
+      defaultValue = "false",
+      description =
+          "Restore the declared state although --backup-dir cannot be read or written, or records"
+              + " members that do not respond. Newer writes there are given up.")
+  private boolean acceptsLoss;
+
+  @Option(
       names = "--initial-snapshot-identity",
       paramLabel = "FILE",
       description = "Private keys of age for --initial-snapshot and --auto-restore.")
@@ -66,7 +76,13 @@ final class RecoveryFlags {
   /// @throws InvalidSettings if a value is wrong, or has no effect
   RestoreSettings restore() {
     return new RestoreSettings(
-        automatic, snapshot, to.strip(), timeline.strip(), identity, declaredAt.strip());
+        automatic,
+        snapshot,
+        to.strip(),
+        timeline.strip(),
+        identity,
+        declaredAt.strip(),
+        acceptsLoss);
   }
 
   /// @throws InvalidSettings if the value is wrong

@@ -74,7 +74,7 @@ final class Availability {
   /// The text is quoted, because the process that has sent it is no member yet.
   static Finding waits(Silence one, Finding.Severity severity, String member) {
     var text = "It runs, and says that it " + one.reason().replaceFirst("\\.?$", ".");
-    return new Finding(WAITS, severity, member, text, "");
+    return new Finding(WAITS, severity, member, text, one.command());
   }
 
   private boolean isSplit() {

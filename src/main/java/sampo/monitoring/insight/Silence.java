@@ -4,7 +4,13 @@ package sampo.monitoring.insight;
 ///
 /// @param id the id of the member, in hexadecimal
 /// @param reason the details, for the operator
-public record Silence(String id, Kind kind, String reason) {
+/// @param command ends a wait; else empty. It comes only from the member's own client URL, because
+///   any application can send a running member a reason
+public record Silence(String id, Kind kind, String reason, String command) {
+
+  public Silence(String id, Kind kind, String reason) {
+    this(id, kind, reason, "");
+  }
 
   /// Whether it is known that no member runs there, which could vote.
   boolean hasNoMember() {

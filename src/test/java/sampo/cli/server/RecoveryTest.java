@@ -43,6 +43,7 @@ import process.fixture.Ports;
 import sampo.SampoNode;
 import sampo.backup.archive.Archive;
 import sampo.backup.destination.Location;
+import sampo.cli.RunInJvm;
 import sampo.cli.transfer.SnapshotCommand;
 import sampo.config.flags.Configuration;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -220,6 +221,12 @@ final class RecoveryTest {
         });
   }
 
+  private void sampo(String line) {
+    await(
+        line,
+        () -> RunInJvm.run(flags.get("a").clientUrl(), 0, List.of(line.split(" "))).exit() == 0);
+  }
+
   private static int status(String url) throws IOException {
     return ((HttpURLConnection) URI.create(url).toURL().openConnection()).getResponseCode();
   }
@@ -247,6 +254,46 @@ final class RecoveryTest {
     lose("a", "b");
     start("a", "b");
     assertThat(List.of(first, second, allHave("second"))).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aRemovalHoldsUntilTheMemberIsAddedUnlessItHasLeftItself() throws Exception {
+    cluster("a", "b");
+    start("a", "b");
+    put("a", "kept");
+    allHave("kept");
+    node("b").leave();
+    stop("b");
+    start("b");
+    allHave("kept");
+
+    sampo("member remove b");
+    node("b").awaitEnd();
+    stop("b");
+    start("b");
+    awaitLine("sampo member add b --peer-urls=" + flags.get("b").peerUrl());
+    assertThat(node("a").status().voters()).hasSize(1);
+
+    sampo("member add b --peer-urls=" + flags.get("b").peerUrl());
+    allHave("kept");
+  }
+
+  @Test
+  void aFileIsRestoredWhileTheLocationIsDown() throws Exception {
+    cluster("a");
+    restoreAutomatically();
+    start("a");
+    archive("in the file");
+    lose("a");
+    Path away = Files.move(backups(), directory.resolve("away"));
+    Files.createFile(backups());
+    restoreAutomatically("--initial-snapshot=" + away);
+    start("a");
+    awaitLine("SAMPO_INITIAL_SNAPSHOT_ACCEPT_LOSS=true");
+    stop("a");
+    restoreAutomatically("--initial-snapshot=" + away, "--initial-snapshot-accept-loss");
+    start("a");
+    allHave("in the file");
   }
 
   @Test
