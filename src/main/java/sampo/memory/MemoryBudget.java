@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import sampo.fairness.Backlog;
 import sampo.fairness.FairQueue;
@@ -21,6 +22,9 @@ import sampo.fairness.Priority;
 ///   would wait for ever.
 /// - The claims of one connection are granted in order, and together hold at most its share, so
 ///   that others usually find free memory. Connections that wait take turns in a [FairQueue].
+/// - A client of HTTP needs a connection for each request, so all its connections have one share
+///   ([#claimForClient]). Its oldest and its newest claim are granted alternately: several programs
+///   may have the same address, and the stalled requests of one must not keep the others waiting.
 /// - Memory for small things, or for things that exist already, is *taken*, even above the limit.
 ///   Callers admit nothing new while the budget is [full][#isFull], and nothing of clients that
 ///   hold much while it is [tight][#isTight].
@@ -42,13 +46,14 @@ public final class MemoryBudget {
   private final LongSupplier nanoTime;
   private final Map<Flow, Account> accounts = new HashMap<>();
 
-  /// The first waiting claim of each connection that is within its share.
+  /// The next waiting claim of each account that is within its share.
   private final FairQueue<Claim> turns = new FairQueue<>(_ -> {});
 
   private final SequencedSet<Runnable> awaitingRoom = new LinkedHashSet<>();
   private volatile long held;
   private volatile long claimed;
   private int waiting;
+  private int waitingOfClients;
   private long delayed;
   private long waitedNanos;
 
@@ -75,11 +80,28 @@ public final class MemoryBudget {
     return nanoTime;
   }
 
-  /// The claims of one connection. It exists while one of them is open.
-  private static final class Account {
+  /// The claims of one connection or client. It exists while one of them is open.
+  private final class Account {
+    final Flow key;
+    final boolean isOfClient;
     final SequencedSet<Claim> waiting = new LinkedHashSet<>();
+
+    /// The waiting claim that is among the [#turns].
+    FairQueue.@Nullable Waiting<Claim> turn;
+
+    boolean isNewestNext;
     long holds;
     int open;
+
+    Account(Flow key, boolean isOfClient) {
+      this.key = key;
+      this.isOfClient = isOfClient;
+    }
+
+    void countWaiting(int claims) {
+      MemoryBudget.this.waiting += claims;
+      waitingOfClients += isOfClient ? claims : 0;
+    }
   }
 
   /// Some memory that was asked for.
@@ -91,7 +113,6 @@ public final class MemoryBudget {
     private State state = State.WAITING;
     private boolean isImmediate;
     private long since;
-    private FairQueue.@Nullable Waiting<Claim> turn;
 
     private Claim(long bytes, Flow flow, Account account, Runnable granted) {
       this.bytes = bytes;
@@ -134,18 +155,21 @@ public final class MemoryBudget {
           return false;
         }
         if (state == State.WAITING) {
-          waiting--;
+          account.countWaiting(-1);
           account.waiting.remove(this);
-          var _ = turn != null && turns.remove(turn);
+          if (account.turn != null && account.turn.item() == this) {
+            var _ = turns.remove(account.turn);
+            account.turn = null;
+          }
         } else {
           count(state == State.GRANTED ? -bytes : 0);
           account.holds -= bytes;
         }
         state = State.RELEASED;
         if (--account.open == 0) {
-          accounts.remove(flow);
+          accounts.remove(account.key);
         }
-        queueFirst(account);
+        queueNext(account);
         next = grantNext();
       }
       next.forEach(Runnable::run);
@@ -166,17 +190,27 @@ public final class MemoryBudget {
   /// @param granted called if the claim is not granted at once but later, on the thread that has
   ///   released memory; it must be short
   public synchronized Claim claim(long bytes, Flow flow, Runnable granted) {
-    var account = accounts.computeIfAbsent(flow, _ -> new Account());
+    return claim(
+        accounts.computeIfAbsent(flow, key -> new Account(key, false)), bytes, flow, granted);
+  }
+
+  /// As [#claim], within one share for all connections of [Flow#client].
+  synchronized Claim claimForClient(long bytes, Flow flow, Runnable granted) {
+    var account = accounts.computeIfAbsent(flow.client(), key -> new Account(key, true));
+    return claim(account, bytes, flow, granted);
+  }
+
+  private Claim claim(Account account, long bytes, Flow flow, Runnable granted) {
     var claim = new Claim(bytes, flow, account, granted);
     account.open++;
     if (turns.isEmpty() && account.waiting.isEmpty() && isWithinShare(claim) && fits(claim)) {
       claim.isImmediate = true;
       grant(claim);
     } else {
-      waiting++;
+      account.countWaiting(1);
       claim.since = nanoTime.getAsLong();
       account.waiting.add(claim);
-      queueFirst(account);
+      queueNext(account);
     }
     return claim;
   }
@@ -192,12 +226,15 @@ public final class MemoryBudget {
             && (held == claimed || held + claim.bytes <= limit() * TIGHT));
   }
 
-  private void queueFirst(Account account) {
-    var first = account.waiting.isEmpty() ? null : account.waiting.getFirst();
-    if (first != null && first.turn == null && isWithinShare(first)) {
-      first.turn =
-          turns.add(
-              first, first.flow, Priority.BULK, first.bytes, first.since, FairQueue.NO_TIMEOUT);
+  private void queueNext(Account account) {
+    if (account.turn != null || account.waiting.isEmpty()) {
+      return;
+    }
+    var next = account.isNewestNext ? account.waiting.getLast() : account.waiting.getFirst();
+    if (isWithinShare(next)) {
+      var flow = next.flow.withAddressAsUser();
+      account.turn =
+          turns.add(next, flow, Priority.BULK, next.bytes, next.since, FairQueue.NO_TIMEOUT);
     }
   }
 
@@ -234,12 +271,14 @@ public final class MemoryBudget {
       var claim = next.item();
       var _ = turns.poll(now);
       claim.account.waiting.remove(claim);
-      waiting--;
+      claim.account.countWaiting(-1);
+      claim.account.turn = null;
+      claim.account.isNewestNext = claim.account.isOfClient && !claim.account.isNewestNext;
       delayed++;
       waitedNanos += now - claim.since;
       grant(claim);
       callbacks.add(claim.granted);
-      queueFirst(claim.account);
+      queueNext(claim.account);
     }
     return callbacks;
   }
@@ -300,7 +339,7 @@ public final class MemoryBudget {
 
   /// Whether a claim waits for the memory of other connections, and not only for its own share.
   synchronized boolean isContended() {
-    return !turns.isEmpty();
+    return !turns.isEmpty() || waitingOfClients > 0;
   }
 
   /// Whether some client lacks memory that others hold.
@@ -338,8 +377,10 @@ public final class MemoryBudget {
     long now = nanoTime.getAsLong();
     var delays =
         accounts.values().stream()
-            .map(account -> account.waiting)
-            .filter(claims -> !claims.isEmpty())
+            .flatMap(account -> account.waiting.stream())
+            .collect(Collectors.groupingBy(claim -> claim.flow))
+            .values()
+            .stream()
             .map(
                 claims ->
                     new Backlog.Delay(

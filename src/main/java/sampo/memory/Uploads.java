@@ -58,6 +58,11 @@ public final class Uploads {
     /// The user and the connection in whose share the request waits.
     Flow flow();
 
+    /// Whether that share is the one of all connections of the client.
+    default boolean hasShareOfClient() {
+      return false;
+    }
+
     /// Changes the window of the request by this many bytes, which may be negative.
     void widenWindow(int bytes);
 
@@ -227,7 +232,11 @@ public final class Uploads {
         releaseClaim();
         stage = Stage.WAITING;
         var budget = memory.budget();
-        claim = budget.claim(length, transport.flow(), () -> eventLoop.execute(this::grantedLater));
+        Runnable later = () -> eventLoop.execute(this::grantedLater);
+        claim =
+            transport.hasShareOfClient()
+                ? budget.claimForClient(length, transport.flow(), later)
+                : budget.claim(length, transport.flow(), later);
         if (claim.isImmediate()) {
           granted();
         }
@@ -304,7 +313,12 @@ public final class Uploads {
         reserved = allowed;
         countFirstBytes(allowed);
         widenTo(0);
-        claim.suspend();
+        // The other connections of a client may belong to other programs, and get its share too.
+        if (transport.hasShareOfClient()) {
+          releaseClaim();
+        } else {
+          claim.suspend();
+        }
       }
     }
 

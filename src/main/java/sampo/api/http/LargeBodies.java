@@ -91,6 +91,11 @@ final class LargeBodies extends ChannelDuplexHandler {
     }
 
     @Override
+    public boolean hasShareOfClient() {
+      return true;
+    }
+
+    @Override
     public void widenWindow(int bytes) {
       if (context.channel() instanceof Http2Exchange stream) {
         stream.widenWindow(bytes);
