@@ -36,6 +36,11 @@ public final class DiskSpace implements AutoCloseable {
 
   private static final long PLENTY_BYTES = 4L << 30;
 
+  /// A smaller reserve, and a journal that fits into it.
+  private static final String FOR_SMALL_DISKS =
+      "-Dsampo.journal.disk-reserve=96MiB -Dsampo.journal.keep-bytes=8MiB"
+          + " -Dsampo.raft.store-sync-bytes=8MiB";
+
   private final Path folder;
   private final FileStore disk;
   private final JournalSettings settings;
@@ -78,9 +83,26 @@ public final class DiskSpace implements AutoCloseable {
                     .formatted(folder, space.usable() >> 20, settings.diskFloor() >> 20)
                 + " space and start it again");
       }
+      space.reportIfTooSmall();
       return space;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /// On such a disk, freeing space does not help. The reserve does not shrink automatically: with
+  /// the usual sizes, the journal alone would then fill the disk, and no deletion could be written.
+  private void reportIfTooSmall() throws IOException {
+    long size = disk.getTotalSpace();
+    if (size < settings.diskReserve() + settings.diskFloor()) {
+      LOGGER.error(
+          "the disk of {} is too small for writes: it has {} MiB in all, and a member keeps {} MiB"
+              + " free (sampo.journal.disk-reserve). Use a disk of at least 1 GiB, or for a small"
+              + " store on at least 200 MiB: SAMPO_JAVA_OPTS=\"{}\"",
+          folder,
+          size >> 20,
+          settings.diskReserve() >> 20,
+          FOR_SMALL_DISKS);
     }
   }
 

@@ -79,7 +79,7 @@ public final class ApplicationConf {
     if (last != null && last.properties == properties && last.loader.get() == loader) {
       return last.member;
     }
-    var defaults = defaults();
+    var defaults = unresolvedDefaults();
     var sampo = MovedClasses.translate(sectionOf(loader, defaults));
     // The reference.conf of a library may refer to a system property.
     var libraries =
@@ -89,9 +89,14 @@ public final class ApplicationConf {
     return member;
   }
 
+  /// The settings as Sampo ships them, resolved.
+  public static Config defaults() {
+    return unresolvedDefaults().resolve(ConfigResolveOptions.noSystem());
+  }
+
   /// The build copies `application.conf` into this package, because in a shaded jar the file at the
   /// root is the application's.
-  private static Config defaults() {
+  private static Config unresolvedDefaults() {
     var required = ConfigParseOptions.defaults().setAllowMissing(false);
     return ConfigFactory.parseResources(ApplicationConf.class, "application.conf", required);
   }

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// @param outputs `stderr`, `stdout` or files (`--log-outputs`)
 public record LogSettings(@Nullable Level level, @Nullable Format format, List<String> outputs) {
 
+  /// The outputs that are no files. All but the first mean stderr.
+  public static final List<String> STREAMS =
+      List.of("stdout", "stderr", "default", "systemd/journal");
+
   /// The values of `--log-level`. etcd's `panic` and `fatal` mean `ERROR`.
   public enum Level {
     DEBUG,

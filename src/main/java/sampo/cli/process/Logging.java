@@ -8,7 +8,6 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
@@ -138,27 +137,35 @@ public final class Logging {
     var root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
     root.detachAndStopAllAppenders();
     var outputs = settings.outputs().isEmpty() ? List.of("stderr") : settings.outputs();
+    var format = Objects.requireNonNullElse(settings.format(), USUAL.get());
+    boolean hasStderr =
+        outputs.stream()
+            .anyMatch(one -> LogSettings.STREAMS.contains(one) && !one.equals("stdout"));
     for (String output : outputs) {
-      var appender = appender(output);
-      appender.setContext(logs);
-      appender.setName(output);
-      appender.setEncoder(
-          encoder(logs, Objects.requireNonNullElse(settings.format(), USUAL.get())));
-      appender.start();
-      root.addAppender(appender);
+      OutputStreamAppender<ILoggingEvent> appender;
+      if (LogSettings.STREAMS.contains(output)) {
+        appender =
+            console(output.equals("stdout") ? ConsoleTarget.SystemOut : ConsoleTarget.SystemErr);
+      } else {
+        var stderr = started(console(ConsoleTarget.SystemErr), "stderr", logs, format);
+        var file = new LogFile(logs.getLogger("sampo.node"), stderr, hasStderr);
+        file.setFile(output);
+        appender = file;
+      }
+      root.addAppender(started(appender, output, logs, format));
     }
   }
 
-  private static OutputStreamAppender<ILoggingEvent> appender(String output) {
-    return switch (output) {
-      case "stdout" -> console(ConsoleTarget.SystemOut);
-      case "default", "stderr", "systemd/journal" -> console(ConsoleTarget.SystemErr);
-      default -> {
-        var file = new FileAppender<ILoggingEvent>();
-        file.setFile(output);
-        yield file;
-      }
-    };
+  private static Appender<ILoggingEvent> started(
+      OutputStreamAppender<ILoggingEvent> appender,
+      String name,
+      LoggerContext logs,
+      LogSettings.Format format) {
+    appender.setContext(logs);
+    appender.setName(name);
+    appender.setEncoder(encoder(logs, format));
+    appender.start();
+    return appender;
   }
 
   private static ConsoleAppender<ILoggingEvent> console(ConsoleTarget target) {

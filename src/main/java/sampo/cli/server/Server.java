@@ -91,7 +91,7 @@ public final class Server implements Callable<Integer> {
     var configuration = configuration();
     Logging.configure(configuration.settings().log());
     var etcd = new EtcdLines(configuration);
-    configuration.notes().forEach(LOGGER::warn);
+    configuration.notes(ApplicationConf.load()).forEach(LOGGER::warn);
     if (environment.isInImage()) {
       ContainerNotice.write(configuration.settings(), LOGGER);
     }

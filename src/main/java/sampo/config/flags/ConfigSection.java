@@ -16,9 +16,6 @@ enum ConfigSection {
   DISCOVERY("discovery-config", "discovery-"),
   SOCKETS("socket-options", "socket-");
 
-  /// More wrong letters than this, or than a third of all, make it another word.
-  private static final int MAX_TYPOS = 3;
-
   private final String key;
   private final String prefix;
 
@@ -75,28 +72,7 @@ enum ConfigSection {
         }
       }
     }
-    int typos = Math.min(MAX_TYPOS, wrong.length() / 3);
-    return keys(command).stream()
-        .min(Comparator.comparingInt(known -> distance(known, wrong)))
-        .filter(known -> known.startsWith(wrong) || distance(known, wrong) <= typos)
-        .map("; did you mean \"%s\"?"::formatted)
-        .orElse("");
-  }
-
-  /// The number of letters to add, remove or replace (Levenshtein).
-  private static int distance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    Arrays.setAll(row, i -> i);
-    for (int i = 1; i <= a.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int changed = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(changed, 1 + Math.min(row[j], row[j - 1]));
-      }
-    }
-    return row[b.length()];
+    return Typos.question(Typos.similar(wrong, keys(command)));
   }
 
   /// This section first.
@@ -113,7 +89,7 @@ enum ConfigSection {
     var keys = new TreeSet<>(named().keySet());
     for (var option : command.options()) {
       String flag = option.longestName().substring(2);
-      boolean isOfTls = flag.matches(".*(-file|-cert-auth|auto-tls)");
+      boolean isOfTls = flag.matches(".*(-file|client-cert-auth|auto-tls)");
       boolean isHere =
           switch (this) {
             case TOP -> !isOfTls;

@@ -1,5 +1,6 @@
 package sampo.config.flags;
 
+import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
     }
     notes.addAll(environment.overlooked(command));
     notes.addAll(environment.outsideImage());
+    notes.addAll(environment.unread(command));
     flags.defaultToContainer(environment.containerHost());
     Settings settings;
     try {
@@ -71,7 +73,21 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
       throw new InvalidSettings(environment.explain(String.valueOf(wrong.getMessage())));
     }
     notes.addAll(settings.notes());
+    notes.addAll(IdleFlags.notes(command, settings));
     return new Configuration(settings, values(command), notes);
+  }
+
+  /// The [#notes()], and one line for each setting below `sampo` that has no effect.
+  ///
+  /// @param config the configuration of the member, as from `ApplicationConf.load`
+  public List<String> notes(Config config) {
+    var all = new ArrayList<>(notes);
+    all.addAll(IdleSettings.notes(config, settings, Configuration::isFlag));
+    return all;
+  }
+
+  private static boolean isFlag(String name) {
+    return new CommandLine(new Flags()).getCommandSpec().findOption("--" + name) != null;
   }
 
   private static Configuration ofFile(
@@ -80,6 +96,8 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
     environment.overrides().forEach((flag, source) -> file.override(content, flag, source));
     var hidden = new ArrayList<>(environment.outsideImage());
     hidden.addAll(Environment.hiddenByFile(parsed));
+    hidden.addAll(environment.ignoredBesideFile(parsed));
+    hidden.addAll(environment.unread(parsed.commandSpec()));
     return ofContent(file, content, hidden);
   }
 

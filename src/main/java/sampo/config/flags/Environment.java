@@ -119,6 +119,32 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
         .toList();
   }
 
+  /// A line with the other flags and variables that a configuration file makes void, if there are
+  /// any.
+  List<String> ignoredBesideFile(ParseResult parsed) {
+    var flags =
+        parsed.matchedOptionsSet().stream()
+            .map(Environment::flag)
+            .filter(flag -> !flag.equals(CONFIG_FILE) && !RECOVERY_FLAGS.contains(flag))
+            .map(flag -> "--" + flag);
+    var ofEtcd =
+        parsed.commandSpec().options().stream()
+            .filter(option -> !flag(option).equals(CONFIG_FILE))
+            .flatMap(Environment::variablesOf)
+            .filter(name -> name.startsWith("ETCD_") && isSet(name));
+    String ignored = Stream.concat(flags, ofEtcd).sorted().collect(Collectors.joining(", "));
+    return ignored.isEmpty()
+        ? List.of()
+        : List.of(
+            "these have no effect beside --config-file, so set them in that file: " + ignored);
+  }
+
+  /// A line for each variable of Sampo that nothing reads.
+  List<String> unread(CommandSpec command) {
+    var ofRecovery = RECOVERY_FLAGS.stream().flatMap(Environment::ownVariable);
+    return OwnVariables.notes(variables, ofRecovery, command);
+  }
+
   private static Stream<String> ownVariable(String flag) {
     return RECOVERY_FLAGS.contains(flag)
         ? Stream.of(FlagNames.variable(flag).replace("ETCD_", "SAMPO_"))

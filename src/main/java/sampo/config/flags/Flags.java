@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -139,13 +140,15 @@ public final class Flags {
   }
 
   /// Parses command-line flags, written as `--name=a` or `--name a`. Environment variables are
-  /// ignored.
+  /// ignored. Flags that have no effect are logged.
   ///
   /// @throws InvalidSettings if a flag is unknown or a value is wrong, or a library is too old
   public static Settings parse(String... flags) {
     Libraries.requireUsable();
-    Settings settings = Configuration.parse(flags).settings();
+    var configuration = Configuration.parse(flags);
+    Settings settings = configuration.settings();
     RecoveryFlags.requireNoneForEmbedded(settings.service().membership());
+    configuration.notes().forEach(LoggerFactory.getLogger("sampo.node")::warn);
     return settings;
   }
 

@@ -32,6 +32,6 @@ final class LogFlags {
     return new LogSettings(
         level == null || level.isEmpty() ? null : LogSettings.Level.of(level),
         format == null || format.isEmpty() ? null : LogSettings.Format.of(format),
-        outputs == null ? List.of() : outputs);
+        outputs == null ? List.of() : outputs.stream().filter(one -> !one.isBlank()).toList());
   }
 }

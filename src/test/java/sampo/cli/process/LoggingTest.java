@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
 import com.google.gson.JsonParser;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,6 +89,43 @@ final class LoggingTest {
     assertThat(Files.readString(file))
         .startsWith("{\"level\":\"fatal\",")
         .endsWith("\"msg\":\"x\",\"urls\":[\"a\",\"b\"]}\n");
+  }
+
+  private static List<String> stderrWith(String... outputs) {
+    var usual = System.err;
+    var written = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(written, true, StandardCharsets.UTF_8));
+    try {
+      Logging.configure(new LogSettings(Level.ERROR, Format.JSON, List.of(outputs)));
+      OURS.error("first");
+      OURS.error("second");
+    } finally {
+      System.setErr(usual);
+    }
+    return written.toString(StandardCharsets.UTF_8).lines().toList();
+  }
+
+  @Test
+  void stderrHasTheReasonAndTheLinesOfAFileThatCannotBeOpened() throws IOException {
+    var file = Files.createFile(folder.resolve("logs")).resolve("a.log").toString();
+    for (var lines : List.of(stderrWith(file), stderrWith(file, "stderr"))) {
+      assertThat(lines)
+          .satisfiesExactly(
+              line -> assertThat(line).contains("a.log cannot be opened", "\"level\":\"error\""),
+              line -> assertThat(line).contains("first"),
+              line -> assertThat(line).contains("second"));
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void stderrHasTheReasonAndTheLinesOfAFileOnAFullDisk() {
+    assertThat(stderrWith("/dev/full"))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("/dev/full cannot be written"),
+            line -> assertThat(line).contains("first"),
+            line -> assertThat(line).contains("second"));
+    assertThat(stderrWith(folder.resolve("a.log").toString())).isEmpty();
   }
 
   @Test

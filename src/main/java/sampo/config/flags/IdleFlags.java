@@ -1,0 +1,227 @@
+package sampo.config.flags;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import sampo.config.AuthSettings;
+import sampo.config.AutoCompaction;
+import sampo.config.GoDuration;
+import sampo.config.HttpUrl;
+import sampo.config.IntegritySettings.FeatureGate;
+import sampo.config.Settings;
+import sampo.tls.CertificateSource;
+import sampo.util.text.Characters;
+
+/// Finds the flags that are accepted, but do not do what they seem to: they need another flag, or
+/// their value matches nothing. Releases have served with them, so they are not rejected. A flag
+/// with its default value is never reported, because templates set all flags.
+final class IdleFlags {
+
+  private final CommandSpec command;
+  private final Settings settings;
+  private final List<String> notes = new ArrayList<>();
+
+  private IdleFlags(CommandSpec command, Settings settings) {
+    this.command = command;
+    this.settings = settings;
+  }
+
+  /// One line for each such flag.
+  ///
+  /// @param command has the parsed values, from which the settings were made
+  static List<String> notes(CommandSpec command, Settings settings) {
+    var idle = new IdleFlags(command, settings);
+    idle.checkClientCertificates();
+    idle.checkOtherTls();
+    idle.checkServices();
+    idle.checkValues();
+    idle.checkQuotas();
+    idle.checkPriorities();
+    return idle.notes;
+  }
+
+  private void checkClientCertificates() {
+    var tls = settings.security().clients();
+    if (!has("cert-file")) {
+      report(
+          "without --cert-file and --key-file, so no client needs a certificate",
+          "trusted-ca-file",
+          "client-cert-auth",
+          "client-crl-file",
+          "client-cert-allowed-hostname");
+    } else if (!tls.requiresClientCertificate()) {
+      report("without --trusted-ca-file", "client-crl-file", "client-cert-allowed-hostname");
+    } else {
+      var urls = new ArrayList<>(settings.listenClientUrls());
+      urls.addAll(settings.service().http().httpUrls());
+      if (urls.stream().anyMatch(HttpUrl::secure)) {
+        urls.stream()
+            .filter(url -> !url.secure())
+            .forEach(url -> report("at " + url + ", which has no TLS", "client-cert-auth"));
+      }
+    }
+    if (!settings.service().http().gateway()) {
+      report("with --enable-grpc-gateway=false", "grpc-gateway-cert-auth");
+    } else if (!has("client-cert-auth")) {
+      report("without --client-cert-auth", "grpc-gateway-cert-auth");
+    }
+  }
+
+  private void checkOtherTls() {
+    if (!has("peer-cert-file")) {
+      report(
+          "without --peer-cert-file and --peer-key-file",
+          "peer-trusted-ca-file",
+          "peer-client-cert-auth",
+          "peer-crl-file",
+          "peer-cert-allowed-cn",
+          "peer-cert-allowed-hostname",
+          "peer-client-cert-file",
+          "peer-client-key-file");
+    }
+    for (String side : List.of("", "peer-")) {
+      if (has(side + "cert-file")) {
+        report("beside --" + side + "cert-file", side + "auto-tls");
+      }
+    }
+    var sides = List.of(settings.security().clients(), settings.security().peers());
+    if (sides.stream().noneMatch(tls -> tls.source() instanceof CertificateSource.SelfSigned)) {
+      report("without --auto-tls or --peer-auto-tls", "self-signed-cert-validity");
+    }
+    if (sides.stream().noneMatch(tls -> tls.isOn())) {
+      report("without TLS", "cipher-suites", "tls-min-version", "tls-max-version");
+    }
+  }
+
+  private void checkServices() {
+    var service = settings.service();
+    if (service.space().autoCompaction() instanceof AutoCompaction.Off) {
+      report("without --auto-compaction-retention", "auto-compaction-mode");
+    }
+    if (settings.security().auth().token() instanceof AuthSettings.Token.Jwt) {
+      report("on JWT: add ttl=TIME to --auth-token instead", "auth-token-ttl");
+    } else if (text("auth-token").matches("simple\\s*,\\s*\\S.*")) {
+      notes.add("--auth-token: options have no effect on simple tokens; see --auth-token-ttl");
+    }
+    if (Duration.ZERO.equals(value("grpc-keepalive-interval"))) {
+      report("with --grpc-keepalive-interval=0", "grpc-keepalive-timeout");
+    }
+    if (!service.integrity().isOn(FeatureGate.CompactHashCheck)
+        && service.integrity().compactHashCheckTime().isPositive()) {
+      report("with --feature-gates=CompactHashCheck=false", "compact-hash-check-time");
+    }
+    if (service.backups().location() == null) {
+      report("without --backup-dir", "backup-delete");
+    }
+    if (!service.membership().restore().isOn()) {
+      report("without --initial-snapshot or --auto-restore", "initial-snapshot-declared-at");
+    }
+  }
+
+  private void checkValues() {
+    for (String flag : List.of("cors", "host-whitelist")) {
+      if (list(flag).contains("*") && list(flag).size() > 1) {
+        notes.add("--%s allows everything, because it has *: remove that".formatted(flag));
+      }
+    }
+    check("cors", Literals::origin);
+    check("host-whitelist", host -> host.equals("*") ? null : Literals.host(host));
+    check("client-cert-allowed-hostname", Literals::host);
+    check("peer-cert-allowed-hostname", Literals::host);
+    check("peer-cert-allowed-cn", Literals::name);
+    check("log-outputs", Literals::logFile);
+  }
+
+  private void checkQuotas() {
+    var space = settings.service().space();
+    var found = new TreeSet<String>();
+    space
+        .prefixQuotas()
+        .forEach(
+            (bytes, size) -> {
+              String prefix = bytes.toStringUtf8();
+              String why =
+                  size > space.quotaBytes()
+                      ? "limits nothing, because its size is above --quota-backend-bytes"
+                      : null;
+              if (Literals.prefix(prefix) != null || Literals.hasSize(prefix)) {
+                why =
+                    "limits only the keys that begin with exactly this text: list each prefix"
+                        + " without wildcards or quotes, with commas between them, such as"
+                        + " /tenants/a/=100MB,/tenants/b/=1GiB";
+              }
+              if (why != null) {
+                found.add(note("--prefix-quota", prefix, why));
+              }
+            });
+    notes.addAll(found);
+  }
+
+  /// A list with one member, as that of the chart, does not tell who else will join.
+  private void checkPriorities() {
+    var members = settings.initialCluster().members().keySet();
+    var priorities = settings.service().membership().role().priorities();
+    for (String name : new TreeSet<>(priorities.byName().keySet())) {
+      if (Literals.name(name) != null || (members.size() > 1 && !members.contains(name))) {
+        notes.add(
+            note(
+                "--leader-priority",
+                name,
+                "counts only at a member with exactly this name, and --initial-cluster has none"));
+      }
+    }
+  }
+
+  /// @param problem returns the end of the sentence about an item; null if it is fine
+  private void check(String flag, Function<String, @Nullable String> problem) {
+    for (String item : list(flag)) {
+      String why = problem.apply(item);
+      if (why != null) {
+        notes.add(note("--" + flag, item, why));
+      }
+    }
+  }
+
+  static String note(String setting, String value, String why) {
+    return "%s: \"%s\" %s".formatted(setting, Characters.visible(value), why);
+  }
+
+  /// Notes those of the flags that are set.
+  private void report(String condition, String... flags) {
+    for (String flag : flags) {
+      if (has(flag)) {
+        notes.add("--%s has no effect %s".formatted(flag, condition));
+      }
+    }
+  }
+
+  /// Whether a flag has a value other than its default.
+  private boolean has(String flag) {
+    String usual = command.findOption("--" + flag).defaultValue();
+    return switch (value(flag)) {
+      case null -> false;
+      case Collection<?> _ -> !list(flag).isEmpty();
+      case Duration time -> usual == null || !time.equals(GoDuration.parse(usual));
+      case Object other -> !other.toString().isEmpty() && !other.toString().equals(usual);
+    };
+  }
+
+  private @Nullable Object value(String flag) {
+    return command.findOption("--" + flag).getValue();
+  }
+
+  private String text(String flag) {
+    return String.valueOf(value(flag));
+  }
+
+  private List<String> list(String flag) {
+    return value(flag) instanceof Collection<?> items
+        ? items.stream().map(String::valueOf).filter(item -> !item.isBlank()).toList()
+        : List.of();
+  }
+}
