@@ -153,6 +153,27 @@ final class RootPasswordTest {
   }
 
   @Test
+  void aPasswordThatIsTooLongStopsTheMemberOnlyWhileAuthenticationIsOff() throws IOException {
+    Path file = Files.writeString(directory.resolve("password"), "right\n");
+    var member = alone("--auth-root-password-file=" + file);
+    member.kill();
+    Files.writeString(file, "ä".repeat(37));
+    member.start();
+    Awaitility.await().until(member::hasBeenReady);
+    assertThat(member.logLines("has 74 bytes")).isNotEmpty();
+    assertThat(run(member, "auth disable", "--user=root:right")).contains("Disabled");
+    member.kill();
+    member.start();
+    assertThat(member.awaitExit()).isEqualTo(1);
+    assertThat(member.logLines("stops: the password of root in")).isNotEmpty();
+
+    Files.writeString(file, "a".repeat(72));
+    member.start();
+    Awaitility.await().until(member::hasBeenReady);
+    assertThat(member.logLines("To keep it off")).isNotEmpty();
+  }
+
+  @Test
   void anEmptyFileDoesNotLeaveTheMemberOpen() throws IOException {
     var member = start(0, "\n");
     assertThat(member.awaitExit()).isEqualTo(1);

@@ -131,7 +131,7 @@ public final class Frontend {
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, services, open);
     timeouts.with("the quota", () -> space.tick(requests)); // compactions wait for the archive
-    requireRootUser(parts, member, services, timeouts);
+    requireRootUser(core, member, services, timeouts);
     serveRemoting(core.actors().system(), member, services, insight.waiting());
     register(parts, member, requests, maintenance.size(), services.maintenance(), hub);
     var ports = open.add(ClientPorts.open(parts, member, services));
@@ -192,16 +192,15 @@ public final class Frontend {
   }
 
   private static void requireRootUser(
-      MemberComponents parts,
-      MemberContext member,
-      MemberServices services,
-      RequestTimeouts timeouts) {
+      Core core, MemberContext member, MemberServices services, RequestTimeouts timeouts) {
+    var parts = core.parts();
     var root =
         RootUser.of(
             parts.settings().security().auth(),
             parts.config().file(),
             services.auth(),
-            member.permissions());
+            member.permissions(),
+            core::end);
     if (root != null) {
       timeouts.with("enabling authentication", root::tick);
     }

@@ -1,28 +1,19 @@
 package sampo.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import process.fixture.Processes;
-import process.fixture.Program;
 import sampo.config.flags.Configuration;
 import sampo.tools.init.ClusterDirectory;
 import sampo.tools.init.InitRequest;
@@ -30,20 +21,7 @@ import sampo.tools.init.Machine;
 
 /// The files of `sampo init`, as OpenSSL, a shell and a member read them. `src/test/sh/production`
 /// and `disasters` run clusters with them.
-final class InitCommandTest {
-
-  private static final String NEW =
-      "m1=10.0.0.1 m2=Two.Test.,db.test m3=[fd00::3] --backups s3://bucket/a";
-  private static final String CA = "-addext basicConstraints=critical,CA:TRUE";
-
-  @TempDir private Path temporary;
-  private Path directory;
-
-  @BeforeEach
-  void chooseADirectoryThatNeedsQuotes() throws IOException {
-    assumeTrue(Program.onPath("openssl"), "openssl is not installed");
-    directory = Files.createDirectory(temporary.resolve("it's $HOME"));
-  }
+final class InitCommandTest extends InitFixture {
 
   @Test
   void eachMachineGetsAllProtectionsAndNoKeyOfTheCa() throws IOException {
@@ -85,20 +63,22 @@ final class InitCommandTest {
   void theCommandsThatItPrintsAreThoseOfTheGuide() throws IOException {
     directory = temporary.resolve("cluster");
     var printed =
-        init("m1=10.0.0.1,m2=10.0.0.2 m3=10.0.0.3 --backups /mnt/b --client shop")
+        init("m1=10.0.0.1,m2=10.0.0.2 m3=10.0.0.3 --backups /mnt/b --client shop --client"
+                + " kube-apiserver")
             .replace(temporary + "/", "")
             .lines()
             .filter(line -> line.startsWith("  "))
             .map(String::strip)
             .toList();
-    assertThat(printed).hasSize(12);
+    assertThat(printed).hasSize(14);
     assertThat(Files.readAllLines(Path.of("docs/guides/production.md")))
         .containsSubsequence(printed);
   }
 
   @Test
   void onlyDoubtfulChoicesGetAWarning() {
-    assertThat(init(NEW + " --env AWS_REGION=r --days 3650")).doesNotContain("Warning");
+    assertThat(init(NEW + " --env AWS_REGION=r --days 824")).doesNotContain("Warning");
+    assertThat(init("--renew --days 825")).contains("macOS");
     directory = temporary.resolve("other");
     assertThat(init("m1=localhost m2=b m3=c DB_4=d --backups /b"))
         .contains("cannot reach m1=localhost", "even number");
@@ -158,6 +138,7 @@ final class InitCommandTest {
             null);
     ClusterDirectory.update(request, Instant.parse("2001-01-01T00:00:00Z"));
     assertRejected("--client shop", "valid only from 2000");
+    assertThat(init("--days 9")).contains("m1/cert.pem or its CA has expired");
     init("--renew");
     sh("openssl verify -CAfile m1/client-ca.pem admin/cert.pem");
   }
@@ -241,6 +222,9 @@ final class InitCommandTest {
           m1=a --env ETCD_NAME=x | cluster.yml
           m1=a --env AWS_REGION=r AWS_SECRET_ACCESS_KEY=secret | --env before each
           m1=a --env AWS_ENDPOINT_URL=10.0.0.9:9000 | must be http://
+          m1=a --change-ca trust | for an existing cluster
+          m1=a --change-ca renew | trust, switch or drop
+          m1=a --root-password-file %/none | --root-password-file
           m1=a --days 0 | --days
           m1=a --ca-cert x | both --ca-cert and --ca-key
           m1=a --backups backups | absolute path
@@ -266,49 +250,5 @@ final class InitCommandTest {
     assertRejected("--renew", "move key.pem aside");
     sh("rm -r admin");
     assertRejected(NEW, "Bring that back");
-  }
-
-  private void ca(String name, String kind, String options) {
-    sh(
-        ("openssl req -x509 -nodes -days 30 -newkey %2$s -subj /CN=%1$s -keyout"
-                + " ../%1$s.key -out ../%1$s.pem %3$s")
-            .formatted(name, kind, options));
-  }
-
-  private void verify(String arguments) {
-    sh("openssl verify -CAfile admin/ca.pem " + arguments);
-  }
-
-  private String checksums() {
-    return sh("find . -print -type f -exec sha256sum {} + | sort");
-  }
-
-  private void assertRejected(String words, String reason) {
-    String before = checksums();
-    assertThat(run(words, 128)).contains(reason);
-    assertThat(checksums()).isEqualTo(before);
-  }
-
-  private String init(String words) {
-    return run(words, 0);
-  }
-
-  /// @param words in which `%/` stands for the temporary directory
-  private String run(String words, int exitCode) {
-    var all = new ArrayList<>(List.of("init", "--dir", directory.toString()));
-    Stream.of(words.split(" ")).forEach(word -> all.add(word.replace("%/", temporary + "/")));
-    var said = new StringWriter();
-    var printer = new PrintWriter(said, true);
-    var program = Main.commandLine(Map.of(), "init").setOut(printer).setErr(printer);
-    assertThat(program.execute(all.toArray(String[]::new))).as("%s", said).isEqualTo(exitCode);
-    return said.toString();
-  }
-
-  private String sh(String script) {
-    var result =
-        Processes.run(
-            Map.of(), "", List.of("sh", "-ec", "cd \"$0\"; " + script, directory.toString()));
-    assertThat(result.exitCode()).as("%s: %s", script, result).isZero();
-    return result.out().strip();
   }
 }

@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
 import sampo.cli.process.Invocation;
 import sampo.config.InvalidSettings;
 import sampo.tls.InvalidTls;
+import sampo.tools.init.CaStep;
 import sampo.tools.init.ClusterDirectory;
 import sampo.tools.init.InitRequest;
 import sampo.tools.init.Machine;
@@ -34,8 +35,8 @@ import sampo.tools.init.Machine;
       "Writes the files of a production cluster.",
       "Each machine gets a directory with TLS, authentication, compaction, encrypted backups and"
           + " automatic restore, and the administrator one for sampo and etcdctl. Later runs add"
-          + " machines and clients, or renew certificates. It only writes files, never overwrites a"
-          + " key, and prints the remaining commands."
+          + " machines and clients, or renew certificates. It only writes files, overwrites no"
+          + " key unless asked to, and prints the remaining commands."
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
@@ -111,6 +112,21 @@ public final class InitCommand implements Callable<Integer> {
               + " one as <(openssl pkey -in FILE).")
   private @Nullable Path caKey;
 
+  @Option(
+      names = "--change-ca",
+      paramLabel = "trust|switch|drop",
+      description =
+          "A step of a change of the CA: trust a new one too; replace all keys and certificates;"
+              + " drop all other CAs. Install the files after each.")
+  private @Nullable String caStep;
+
+  @Option(
+      names = "--root-password-file",
+      paramLabel = "FILE",
+      description =
+          "Put this password of root into the files of the administrator and all machines.")
+  private @Nullable Path rootPassword;
+
   @Option(names = "--quiet", description = "Print only errors.")
   private boolean quiet;
 
@@ -145,6 +161,7 @@ public final class InitCommand implements Callable<Integer> {
     }
     printInstallation(out, request.machines(), result);
     printClients(out, result);
+    printNextStep(out, request, result.isNew());
     out.flush();
     result.warnings().forEach(one -> spec.commandLine().getErr().println("Warning: " + one));
     return 0;
@@ -176,7 +193,37 @@ public final class InitCommand implements Callable<Integer> {
         renew,
         Duration.ofDays(days),
         caCertificate,
-        caKey);
+        caKey,
+        step(),
+        rootPassword);
+  }
+
+  private @Nullable CaStep step() {
+    return switch (caStep) {
+      case null -> null;
+      case "trust" -> CaStep.TRUST;
+      case "switch" -> CaStep.SWITCH;
+      case "drop" -> CaStep.DROP;
+      default -> throw new InvalidSettings("--change-ca is trust, switch or drop");
+    };
+  }
+
+  private void printNextStep(PrintWriter out, InitRequest request, boolean isNew) {
+    if (request.rootPassword() != null && !isNew) {
+      out.printf(
+          "%nIf the cluster runs, give root this password:%n%n"
+              + "  sampo user passwd root --interactive=false <%s%n",
+          path("admin/root-password"));
+    }
+    if (request.caStep() == CaStep.TRUST) {
+      out.printf(
+          "%nWhen all members and applications have the new ca.pem, go on with --change-ca"
+              + " switch.%n");
+    } else if (request.caStep() == CaStep.SWITCH) {
+      out.printf(
+          "%nWhen all members and applications use their new certificates, go on with --change-ca"
+              + " drop.%n");
+    }
   }
 
   private void printInstallation(
@@ -206,6 +253,18 @@ public final class InitCommand implements Callable<Integer> {
         .filter(one -> one.startsWith("clients/"))
         .forEach(one -> out.printf("%nGive %s to its application.%n", path(one)));
     for (String user : users.stream().filter(one -> !one.equals("root")).toList()) {
+      if (user.startsWith("kube-apiserver")) {
+        out.printf(
+            """
+
+            Create the user %1$s. An API server of Kubernetes needs the role root:
+
+              sampo user add %1$s --no-password
+              sampo user grant-role %1$s root
+            """,
+            user);
+        continue;
+      }
       out.printf(
           """
 

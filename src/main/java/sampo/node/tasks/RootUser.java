@@ -2,15 +2,18 @@ package sampo.node.tasks;
 
 import com.typesafe.config.Config;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import sampo.config.ApplicationConf;
 import sampo.config.AuthSettings;
 import sampo.config.InvalidSettings;
@@ -28,6 +31,7 @@ import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.service.Auth;
 import sampo.service.request.Caller;
 import sampo.service.request.Permissions;
+import sampo.state.auth.Passwords;
 import sampo.storage.IoFailure;
 import sampo.tls.SecretLines;
 import sampo.util.text.TextDecoder;
@@ -40,7 +44,8 @@ import sampo.util.threads.Failures;
 ///    login with it fails.
 /// 2. Otherwise the user `root` gets the password and the role `root`. A user that was added
 ///    without a password cannot get one, so it is deleted and added again, with its roles.
-/// 3. Authentication is enabled.
+/// 3. Authentication is enabled. A password that is too long for that stops the member, which would
+///    otherwise look alive and serve nobody.
 ///
 /// Several members may run these steps at once, and a failure repeats them.
 public final class RootUser {
@@ -56,6 +61,7 @@ public final class RootUser {
   private final Auth auth;
   private final Permissions permissions;
   private final String password;
+  private final Consumer<Throwable> stop;
 
   /// The origin of the password; empty if that is no file.
   private final String file;
@@ -67,7 +73,13 @@ public final class RootUser {
   private volatile String lastFailure = "";
 
   private RootUser(
-      Auth auth, Permissions permissions, String password, String file, boolean resets) {
+      Auth auth,
+      Permissions permissions,
+      String password,
+      String file,
+      boolean resets,
+      Consumer<Throwable> stop) {
+    this.stop = stop;
     this.file = file;
     this.resets = resets;
     this.auth = auth;
@@ -77,10 +89,15 @@ public final class RootUser {
 
   /// Keeps clients out if there is a root password. Call this before any port is open.
   ///
+  /// @param stop ends the member, for the reason in its argument
   /// @return null without a root password
   /// @throws InvalidSettings if the file with the password is unreadable or empty
   public static @Nullable RootUser of(
-      AuthSettings settings, Config config, Auth auth, Permissions permissions) {
+      AuthSettings settings,
+      Config config,
+      Auth auth,
+      Permissions permissions,
+      Consumer<Throwable> stop) {
     String file = settings.effectivePasswordFile(config);
     String password = password(file, config);
     if (password.isEmpty()) {
@@ -90,13 +107,24 @@ public final class RootUser {
       LOGGER.warn("all lines of {} together are the password of root, also comments", file);
     }
     permissions.serveNobodyUntilEnforced();
-    return new RootUser(auth, permissions, password, file, config.getBoolean(RESET));
+    return new RootUser(auth, permissions, password, file, config.getBoolean(RESET), stop);
   }
 
   /// Rejects what [#of] would, before the member creates data, joins a cluster or wins an election.
   public static void requireUsable(AuthSettings settings) {
     var config = ApplicationConf.load();
-    var _ = password(settings.effectivePasswordFile(config), config);
+    String file = settings.effectivePasswordFile(config);
+    // The file has no effect once authentication is on, which shows only with a quorum.
+    tooLong(file, password(file, config)).ifPresent(LOGGER::error);
+  }
+
+  private static Optional<String> tooLong(String file, String password) {
+    int bytes = password.getBytes(StandardCharsets.UTF_8).length;
+    return bytes <= Passwords.MAX_BYTES
+        ? Optional.empty()
+        : Optional.of(
+            "the password of root%s has %d bytes, but a password can have at most %d: shorten it"
+                .formatted(file.isEmpty() ? "" : " in " + file, bytes, Passwords.MAX_BYTES));
   }
 
   private static String password(String file, Config config) {
@@ -169,6 +197,12 @@ public final class RootUser {
 
   private CompletableFuture<Boolean> enable() {
     requireNoComment();
+    var impossible = tooLong(file, password).map(InvalidSettings::new);
+    if (impossible.isPresent()) {
+      stop.accept(impossible.get());
+      return CompletableFuture.failedFuture(impossible.get());
+    }
+    warnIfSwitchedOff();
     var user = AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(password).build();
     var role = AuthRoleAddRequest.newBuilder().setName(ROOT).build();
     var replaced = passwordlessRoot();
@@ -190,6 +224,17 @@ public final class RootUser {
               LOGGER.info("authentication is enabled, with the given password for the user root");
               return true;
             });
+  }
+
+  /// A root with its role has been set up before, so an operator may have run `auth disable`.
+  private void warnIfSwitchedOff() {
+    var root = permissions.state().users().get(ROOT);
+    if (root != null && root.getRolesList().contains(ROOT) && lastFailure.isEmpty()) {
+      LOGGER.warn(
+          "authentication is off, and the user root exists. This member has a root password, so it"
+              + " gives root that password and enables authentication. To keep it off, remove"
+              + " --auth-root-password-file and SAMPO_ROOT_PASSWORD* from all members");
+    }
   }
 
   private Optional<User> passwordlessRoot() {
@@ -223,8 +268,10 @@ public final class RootUser {
 
   private void ended(@Nullable Throwable failure) {
     String reason = failure == null ? "" : String.valueOf(Failures.cause(failure).getMessage());
-    if (!reason.isEmpty() && !reason.equals(lastFailure) && !permissions.servesClients()) {
-      LOGGER.info("serves no client until authentication is enabled; retries after: {}", reason);
+    if (failure != null && !reason.equals(lastFailure) && !permissions.servesClients()) {
+      LOGGER
+          .atLevel(Failures.cause(failure) instanceof InvalidSettings ? Level.ERROR : Level.INFO)
+          .log("serves no client until authentication is enabled; retries after: {}", reason);
     } else if (!reason.isEmpty() && !reason.equals(lastFailure) && resets) {
       LOGGER.warn("the password of root is not reset yet; retries after: {}", reason);
     }

@@ -65,7 +65,7 @@ public final class Passwords implements AutoCloseable {
   private record Right(ByteString hash, byte[] mac) {}
 
   /// The most bytes of a password that bcrypt reads.
-  private static final int MAX_BYTES = 72;
+  public static final int MAX_BYTES = 72;
 
   private static final String MAC = "HmacSHA256";
 

@@ -1,13 +1,10 @@
 package sampo.tools.init;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,27 +13,26 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
 import sampo.config.InvalidSettings;
 import sampo.tls.CertifiedKey.Subject;
-import sampo.tls.ClientContext;
 
 /// One run of `sampo init`. The directory `admin` has the originals, and the others follow from it.
 ///
 /// 1. For a new cluster, generate the secrets and the shared settings. No later run generates one
-///    of them again: the members have the first.
+///    of them again: the members have the first. If `admin` is lost, take them from there.
 /// 2. Add the machines and variables of the request to the originals.
 /// 3. Derive the directories of the machines and the clients, with the certificates that they lack.
-/// 4. Write the files that differ. So a second run with the same request changes nothing.
+/// 4. Verify that all of them work together.
+/// 5. Write the files that differ. So a second run with the same request changes nothing.
 public final class ClusterDirectory {
 
-  private static final String MACHINES = "admin/machines";
-  private static final String VARIABLES = "admin/variables";
-  private static final List<String> SECRETS = List.of("peer-secret", "root-password", "backup-key");
-
-  /// The user in a client's certificate is also the name of its directory.
-  private static final Pattern CLIENT = Pattern.compile("\\w[\\w.:@-]{0,63}");
+  static final String MACHINES = "admin/machines";
+  static final String MACHINES_HEADING =
+      "# One NAME=HOST in each line. Run sampo init after a change.\n";
+  static final String VARIABLES = "admin/variables";
+  static final String VARIABLES_HEADING =
+      "# The variables of all members. Run sampo init after a change.\n";
 
   /// The result of a run.
   ///
@@ -52,12 +48,16 @@ public final class ClusterDirectory {
   private final InitRequest request;
   private final PlannedFiles files;
   private final Issuer issuer;
-  private final List<String> warnings = new ArrayList<>();
+  private final Secrets secrets;
+  private final Instant now;
+  private final Warnings warnings = new Warnings();
 
   private ClusterDirectory(InitRequest request, Instant now) {
     this.request = request;
+    this.now = now;
     this.files = new PlannedFiles(request.directory());
-    this.issuer = new Issuer(files, request, now);
+    this.issuer = new Issuer(files, request, now, warnings);
+    this.secrets = new Secrets(files, warnings);
   }
 
   /// @throws InvalidSettings if the request or a file is rejected; then nothing was written
@@ -68,10 +68,7 @@ public final class ClusterDirectory {
   }
 
   private Result update() throws IOException, GeneralSecurityException {
-    boolean isNew = !files.has(MemberFiles.SHARED);
-    if (isNew) {
-      create();
-    }
+    boolean isNew = begin();
     var known = machines();
     var added = request.machines().stream().filter(one -> !known.contains(one)).toList();
     append(MACHINES, added.stream().map(one -> one + "\n").collect(Collectors.joining()));
@@ -81,20 +78,50 @@ public final class ClusterDirectory {
     requireSameCluster(members);
     var variables = variables();
     issuer.prepare(members.token(), isNew);
+    if (request.rootPassword() != null) {
+      secrets.setPassword(request.rootPassword(), machines);
+    }
+    var planned = new ArrayList<MemberFiles.Planned>();
     for (var machine : machines) {
+      planned.add(members.plan(machine, warnings));
       machine(machine, members, variables);
     }
-    client("admin", "root", members, backupAccess(members, variables));
-    client("admin/browser", "", members, "");
-    for (var client : clients().entrySet()) {
-      client("clients/" + client.getKey(), client.getValue(), members, "");
-    }
+    var clients = clients(members, variables);
+    new Verification(files, warnings, now).check(planned, clients);
     if (isNew) {
       warn(members, variables);
     }
-    warnAtEachRun(machines);
+    warnAtEachRun(machines, variables);
     files.write();
-    return new Result(isNew, files.directories(), machines, issuer.expiry(), warnings);
+    return new Result(isNew, files.directories(), machines, issuer.expiry(), warnings.all());
+  }
+
+  /// Plans the originals if there are none.
+  ///
+  /// @return whether the cluster is new
+  private boolean begin() throws IOException, GeneralSecurityException {
+    var lost = new LostAdmin(files, warnings);
+    if (files.has(MemberFiles.SHARED)) {
+      if (lost.copies().isEmpty()) {
+        warnings.add(
+            "%s had no directory of a machine. The new ones lack the members' own settings. An"
+                + " application that %s does not list keeps its old certificate: compare with"
+                + " sampo user list, and add it with --client.",
+            request.directory(), files.path("admin/clients"));
+      }
+      return false;
+    }
+    if (request.machines().isEmpty() && request.backups() == null && !lost.copies().isEmpty()) {
+      lost.rebuild();
+      if (!files.has("clients")) {
+        warnings.add(
+            "The machines do not know the applications. Add each with --client or"
+                + " --password-client, or it keeps its old certificate.");
+      }
+      return false;
+    }
+    create();
+    return true;
   }
 
   private void create() throws IOException, GeneralSecurityException {
@@ -112,31 +139,21 @@ public final class ClusterDirectory {
     if (directories.anyMatch(files::has)) {
       throw new InvalidSettings(
           ("%s has directories of a cluster, but no %s. Bring that back, or give a new"
-                  + " cluster another --dir")
+                  + " cluster another --dir. If it is lost, see guides/maintenance.md")
               .formatted(request.directory(), MemberFiles.SHARED));
     }
     String name = Machine.checkedName(Objects.requireNonNullElse(request.name(), "sampo"));
-    var key = Encryption.newKey();
-    files.putKey("admin/peer-secret", random(32) + "\n");
-    files.putKey("admin/root-password", random(16) + "\n");
-    files.putKey(
-        "admin/backup-key", "# public key: %s\n%s\n".formatted(key.getPublic(), key.getPrivate()));
-    files.put(MACHINES, "# One NAME=HOST in each line. Run sampo init after a change.\n");
-    files.put(VARIABLES, "# The variables of all members. Run sampo init after a change.\n");
+    String recipient = secrets.create();
+    files.put(MACHINES, MACHINES_HEADING);
+    files.put(VARIABLES, VARIABLES_HEADING);
     // The suffix keeps two clusters with equal names and addresses from restoring each other.
     files.put(
         MemberFiles.SHARED,
         MemberFiles.shared(
-            name + "-" + random(3),
+            name + "-" + Secrets.random(3),
             MemberFiles.location(backups).toString(),
-            key.getPublic().toString(),
+            recipient,
             request.machines()));
-  }
-
-  private static String random(int bytes) {
-    byte[] random = new byte[bytes];
-    new SecureRandom().nextBytes(random);
-    return HexFormat.of().formatHex(random);
   }
 
   private void append(String file, String lines) throws IOException {
@@ -195,7 +212,10 @@ public final class ClusterDirectory {
       if (!given.getValue().equals(variables.put(given.getKey(), given.getValue()))) {
         files.put(
             VARIABLES,
-            files.text(VARIABLES).replaceAll("(?m)^" + given.getKey() + "=.*\n", "") + line);
+            files
+                    .text(VARIABLES)
+                    .replaceAll("(?m)^\\h*(export\\h+)?" + given.getKey() + "\\h*=.*\n", "")
+                + line);
       }
     }
     return variables;
@@ -209,35 +229,15 @@ public final class ClusterDirectory {
         .collect(Collectors.joining());
   }
 
-  private void copySecrets(Machine machine) throws IOException {
-    for (String secret : SECRETS) {
-      String original = "admin/" + secret;
-      String copy = machine.name() + "/" + secret;
-      if (!files.has(copy)) {
-        if (!files.has(original) || files.text(original).isBlank()) {
-          throw new InvalidSettings(
-              "%s is missing or empty: copy it from /etc/sampo of a member"
-                  .formatted(files.path(original)));
-        }
-        files.putKey(copy, files.text(original));
-      } else if (files.has(original) && !files.text(original).equals(files.text(copy))) {
-        warnings.add(
-            "%s differs from %s, and was kept. Delete it to get a new copy."
-                .formatted(files.path(copy), files.path(original)));
-      }
-    }
-  }
-
   private void machine(Machine machine, MemberFiles members, Map<String, String> variables)
       throws IOException, GeneralSecurityException {
     String name = machine.name();
-    members.plan(machine);
     issuer.issue(name, new Subject(name, "", machine.hosts()));
     files.put(name + "/client-ca.pem", files.bytes(Issuer.CA));
     files.put(
         name + "/variables",
         "# sampo init writes this file from admin/variables.\n" + lines(variables, "", _ -> true));
-    copySecrets(machine);
+    secrets.copyTo(machine);
     String login =
         "export ETCDCTL_USER=root ETCDCTL_PASSWORD=\"$(cat \"$sampo_directory/root-password\")\"\n";
     env(name, Path.of("/etc/sampo"), members, login + backupAccess(members, variables));
@@ -250,35 +250,17 @@ public final class ClusterDirectory {
         + lines(variables, "export ", name -> name.startsWith("AWS_"));
   }
 
-  /// The users in the certificates of the clients, by the names of the clients.
-  private Map<String, String> clients() throws IOException {
-    var users = new TreeMap<String, String>();
-    if (files.has("clients")) {
-      try (var all = Files.list(files.path("clients"))) {
-        all.filter(one -> Files.exists(one.resolve("cert.pem")))
-            .forEach(
-                one ->
-                    users.put(
-                        one.getFileName().toString(),
-                        ClientContext.commonName(one.resolve("cert.pem"))));
-      }
+  /// Plans the directories of the administrator and the applications, and returns their names.
+  private List<String> clients(MemberFiles members, Map<String, String> variables)
+      throws IOException, GeneralSecurityException {
+    client("admin", "root", members, backupAccess(members, variables));
+    client("admin/browser", "", members, "");
+    var directories = new ArrayList<>(List.of("admin", "admin/browser"));
+    for (var client : Clients.plan(files, request, warnings).entrySet()) {
+      directories.add("clients/" + client.getKey());
+      client(directories.getLast(), client.getValue(), members, "");
     }
-    request.users().forEach(name -> addClient(users, name, name));
-    request.passwordClients().forEach(name -> addClient(users, name, ""));
-    return users;
-  }
-
-  private static void addClient(Map<String, String> users, String name, String user) {
-    if (!CLIENT.matcher(name).matches()) {
-      throw new InvalidSettings(
-          ("\"%s\" is no name of a client: use up to 64 of A-Z, a-z, 0-9 and _, and after"
-                  + " the first also .:@-")
-              .formatted(name));
-    }
-    if (!users.computeIfAbsent(name, _ -> user).equals(user)) {
-      throw new InvalidSettings(
-          name + " cannot be both a --client and a --password-client: use another name");
-    }
+    return directories;
   }
 
   /// @param user empty for a client that logs in with a password
@@ -289,7 +271,7 @@ public final class ClusterDirectory {
     var issued = issuer.issue(directory, new Subject(name, user, List.of()));
     if (issued.isPresent() && user.isEmpty()) {
       String password = directory + "/p12-password";
-      files.putKey(password, random(12) + "\n");
+      files.putKey(password, Secrets.random(12) + "\n");
       files.put(
           directory + "/cert.p12",
           issued.get().pkcs12(members.token(), files.text(password).strip()));
@@ -309,7 +291,8 @@ public final class ClusterDirectory {
             + more);
   }
 
-  private void warnAtEachRun(List<Machine> machines) {
+  private void warnAtEachRun(List<Machine> machines, Map<String, String> variables)
+      throws IOException {
     if (request.users().contains("root")) {
       warnings.add("The certificate of the client root is that of an administrator.");
     }
@@ -319,20 +302,21 @@ public final class ClusterDirectory {
           .forEach(
               one ->
                   warnings.add(
-                      "The other machines cannot reach %s. Change its host in %s."
-                          .formatted(one, files.path(MACHINES))));
+                      "The other machines cannot reach %s. Change its host in %s.",
+                      one, files.path(MACHINES)));
     }
-    SECRETS.stream()
-        .map(secret -> "admin/" + secret)
-        .filter(original -> !files.has(original))
-        .forEach(
-            original ->
-                warnings.add(
-                    files.path(original) + " is missing: copy it from /etc/sampo of a member."));
-    if (issuer.isLimitedByCa()) {
-      warnings.add(
-          "The certificates expire early, with their CA. Renew the CA with its key, and then run"
-              + " sampo init --renew, for an existing CA with --ca-cert and --ca-key.");
+    secrets.warnOfMissing();
+    for (String line : files.lines(VARIABLES, one -> one)) {
+      if (Variables.looksExpanded(line)) {
+        warnings.add(
+            "%1$s: nothing is expanded in the value of %2$s. To take it from this shell, run sampo"
+                + " init --env %2$s. If the text is meant, put it in single quotes.",
+            files.path(VARIABLES), Variables.parse(line).getKey());
+      }
+    }
+    if (variables.containsKey("AWS_ACCESS_KEY_ID")
+        != variables.containsKey("AWS_SECRET_ACCESS_KEY")) {
+      warnings.add("The members need both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.");
     }
   }
 
@@ -343,15 +327,11 @@ public final class ClusterDirectory {
     } else if (request.machines().size() % 2 == 0) {
       warnings.add("An even number of machines tolerates no more failures than one machine less.");
     }
-    if (request.caCertificate() != null) {
-      warnings.add(
-          "Each client certificate of this CA logs in the user of its common name, also root. If"
-              + " others can get one, use an intermediate CA for this cluster alone.");
-    }
     switch (MemberFiles.location(members.backups())) {
       case Location.Directory(var path) ->
           warnings.add(
-              Stream.of("/home", "/root", "/tmp", "/var/tmp").anyMatch(path::startsWith)
+              "%s",
+              MemberFiles.isHidden(path)
                   ? "The systemd unit hides %s from the member. Change backup-dir in %s."
                       .formatted(path, files.path(MemberFiles.SHARED))
                   : ("Mount another disk at %s on each machine, or the backups are lost"

@@ -21,4 +21,36 @@ public record InitRequest(
     boolean renew,
     Duration validity,
     @Nullable Path caCertificate,
-    @Nullable Path caKey) {}
+    @Nullable Path caKey,
+    @Nullable CaStep caStep,
+    @Nullable Path rootPassword) {
+
+  /// A request that changes neither the CA nor the root password.
+  public InitRequest(
+      Path directory,
+      List<Machine> machines,
+      @Nullable String name,
+      @Nullable String backups,
+      Map<String, String> variables,
+      List<String> users,
+      List<String> passwordClients,
+      boolean renew,
+      Duration validity,
+      @Nullable Path caCertificate,
+      @Nullable Path caKey) {
+    this(
+        directory,
+        machines,
+        name,
+        backups,
+        variables,
+        users,
+        passwordClients,
+        renew,
+        validity,
+        caCertificate,
+        caKey,
+        null,
+        null);
+  }
+}

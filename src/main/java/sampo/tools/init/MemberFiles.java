@@ -3,9 +3,12 @@ package sampo.tools.init;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import sampo.backup.destination.Location;
 import sampo.config.HttpUrl;
@@ -24,6 +27,19 @@ final class MemberFiles {
 
   private static final Pattern MARKED =
       Pattern.compile("(?m)^# sampo init .*\\((\\p{XDigit}{8})\\).*\n");
+
+  /// The lines that [#plan] puts between the shared settings and the mark.
+  private static final Pattern URLS =
+      Pattern.compile("(?s)\nname: '[^\n]*\nadvertise-client-urls: .*");
+
+  /// A path that needs no quotes in a shell or in a unit of systemd.
+  private static final String PLAIN_PATH = "(/[\\w.+@-]+)+";
+
+  /// The settings of a member.
+  ///
+  /// @param read as the member will read them
+  /// @param generated the same without its own lines
+  record Planned(Machine machine, Configuration read, Configuration generated) {}
 
   private final PlannedFiles files;
   private final List<Machine> machines;
@@ -61,7 +77,7 @@ final class MemberFiles {
       throw new InvalidSettings("--backups: " + wrong.getMessage());
     }
     if (location instanceof Location.Directory(var path)
-        && (!path.normalize().toString().matches("(/[\\w.+@-]+)+")
+        && (!path.normalize().toString().matches(PLAIN_PATH)
             || path.normalize().startsWith("/var/lib/sampo/data"))) {
       throw new InvalidSettings(
           "--backups is s3://BUCKET/PREFIX, or an absolute path on the machines, of letters, digits"
@@ -99,7 +115,7 @@ final class MemberFiles {
   }
 
   /// Plans `sampo.yml` and `install`.
-  void plan(Machine machine) throws IOException {
+  Planned plan(Machine machine, Warnings warnings) throws IOException {
     String file = machine.name() + "/sampo.yml";
     String generated =
         shared
@@ -122,17 +138,66 @@ final class MemberFiles {
         generated
             + MARK.formatted(checksum(generated))
             + (files.has(file) ? ownSettings(file) : "");
-    var own = Configuration.parse(files.path(file), text).flags().get("backup-dir");
+    var read = Configuration.parse(files.path(file), text);
     files.put(file, text);
+    files.put(machine.name() + "/install", install(machine, read, warnings));
+    return new Planned(machine, read, Configuration.parse(files.path(file), generated));
+  }
+
+  private String install(Machine machine, Configuration read, Warnings warnings)
+      throws IOException {
+    var own = read.flags().get("backup-dir");
     String directory =
         own != null && location(own.toString()) instanceof Location.Directory(var path)
             ? path.normalize().toString()
             : "";
-    files.put(
-        machine.name() + "/install",
-        PlannedFiles.template("install")
-            .replace("'@BACKUPS@'", Variables.quoted(directory))
-            .replace("'@MEMBER@'", Variables.quoted(machine.name() + " of " + token())));
+    // The service runs in this directory.
+    var data =
+        Path.of("/var/lib/sampo")
+            .resolve(
+                String.valueOf(read.flags().getOrDefault("data-dir", machine.name() + ".etcd")))
+            .normalize()
+            .toString();
+    var logs = read.settings().log().outputs().stream();
+    return PlannedFiles.template("install")
+        .replace("'@BACKUPS@'", Variables.quoted(directory))
+        .replace("'@DATA@'", Variables.quoted(data))
+        .replace("'@OPEN_DATA@'", Variables.quoted(toOpen(Stream.of(data), warnings)))
+        .replace("'@LOGS@'", Variables.quoted(toOpen(logs, warnings)))
+        .replace("'@MEMBER@'", Variables.quoted(machine.name() + " of " + token()));
+  }
+
+  /// Whether the unit gives the member another directory at this path, or none.
+  static boolean isHidden(Path path) {
+    return Stream.of("/home", "/root", "/tmp", "/var/tmp").anyMatch(path::startsWith);
+  }
+
+  /// The paths that `install` lets the member write to, separated by spaces. `/var/lib/sampo` is
+  /// open already, and a relative path is below it.
+  private static String toOpen(Stream<String> paths, Warnings warnings) {
+    var open = new ArrayList<String>();
+    for (var path :
+        paths.filter(one -> one.matches("/(?!dev/|var/lib/sampo/).*")).map(Path::of).toList()) {
+      if (isHidden(path)) {
+        warnings.add("The systemd unit hides %s from the member. Choose another path.", path);
+      } else if (path.normalize().toString().matches(PLAIN_PATH)) {
+        open.add(path.normalize().toString());
+      } else {
+        warnings.add(
+            "install cannot let the member write to %s. Use only letters, digits and ._+@-.", path);
+      }
+    }
+    return String.join(" ", open);
+  }
+
+  /// The text of `admin/cluster.yml` from which a member's file was derived.
+  static String sharedPart(PlannedFiles files, String file) throws IOException {
+    String text = files.text(file);
+    var mark = MARKED.matcher(text);
+    if (!mark.find()) {
+      throw new InvalidSettings(files.path(file) + " is no file of sampo init");
+    }
+    return URLS.matcher(text.substring(0, mark.start())).replaceFirst("");
   }
 
   private String ownSettings(String file) throws IOException {

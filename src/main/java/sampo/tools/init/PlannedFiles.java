@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import sampo.config.InvalidSettings;
 import sampo.storage.Directories;
+import sampo.tls.CertificateBundle;
 import sampo.util.text.TextDecoder;
 
 /// The files that a run will write, by their paths below one directory. They stay in memory until
@@ -30,6 +31,7 @@ final class PlannedFiles {
 
   private final Path root;
   private final Map<String, Content> planned = new LinkedHashMap<>();
+  private final List<String> obsolete = new ArrayList<>();
 
   PlannedFiles(Path root) {
     this.root = root;
@@ -68,6 +70,13 @@ final class PlannedFiles {
     }
   }
 
+  CertificateBundle certificates(String name) throws IOException {
+    if (!has(name)) {
+      throw new InvalidSettings(path(name) + " is missing: copy it from /etc/sampo of a member");
+    }
+    return CertificateBundle.parse(path(name).toString(), bytes(name));
+  }
+
   /// Parses the lines of a file that are neither empty nor comments.
   <T> List<T> lines(String name, Function<String, T> parser) throws IOException {
     var parsed = new ArrayList<T>();
@@ -92,6 +101,16 @@ final class PlannedFiles {
     if (!has(name) || !Arrays.equals(bytes(name), bytes)) {
       planned.put(name, new Content(ByteString.copyFrom(bytes), true));
     }
+  }
+
+  /// Plans a key or a secret in place of the present one, because the operator has asked for that.
+  void replace(String name, String text) throws IOException {
+    put(name, text);
+  }
+
+  /// Plans to delete a file once all others are written.
+  void delete(String name) {
+    obsolete.add(name);
   }
 
   /// Plans a key or a secret, unless the file exists. [#write] fails if it appears meanwhile.
@@ -133,6 +152,9 @@ final class PlannedFiles {
         Files.deleteIfExists(fresh);
       }
       Directories.sync(directory);
+    }
+    for (String name : obsolete) {
+      Files.deleteIfExists(path(name));
     }
   }
 

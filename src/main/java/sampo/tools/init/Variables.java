@@ -34,6 +34,14 @@ public final class Variables {
             .orElseThrow());
   }
 
+  /// Whether a shell would replace something in the value of this line. systemd does not.
+  static boolean looksExpanded(String line) {
+    var parts = LINE.matcher(line);
+    return parts.matches()
+        && Stream.of(parts.group(3), parts.group(4))
+            .anyMatch(value -> value != null && value.matches(".*(\\$[\\w{(]|`).*"));
+  }
+
   /// @throws InvalidSettings if no line can have this variable
   static String line(String name, String value) {
     if (!name.matches("[A-Za-z_]\\w*") || !value.matches("[^'\\p{Cntrl}]*")) {

@@ -33,8 +33,7 @@ record AllowedNames(List<String> commonNames, List<String> hosts) {
     }
   }
 
-  private static List<String> alternativeNames(X509Certificate certificate)
-      throws CertificateException {
+  static List<String> alternativeNames(X509Certificate certificate) throws CertificateException {
     var names = certificate.getSubjectAlternativeNames();
     return names == null ? List.of() : names.stream().flatMap(AllowedNames::host).toList();
   }

@@ -11,10 +11,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -65,8 +63,16 @@ public final class CertifiedKey {
   /// @throws InvalidTls if a file cannot be used, or the key belongs to no certificate
   public static CertifiedKey read(Path certificates, Path key) {
     var files = Contexts.FileContents.of(Stream.of(certificates, key).distinct().toList());
-    var bundle = files.pem(certificates);
-    var secret = files.pem(key);
+    return of(certificates, files.pem(certificates), key, files.pem(key));
+  }
+
+  /// As [#read(Path, Path)], for certificates that need not be on the disk yet.
+  public static CertifiedKey read(Path certificates, byte[] content, Path key) {
+    var secret = Contexts.FileContents.of(List.of(key)).pem(key);
+    return of(certificates, Pem.parse(certificates.toString(), content), key, secret);
+  }
+
+  private static CertifiedKey of(Path certificates, Pem bundle, Path key, Pem secret) {
     bundle
         .certificates()
         .sort(
@@ -100,9 +106,11 @@ public final class CertifiedKey {
         List.of(Certificates.sign(builder, keys.getPrivate())), keys.getPrivate());
   }
 
-  /// Whether [#root] has created it with this name.
+  /// Whether [#root] has created it with this name, or with a further word after it.
   public boolean isRoot(String name) throws GeneralSecurityException {
-    return holder().getSubject().equals(new Subject("CA", name, List.of()).name());
+    String own = CommonName.of(chain.get(0));
+    return (own.equals(name) || own.startsWith(name + " "))
+        && holder().getSubject().equals(new Subject("CA", own, List.of()).name());
   }
 
   /// Signs a certificate with this CA. It ends no later than the CA.
@@ -133,7 +141,7 @@ public final class CertifiedKey {
     }
     var issued = Certificates.sign(builder, keys.getPrivate());
     var presented = new ArrayList<>(List.of(issued));
-    for (var ca : path()) {
+    for (var ca : path().certificates()) {
       NameRules.check(ca, List.of(issued), null);
       if (!ca.getSubjectX500Principal().equals(ca.getIssuerX500Principal())) {
         presented.add(ca);
@@ -143,21 +151,13 @@ public final class CertifiedKey {
   }
 
   /// This certificate and its issuers, as far as the bundle has them.
-  private List<X509Certificate> path() {
-    var path = new ArrayList<X509Certificate>();
-    for (var next = Optional.of(chain.get(0)); next.isPresent(); ) {
-      var issuer = next.get().getIssuerX500Principal();
-      path.add(next.get());
-      next =
-          chain.stream()
-              .filter(one -> one.getSubjectX500Principal().equals(issuer))
-              .filter(
-                  one ->
-                      path.stream()
-                          .noneMatch(known -> known.getSubjectX500Principal().equals(issuer)))
-              .findFirst();
-    }
-    return path;
+  public CertificateBundle path() {
+    return new CertificateBundle(chain).path();
+  }
+
+  /// The other certificates of its bundle.
+  public CertificateBundle unrelated() {
+    return new CertificateBundle(chain).without(path());
   }
 
   private void requireCa(Instant now) throws CertificateException {
@@ -165,7 +165,7 @@ public final class CertifiedKey {
     if (chain.get(0).getBasicConstraints() < 0 || (uses != null && !uses[KEY_CERT_SIGN])) {
       throw new CertificateException("it is no CA, which needs CA:TRUE and the usage keyCertSign");
     }
-    for (var ca : path()) {
+    for (var ca : path().certificates()) {
       Instant from = ca.getNotBefore().toInstant();
       Instant to = ca.getNotAfter().toInstant();
       if (now.isBefore(from) || now.isAfter(to)) {
@@ -194,20 +194,9 @@ public final class CertifiedKey {
     return names == null ? hosts.isEmpty() : names.equals(Certificates.names(hosts));
   }
 
-  /// Whether the first certificate of a file has the name and the key of this one.
-  public boolean renews(Path file) {
-    return Contexts.FileContents.of(List.of(file)).pem(file).certificates().stream()
-        .limit(1)
-        .anyMatch(
-            one ->
-                one.getPublicKey().equals(keys.getPublic())
-                    && one.getSubjectX500Principal()
-                        .equals(chain.get(0).getSubjectX500Principal()));
-  }
-
   /// When the certificate or one of its issuers expires.
   public Instant expiry() {
-    return Collections.min(path().stream().map(one -> one.getNotAfter().toInstant()).toList());
+    return path().expiry();
   }
 
   /// The certificate alone, in PEM.
@@ -217,7 +206,7 @@ public final class CertifiedKey {
 
   /// The certificate and its issuers, in PEM.
   public String certificates() throws IOException {
-    return Certificates.pem(path());
+    return path().pem();
   }
 
   /// The private key, in PEM.
@@ -230,7 +219,10 @@ public final class CertifiedKey {
     var store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     store.setKeyEntry(
-        name, keys.getPrivate(), password.toCharArray(), path().toArray(X509Certificate[]::new));
+        name,
+        keys.getPrivate(),
+        password.toCharArray(),
+        path().certificates().toArray(X509Certificate[]::new));
     var bytes = new ByteArrayOutputStream();
     store.store(bytes, password.toCharArray());
     return bytes.toByteArray();

@@ -49,6 +49,9 @@ public final class LiveTls implements AutoCloseable {
   private volatile String lastError = "";
   private volatile Contexts contexts;
 
+  /// The files whose expiry has been logged.
+  private volatile @Nullable Contexts expired;
+
   private LiveTls(
       String side, TlsSettings settings, Material material, Options options, InstantSource clock) {
     this.side = side;
@@ -148,6 +151,7 @@ public final class LiveTls implements AutoCloseable {
 
   private void watchFiles(Duration interval) {
     logSecrets();
+    logExpiry();
     var unused =
         reloader.every("the reload of " + side + " certificates", interval, this::reloadIfChanged);
   }
@@ -168,6 +172,23 @@ public final class LiveTls implements AutoCloseable {
         LOGGER.warn("cannot reload the {} certificates, the old ones stay in use: {}", side, error);
       }
       lastError = error;
+    }
+    logExpiry();
+  }
+
+  /// Says it once for each state of the files. The member renews a self-signed certificate itself.
+  private void logExpiry() {
+    var current = contexts;
+    if (settings.source() instanceof CertificateSource.Files files
+        && !current.equals(expired)
+        && current.expiry().isBefore(clock.instant())) {
+      expired = current;
+      LOGGER.error(
+          "the {} certificate {} or its CA has expired at {}, so new connections fail. Renew it;"
+              + " no restart is needed",
+          side,
+          files.certificate(),
+          current.expiry());
     }
   }
 

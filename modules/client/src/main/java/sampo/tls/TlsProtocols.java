@@ -29,6 +29,11 @@ public record TlsProtocols(List<Version> versions, List<String> cipherSuites) {
       this.platformName = platformName;
     }
 
+    /// Its name in `--tls-min-version`.
+    public String flag() {
+      return flag;
+    }
+
     static Version of(String flag) {
       return Arrays.stream(values())
           .filter(version -> version.flag.equals(flag))

@@ -11,6 +11,7 @@
 /// - `SharedSecret`, `KeyTrust`: keys that both sides derive from a secret
 /// - `SelfSigned`, `InsecureTrust`: self-signed certificates
 /// - `CertifiedKey`, `Certificates`: the CA and the certificates of `sampo init`
+/// - `CertificateBundle`, `TlsTrial`: how it combines and verifies them
 /// - `CertificateParser`, `AdaptedCertificate`: certificates that the JDK does not parse
 /// - `ClientContext`: TLS for clients
 /// - `BouncyCastle`: which of these a client cannot use without that library

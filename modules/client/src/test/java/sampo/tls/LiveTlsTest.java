@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
@@ -17,7 +20,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
@@ -32,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /// Verification of certificates, and reloading of files. Handshakes run in memory, without sockets.
 ///
@@ -176,6 +182,37 @@ final class LiveTlsTest {
           assertThat(serverOfHandshake(server, client)).isEqualTo("CN=renewed,O=test");
           assertThat(server.secondsToExpiry()).isCloseTo(3 * 3600, within(60.0));
         });
+  }
+
+  @Test
+  void anExpiryIsLoggedOnceAtTheStartupOrWhenItHappens() {
+    var logged = new ListAppender<ILoggingEvent>();
+    logged.list = new CopyOnWriteArrayList<>();
+    logged.start();
+    var logger = (Logger) LoggerFactory.getLogger(LiveTls.class);
+    logger.addAppender(logged);
+    var own = ca.issue("brief", "EC", 256, Duration.ofHours(1)).write(folder, "brief");
+    var files =
+        new CertificateSource.Files(
+            folder.resolve("brief.pem"), folder.resolve("brief-key.pem"), null, null, null, null);
+    var settings = new TlsSettings(files, false, List.of(), List.of(), TlsProtocols.defaults());
+    var now = new AtomicReference<>(Instant.now());
+    Supplier<Long> lines =
+        () ->
+            logged.list.stream()
+                .filter(
+                    one -> one.getFormattedMessage().contains("brief.pem or its CA has expired"))
+                .count();
+    try {
+      opened(LiveTls.open("client", settings, folder, List.of(), options(), now::get));
+      assertThat(lines.get()).isZero();
+      now.set(own.certificate().getNotAfter().toInstant().plusSeconds(1));
+      await(() -> assertThat(lines.get()).isOne());
+      opened(LiveTls.open("client", settings, folder, List.of(), options(), now::get));
+      assertThat(lines.get()).isEqualTo(2);
+    } finally {
+      logger.detachAppender(logged);
+    }
   }
 
   /// To replace a CA, both are trusted for some time, then only the new one.
