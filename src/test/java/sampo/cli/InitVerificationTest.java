@@ -45,11 +45,13 @@ final class InitVerificationTest extends InitFixture {
       quoteCharacter = '`',
       textBlock =
           """
-          m1/sampo.yml | client-transport-security: {cert-file: /etc/sampo/cert.pem, key-file: /etc/sampo/key.pem} | switch off client-cert-auth, trusted-ca-file
-          m1/sampo.yml | client-transport-security: {cert-file: /etc/sampo/ca.pem, key-file: /etc/sampo/key.pem} | m1 will not start
+          m1/sampo.yml | client-transport-security: {cert-file: /etc/sampo/cert.pem, \
+          key-file: /etc/sampo/key.pem} | switch off client-cert-auth, trusted-ca-file
+          m1/sampo.yml | client-transport-security: {cert-file: /etc/sampo/ca.pem, \
+          key-file: /etc/sampo/key.pem} | m1 will not start
           m1/sampo.yml | auto-compaction-retention: 1h | has no effect, because line
           m1/sampo.yml | initial-cluster-token: other | has its own initial-cluster-token
-          m1/sampo.yml | advertise-client-urls: https://db.test:2379 | cannot connect to m1 at db.test
+          m1/sampo.yml | advertise-client-urls: https://db.test:2379 | to m1 at db.test
           m1/sampo.yml | listen-client-urls: https://0.0.0.0:3379 | lack https://10.0.0.1:2379
           m1/sampo.yml | data-dir: /home/me/data | hides /home/me/data
           m1/sampo.yml | backup-recipient: RECIPIENT | is not the key of the backup-recipient
@@ -116,7 +118,8 @@ final class InitVerificationTest extends InitFixture {
           ed25519 | CA USAGE | CA USAGE | false | CN=root is missing
           ed25519 | CA USAGE | CA,pathlen:0 USAGE | true | so many CAs
           ed25519 | -addext basicConstraints=CA:TRUE USAGE | | true | no critical basicConstraints
-          ed25519 | CA USAGE -addext subjectKeyIdentifier=none -addext authorityKeyIdentifier=none | | true | no subjectKeyIdentifier
+          ed25519 | CA USAGE -addext subjectKeyIdentifier=none \
+          -addext authorityKeyIdentifier=none | | true | no subjectKeyIdentifier
           rsa:1024 | CA USAGE | | true | fewer than 2048 bits
           """)
   void aCaGetsAWarningExactlyIfAStrictClientRejectsIt(

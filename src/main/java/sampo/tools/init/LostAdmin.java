@@ -58,7 +58,7 @@ final class LostAdmin {
     for (var member : cluster.members().entrySet()) {
       machines.append(machine(member.getKey(), member.getValue().getFirst().host())).append('\n');
     }
-    // What is left of the originals is newer than any copy.
+    // An original that is left is newer than any copy.
     files.putKey(ClusterDirectory.MACHINES, machines.toString());
     files.putKey(
         ClusterDirectory.VARIABLES,
