@@ -196,7 +196,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          description: "The files of member {{ $labels.instance }} have a gap or no backup, or its automatic restore would fail. sampo doctor has the reason."
+          description: "The files of member {{ $labels.instance }} have a gap or no backup, or cannot be read, or its automatic restore would fail. sampo doctor has the reason."
       - alert: SampoBackupDeletionFails
         expr: sampo_backup_deletion_failing{job=~".*(etcd|sampo).*"} > 0
         for: 15m
@@ -223,3 +223,10 @@ groups:
         labels: {severity: warning}
         annotations:
           description: "A certificate of member {{ $labels.instance }}, or its CA, expires within a week. Replace its files."
+      # The labels user and client have values only with --metrics=extensive.
+      - alert: SampoClientCertificateExpires
+        expr: min by (namespace, job, user, client) (sampo_expiring_client_seconds{job=~".*(etcd|sampo).*"}) < 7 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          description: "The certificate of {{ if $labels.client }}the client {{ $labels.user }} at {{ $labels.client }}{{ else }}a client{{ end }} of {{ $labels.job }}, or its CA, expires within a week. Renew it; sampo doctor names each such client."

@@ -1,6 +1,6 @@
 // The frame of the page: navigation, login, and the state of the cluster in one word.
 
-import { api, login, tags, useEffect, useRef, useState, view } from "./lib.js";
+import { api, clock, login, tags, useEffect, useRef, useState, view } from "./lib.js";
 import { summary, useMembers } from "./members.js";
 import { Cluster } from "./cluster.js";
 import { Load } from "./load.js";
@@ -94,7 +94,8 @@ function Page({ session, onLogout }) {
         a({ key, href: "#" + key, "aria-current": key === name ? "page" : undefined },
           short ? [short, span({ class: "rest" }, title.slice(short.length))] : title)))),
     main(
-      polled.error && p({ class: "problem", role: "alert" }, polled.error.message),
+      polled.error && p({ class: "problem", role: "alert" }, polled.error.message,
+        polled.data && ` What follows is from ${clock(polled.at)}.`),
       session.stale && p({ class: "news", role: "status" }, "This member has no leader, so it has checked your password"
         + " alone. What it shows may be stale, and keys cannot be read until it has a leader and you log in again."),
       offers(session, name) ? view(VIEWS[name][1], { key: name + branch.current, polled, session, ...place })

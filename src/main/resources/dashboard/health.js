@@ -1,7 +1,7 @@
 // The view Health: the findings of all members, each with the command that mends it.
 
-import { api, Bar, Command, duration, Pending, Section, size, Table, tags, usePolled, useState, view,
-  zone } from "./lib.js";
+import { api, Bar, Command, duration, merged, Pending, Section, size, Table, tags, usePolled, useState, view,
+  withFlags, zone } from "./lib.js";
 import { Backups } from "./backups.js";
 import { BYTES, Chart, NUMBER } from "./chart.js";
 import { line, useHistories } from "./history.js";
@@ -47,16 +47,16 @@ export function Health({ polled, session }) {
   return div(
     view(Section, { title: "Findings", note: tags.label({ class: "box" },
       tags.input({ type: "checkbox", checked: production, onChange: () => setProduction(!production) }),
-      "also what a production cluster lacks") }, found.data ? view(Table, {
+      "also what a production cluster lacks") }, view(Pending, { of: found, what: "the findings" }), found.data && view(Table, {
       label: "Findings",
-      rows: found.data.findings.map((finding, id) => ({ ...finding, id })),
-      empty: "Nothing is wrong with the members.",
+      rows: merged(found.data.findings).map((finding, id) => ({ ...finding, id })),
+      empty: found.error ? "" : "Nothing is wrong with the members.",
       columns: [
         { name: "Severity", of: (f) => span({ class: "tag " + TONES[f.severity] }, f.severity) },
         { name: "Member", of: (f) => strong(f.member || "cluster") },
-        { name: "What to do", wide: true, of: (f) => [p(f.text), view(Command, { text: f.command })] },
+        { name: "What to do", wide: true, of: (f) => [p(withFlags(f.text)), f.commands.map((text) => view(Command, { key: text, text }))] },
       ],
-    }) : view(Pending, { of: found, what: "the findings" })),
+    })),
     store && view(Section, { title: "Space" },
       p({ class: "big" }, strong(size(near.used)), ` of ${size(near.most)} are in use${near.what}`,
         span({ class: "note" }, ` ${(100 * near.share).toFixed(1)} %`)),

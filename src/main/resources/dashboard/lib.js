@@ -204,10 +204,37 @@ export const Pending = ({ of, what }) => of.error
   ? p({ class: "problem", role: "alert" },
     of.error.status === 403 ? `Your user has no permission to see ${what}.`
       : of.error.status === 404 ? `This member has no report about ${what}.`
-      : of.error.message)
+      : of.error.message + (of.data ? ` What follows is from ${clock(of.at)}.` : ""))
   : of.data ? null : p({ class: "loading" }, "Loading …");
 
-export const Command = ({ text }) => text ? code({ class: "command", tabIndex: 0 }, text) : null;
+// The clipboard's own interface exists only with TLS and at localhost.
+export function Command({ text }) {
+  const block = useRef();
+  const [copied, setCopied] = useState();
+  const copy = () => {
+    getSelection().selectAllChildren(block.current);
+    setCopied(document.execCommand("copy") && text);
+  };
+  return text ? span({ class: "copyable" }, code({ class: "command", tabIndex: 0, ref: block }, text),
+    button({ type: "button", onClick: copy }, copied === text ? "Copied" : "Copy")) : null;
+}
+
+// A text in which no line ends within a flag.
+export const withFlags = (text) => text.split(/(?<=^|\s)(--[a-z][a-z-]*)/)
+  .map((part, i) => i % 2 ? span({ class: "flag" }, part) : part);
+
+// Members that say the same share a line, with the commands for all of them. The first text may end with the effect on
+// the cluster.
+export function merged(said) {
+  const lines = [];
+  for (const one of said) {
+    const same = lines.find((line) => line.id === one.id && line.severity === one.severity && line.text.startsWith(one.text));
+    if (same) same.member += `, ${one.member}`;
+    const line = same ?? lines[lines.push({ ...one, commands: [] }) - 1];
+    if (one.command && !line.commands.includes(one.command)) line.commands.push(one.command);
+  }
+  return lines;
+}
 
 export const Bar = ({ share, tone }) => span({ class: "bar " + (tone ?? ""), "aria-hidden": "true" },
   span({ style: { width: `${Math.min(100, Math.max(0, 100 * share)).toFixed(1)}%` } }));

@@ -126,12 +126,17 @@ export function Load({ polled: { members } }) {
   const now = useReports(members, "load", 3000);
   const histories = useHistories(members).data?.all.filter((one) => !chosen || one.member.id === chosen);
   if (!now.data) return view(Pending, { of: now, what: "the load" });
+  const counted = {
+    found: now.data.found.filter((one) => !one.data.uncounted),
+    missing: [...now.data.missing,
+      ...now.data.found.filter((one) => one.data.uncounted).map((one) => ({ ...one, why: "it counts no requests" }))],
+  };
   const detail = (id) => {
-    const { found } = only(now.data, id);
+    const { found } = only(counted, id);
     const rate = sum(found.flatMap((one) => one.data.requests), (r) => r.perSecond);
     return (id === summary(members).leader?.id ? ", leader" : "") + (found.length ? `: ${perSecond(rate)}` : "");
   };
-  const { found, missing } = only(now.data, chosen);
+  const { found, missing } = only(counted, chosen);
   const load = found.length > 0 && together(found);
   return div(
     view(Scope, { members, value: chosen, onChoose: choose, detail }),

@@ -65,6 +65,7 @@ export const withNames = (text, members) =>
 export function summary(members) {
   const voters = members.filter((m) => !m.learner);
   const answering = voters.filter((m) => m.report);
+  const voting = answering.filter((m) => !m.report.lostData);
   const quorum = Math.floor(voters.length / 2) + 1;
   const leaderId = members.map((m) => m.report)
     .filter((r) => r?.leader).sort((x, y) => y.term - x.term)[0]?.leader;
@@ -73,7 +74,8 @@ export function summary(members) {
     voters: voters.length,
     answering: answering.length,
     quorum,
-    spare: answering.length - quorum,
+    voting: voting.length,
+    spare: voting.length - quorum,
     leader: answering.length >= quorum ? leader : undefined,
   };
 }
@@ -104,12 +106,17 @@ const CAUSES = {
 // The reason for an election, as the former leader or else the new one has recorded it, and the fate of the former.
 export function reason(election, members) {
   if (!election.from) return "The first leader that a running member has seen.";
-  const former = members.find((m) => m.id === election.from);
+  const all = elections(members);
+  // The member that has reported the election may have missed the leader before it.
+  const before = all.find((one) => one.term < election.term);
+  const former = members.find((m) => m.id === (before?.to ?? election.from));
   if (!former) return "The former leader is no member any more.";
-  const before = elections(members).find((one) => one.term < election.term);
+  const isAgain = former.id === election.to;
   const cause = CAUSES[former.report?.resigned[before?.term]
-    ?? members.find((m) => m.id === election.to)?.report?.stood[election.term]];
-  const sentences = [cause, fate(former.report, election)].filter(Boolean);
+    ?? (isAgain ? undefined : members.find((m) => m.id === election.to)?.report?.stood[election.term])];
+  // That a member is silent now explains only the last election, and not its own.
+  const sentences = [cause, isAgain ? "led before, and was elected again"
+    : (former.report || election.term === all[0].term) && fate(former.report, election)].filter(Boolean);
   return sentences.map((text) => `${former.name} ${text}.`).join(" ") || "No running member has recorded the reason.";
 }
 

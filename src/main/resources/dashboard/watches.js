@@ -41,7 +41,8 @@ export function Watches({ polled, session }) {
   return div(
     session.root && view(Watchers, { members: polled.members }),
     !session.stale && view(Section, { title: "Leases that end next", note: leases.data && `${plural(leases.data.count, "lease")} in all` },
-      leases.data ? view(Table, {
+      view(Pending, { of: leases, what: "the leases" }),
+      leases.data && view(Table, {
         label: "Leases", rows: leases.data.leases, empty: "There is no lease.", brief: true,
         columns: [
           { name: "Ends in", number: true, of: (l) => duration(l.seconds) },
@@ -51,7 +52,7 @@ export function Watches({ polled, session }) {
             : [l.keys.slice(0, 5).map((k) => div({ key: k }, view(KeyLink, { base64: k }))),
               l.keyCount > 5 && span({ class: "note" }, `and ${count(l.keyCount - 5)} more`)] },
         ],
-      }) : view(Pending, { of: leases, what: "the leases" }),
+      }),
       leases.data && !leases.data.exact && p({ class: "note" },
         "Only the leader knows the exact order of so many leases: open its page to see it.")));
 }

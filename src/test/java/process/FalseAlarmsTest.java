@@ -100,6 +100,9 @@ final class FalseAlarmsTest {
       browser.awaitMatch("[role=alert]", "m2.*It does not answer");
       assertThat(browser.run("return document.querySelectorAll('.problem').length")).isEqualTo(1L);
       assertThat(browser.text("[role=alert]")).contains("m3");
+      assertThat(browser.text("main")).startsWith("Clients cannot write");
+      assertThat(browser.text("[role=alert] .command")).isNotEmpty();
+      assertThat(browser.text("table[aria-label=Members]")).doesNotContain("in step");
       assertThat(browser.text("header")).contains("of cluster <i>staging");
     } finally {
       cluster.heal();

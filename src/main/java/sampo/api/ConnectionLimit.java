@@ -12,12 +12,14 @@ import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.memory.ClientMemory;
 import sampo.monitoring.metrics.Metrics;
 import sampo.monitoring.metrics.RateLimit;
+import sampo.tls.LiveTls;
 import sampo.util.time.Time;
 
 /// Bounds the number of connections at several ports together. Each connection takes some memory
@@ -44,6 +46,20 @@ public final class ConnectionLimit {
     }
   }
 
+  /// Learns of each successful TLS handshake, on the event loop of its connection.
+  @FunctionalInterface
+  public interface Handshakes {
+    void succeeded(Channel connection, LiveTls tls, SSLSession session);
+  }
+
+  /// The header of a refusal by a member that waits for authentication. It has the reason, without
+  /// a subject.
+  public static final String WAITS_HEADER = "Sampo-Waits";
+
+  private static final String WAITS =
+      "serves no client until it has enabled authentication with its root password. That needs a"
+          + " quorum; if it lasts, its log says why";
+
   /// The number of connections above the limit that may be open at the same time to be refused.
   private static final int REFUSALS = 64;
 
@@ -55,6 +71,7 @@ public final class ConnectionLimit {
   private final ClientMemory memory;
   private volatile BooleanSupplier servesClients = () -> true;
   private volatile @Nullable ConnectionReserve reserve;
+  private volatile Handshakes handshakes = (_, _, _) -> {};
   private final AtomicInteger served = new AtomicInteger();
   private final AtomicInteger refused = new AtomicInteger();
   private final RateLimit linesAboutLimit = new RateLimit(System::nanoTime);
@@ -104,6 +121,12 @@ public final class ConnectionLimit {
   /// Accepts some connections above the limit, for the requests of [EssentialPaths].
   public ConnectionLimit withReserve(Time time) {
     this.reserve = new ConnectionReserve(time);
+    return this;
+  }
+
+  /// Sets the receiver of [#handshakeSucceeded].
+  public ConnectionLimit telling(Handshakes listener) {
+    this.handshakes = listener;
     return this;
   }
 
@@ -198,6 +221,12 @@ public final class ConnectionLimit {
     return admitted;
   }
 
+  /// Whether a connection that is refused gets a TLS handshake, to learn that the member is not
+  /// ready. A client would otherwise take the port for one of another protocol.
+  public boolean explainsWithinTls(Channel connection) {
+    return admit(connection) == Admission.REFUSED && !servesClients.getAsBoolean();
+  }
+
   /// The reason of a refusal, for the client.
   public String reason() {
     if (!servesClients.getAsBoolean()) {
@@ -213,10 +242,16 @@ public final class ConnectionLimit {
     var text =
         "HTTP/1.1 503 Service Unavailable\r\n"
             + "Content-Type: text/plain; charset=utf-8\r\n"
+            + (servesClients.getAsBoolean() ? "" : WAITS_HEADER + ": " + WAITS + "\r\n")
             + "Connection: close\r\n\r\n"
             + reason()
             + "\n";
     return Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII);
+  }
+
+  /// Notes a connection whose TLS handshake is complete.
+  public void handshakeSucceeded(Channel connection, LiveTls tls, SSLSession session) {
+    handshakes.succeeded(connection, tls, session);
   }
 
   /// Notes a connection whose TLS handshake has failed. The first words are those of etcd.

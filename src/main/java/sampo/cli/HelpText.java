@@ -24,6 +24,13 @@ final class HelpText {
   private static final String EXAMPLE = "example";
   private static final int COLUMNS = 80;
 
+  private static final String MANUAL =
+      """
+
+      The manual begins at /usr/share/doc/sampo/README.md. The archive has it in
+      share/doc/sampo, and the sources in docs.
+      """;
+
   /// A synopsis with more options than this says only `[OPTIONS]`.
   private static final int MAX_IN_SYNOPSIS = 8;
 
@@ -135,6 +142,11 @@ final class HelpText {
     program
         .getHelpSectionMap()
         .put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, HelpText::description);
+    program
+        .getHelpSectionMap()
+        .put(
+            UsageMessageSpec.SECTION_KEY_FOOTER,
+            help -> help.commandSpec().parent() == null ? MANUAL : help.footer());
     program.setHelpSectionKeys(sections);
     program.setHelpSectionMap(program.getHelpSectionMap());
   }

@@ -1,7 +1,11 @@
 package sampo.components;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import sampo.api.dashboard.Reports;
+import sampo.monitoring.insight.Diagnosis;
 import sampo.monitoring.metrics.DiskMetrics;
 import sampo.monitoring.metrics.LeaseMetrics;
 import sampo.monitoring.metrics.Metrics;
@@ -11,12 +15,14 @@ import sampo.monitoring.metrics.StoreMetrics;
 ///
 /// @param registry all metrics of the member
 /// @param reports what the web page shows of the member
+/// @param checks add the findings of components that keep their own evidence
 public record Instruments(
     Metrics registry,
     LeaseMetrics leases,
     DiskMetrics disk,
     ApplyMetrics applied,
-    Reports reports) {
+    Reports reports,
+    List<Consumer<Diagnosis>> checks) {
 
   /// @param slowApply see [ApplyMetrics]
   static Instruments create(Duration slowApply) {
@@ -27,6 +33,7 @@ public record Instruments(
         new LeaseMetrics(registry),
         disk,
         new ApplyMetrics(new StoreMetrics(registry), disk, slowApply),
-        new Reports());
+        new Reports(),
+        new CopyOnWriteArrayList<>());
   }
 }

@@ -3,14 +3,18 @@ package sampo.health;
 import actors.JournalPlugin;
 import actors.Raft;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.components.MemberActors;
 import sampo.components.MemberComponents;
 import sampo.datadir.DataDirectory;
+import sampo.monitoring.insight.FileDiagnosis;
 import sampo.storage.BackendException;
 import sampo.storage.RecordLog;
+import sampo.storage.SavedLogs;
 import sampo.util.threads.Worker;
 
 /// Looks periodically whether another program has removed, shortened or replaced files of a running
@@ -23,11 +27,20 @@ public final class FileChecks implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
+  /// The time for which a deletion is a finding: longer than the interval of a daily cleanup.
+  private static final Duration REMEMBERED = Duration.ofHours(25);
+
+  /// The last loss that has not stopped the member.
+  ///
+  /// @param isOfOlderEvents whether each check finds it again until these events are deleted
+  private record Deletion(long nanos, boolean isOfOlderEvents) {}
+
   private final MemberComponents parts;
   private final DataDirectory folder;
   private final MemberActors actors;
   private final Worker worker;
-  private Optional<String> reported = Optional.empty();
+  private volatile Optional<String> reported = Optional.empty();
+  private volatile @Nullable Deletion deletion;
   private volatile long reportedEvent;
 
   /// Checks nothing before [#start].
@@ -44,6 +57,26 @@ public final class FileChecks implements AutoCloseable {
     if (interval.isPositive()) {
       var _ = worker.every("the check of the files", interval, this::check);
     }
+    parts.instruments().checks().add(found -> addTo(new FileDiagnosis(found), interval));
+  }
+
+  private void addTo(FileDiagnosis found, Duration interval) {
+    noteSavedLogs();
+    reported.ifPresent(found::lostRecord);
+    var last = deletion;
+    if (last != null) {
+      var ago = Duration.ofNanos(parts.time().nanoTime() - last.nanos);
+      if (ago.compareTo(REMEMBERED) < 0) {
+        found.deleted(ago, !last.isOfOlderEvents || ago.compareTo(interval.multipliedBy(2)) > 0);
+      }
+    }
+  }
+
+  private void noteSavedLogs() {
+    if (SavedLogs.takeBelow(parts.config().memberDir())) {
+      var last = deletion;
+      deletion = new Deletion(parts.time().nanoTime(), last != null && last.isOfOlderEvents);
+    }
   }
 
   private void check() {
@@ -53,6 +86,7 @@ public final class FileChecks implements AutoCloseable {
     JournalPlugin.checkFiles(actors.system(), this::compactPast);
     try {
       parts.state().files().backend().checkFiles();
+      noteSavedLogs();
       report(folder.lostRecord());
     } catch (BackendException | IOException failed) {
       LOGGER.debug("the check of the files has failed", failed);
@@ -61,6 +95,7 @@ public final class FileChecks implements AutoCloseable {
 
   /// Each check repeats this until the events are deleted.
   private void compactPast(RecordLog.Lost lost) {
+    deletion = new Deletion(parts.time().nanoTime(), true);
     if (reportedEvent != lost.lastNumber()) {
       reportedEvent = lost.lastNumber();
       LOGGER.warn(

@@ -1,8 +1,8 @@
 package sampo.health;
 
 import actors.RaftStatus;
+import com.google.common.base.Suppliers;
 import com.google.gson.Gson;
-import com.google.protobuf.ByteString;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import sampo.components.MemberComponents;
@@ -29,14 +30,18 @@ import sampo.monitoring.insight.BackupState;
 import sampo.monitoring.insight.ClientLimits;
 import sampo.monitoring.insight.Delays;
 import sampo.monitoring.insight.Diagnosis;
+import sampo.monitoring.insight.FileDiagnosis;
 import sampo.monitoring.insight.Health;
 import sampo.monitoring.insight.History;
 import sampo.monitoring.insight.Insight;
 import sampo.monitoring.insight.LastRecovery;
 import sampo.monitoring.insight.LimitedPrefix;
+import sampo.monitoring.insight.Machine;
 import sampo.monitoring.metrics.Metrics;
 import sampo.raft.MemberId;
+import sampo.state.mvcc.read.Resource;
 import sampo.state.watch.Hub;
+import sampo.tls.CertificateSource;
 
 /// Measures what the [Diagnosis] of a member judges.
 public final class HealthChecks {
@@ -59,6 +64,7 @@ public final class HealthChecks {
   private final Supplier<List<LimitedPrefix>> prefixes;
   private final DiskProbe probe;
   private final long started;
+  private final Supplier<Machine> machine;
 
   public HealthChecks(
       MemberComponents parts,
@@ -75,6 +81,7 @@ public final class HealthChecks {
     this.history = history;
     this.delays = delays;
     this.members = members;
+    this.machine = Suppliers.memoize(() -> OwnMachine.of(parts.settings()));
     this.started = parts.time().nanoTime();
     this.probe = new DiskProbe(parts.config().memberDir(), parts.time());
   }
@@ -108,7 +115,8 @@ public final class HealthChecks {
             parts.status().hasLostData(),
             !(disk instanceof DiskProbe.Synced)),
         new IdentityMetrics(parts).identity(),
-        waiting.reasons(id -> parts.leaderHistory().isConnected(new MemberId(id))));
+        waiting.reasons(id -> parts.leaderHistory().isConnected(new MemberId(id))),
+        machine.get());
   }
 
   /// Registers the states that alerts need, and that no other metric has.
@@ -151,7 +159,7 @@ public final class HealthChecks {
     return new Health.Setup(
         parts.auth().permissions().areEnforced(),
         urls.stream().anyMatch(HttpUrl::secure)
-            && urls.stream().allMatch(url -> url.secure() || isLocal(url)),
+            && urls.stream().allMatch(url -> url.secure() || OwnMachine.isLocal(url)),
         parts.config().usesPeerTls() && settings.security().peers().requiresClientCertificate(),
         !(settings.service().space().autoCompaction() instanceof AutoCompaction.Off),
         settings.service().backups().location() != null,
@@ -169,10 +177,6 @@ public final class HealthChecks {
   private Optional<BackupState> backups() {
     String report = parts.instruments().reports().json("backups").toStringUtf8();
     return Optional.ofNullable(new Gson().fromJson(report, BackupState.class));
-  }
-
-  private static boolean isLocal(HttpUrl url) {
-    return url.isUnixSocket() || url.host().matches("localhost|127\\.[\\d.]+|\\[?::1]?");
   }
 
   private static String hex(long id) {
@@ -219,7 +223,8 @@ public final class HealthChecks {
   }
 
   private Diagnosis diagnosis(DiskProbe.Result disk) {
-    var found = new Diagnosis(parts.settings().name());
+    var found = new Diagnosis(parts.settings().name(), machine.get());
+    LongSupplier room = () -> compactionFor(Resource.QUOTA, parts.config().quota());
     var status = parts.status().status();
     boolean leads = parts.settings().memberId().equals(status.leader());
     found.leader(status.leader() != null, parts.status().missingVotes());
@@ -230,22 +235,15 @@ public final class HealthChecks {
     parts.state().alarms().effective().stream()
         .map(Diagnosis::nameOf)
         .distinct()
-        .forEach(found::alarm);
+        .forEach(alarm -> found.alarm(alarm, room));
     found.lag(status.commitIndex() - status.lastApplied());
     disk(found, disk, leads);
-    found.space(
-        parts.state().store().view().liveBytes(),
-        parts.config().quota(),
-        history.growthPerSecond("bytesInUse").orElse(0));
-    found.index(
-        parts.indexBytes(),
-        parts.config().memory().indexLimit(),
-        history.growthPerSecond("indexBytes").orElse(0),
-        bytes -> new HeapNeed(bytes).advice());
+    space(found, room);
     LastRecovery.of(parts.state().store().lineage()).ifPresent(last -> last.addTo(found));
     growth(found);
     process(found);
-    certificates(found);
+    certificates(new FileDiagnosis(found));
+    parts.instruments().checks().forEach(check -> check.accept(found));
     var slowest = hub.slowest();
     found.watcher(slowest.client(), slowest.revisions());
     found.clients(parts.insight().clients());
@@ -256,6 +254,53 @@ public final class HealthChecks {
     found.rejectedEntries((long) metrics.value("sampo_refused_entries").orElse(0));
     found.backups(name -> (long) metrics.value(name).orElse(-1), backups().orElse(null));
     return found;
+  }
+
+  private void space(Diagnosis found, LongSupplier room) {
+    long indexLimit = parts.config().memory().indexLimit();
+    found.space(
+        parts.state().store().view().liveBytes(),
+        parts.config().quota(),
+        history.growthPerSecond("bytesInUse").orElse(0),
+        room);
+    found.index(
+        parts.indexBytes(),
+        indexLimit,
+        history.growthPerSecond("indexBytes").orElse(0),
+        bytes -> new HeapNeed(bytes).advice(),
+        () -> compactionFor(Resource.INDEX, indexLimit));
+  }
+
+  /// The revision of a compaction that brings a resource well below its limit, and keeps the newer
+  /// history if it can. It is 0 if the current keys are the cause, so that history would be lost in
+  /// vain.
+  private long compactionFor(Resource resource, long limit) {
+    var view = parts.state().store().view();
+    long used = resource == Resource.INDEX ? view.indexBytes() : view.liveBytes();
+    long old = used - view.current().bytes(resource);
+    if (old <= used / 10) {
+      return 0;
+    }
+    double share = (used - limit / 2.0) / old;
+    long revision =
+        share >= 1 ? view.revision() : view.revisionThatFrees(resource, Math.max(0.5, share));
+    return revision > view.compactRevision() ? revision : 0;
+  }
+
+  /// The name of another voter that this member hears; empty if there is none.
+  private String successor() {
+    var status = parts.status().status();
+    return members.get().stream()
+        .filter(
+            member -> {
+              var id = new MemberId(member.getID());
+              return !id.equals(status.self())
+                  && status.voters().contains(id)
+                  && parts.leaderHistory().isConnected(id);
+            })
+        .map(Member::getName)
+        .findFirst()
+        .orElse("");
   }
 
   private void disk(Diagnosis found, DiskProbe.Result disk, boolean leads) {
@@ -277,9 +322,9 @@ public final class HealthChecks {
             .toArray();
     if (writes.length > 0) {
       var median = micros(writes[(writes.length - 1) / 2]);
-      found.disk(median, micros(writes[writes.length - 1]), leads);
+      found.disk(median, micros(writes[writes.length - 1]), leads, successor());
     } else {
-      found.disk(probed, probed, leads);
+      found.disk(probed, probed, leads, successor());
     }
   }
 
@@ -291,15 +336,11 @@ public final class HealthChecks {
     prefixes.get().forEach(prefix -> prefix.addTo(found));
     for (var one : parts.insight().growing()) {
       found.growth(
-          text(one.prefix()),
+          one.prefix(),
           one.from(),
           one.to(),
           Math.max(1, one.steps() * Insight.STEP.toSeconds() / 60));
     }
-  }
-
-  private static String text(ByteString prefix) {
-    return prefix.isValidUtf8() ? prefix.toStringUtf8() : prefix.toString();
   }
 
   private void process(Diagnosis found) {
@@ -309,7 +350,10 @@ public final class HealthChecks {
       found.files(unix.getOpenFileDescriptorCount(), unix.getMaxFileDescriptorCount());
     }
     try {
-      found.freeDisk(parts.disk().free(), parts.config().journal().diskReserve());
+      found.freeDisk(
+          parts.config().memberDir().toAbsolutePath(),
+          parts.disk().free(),
+          parts.config().journal().diskReserve());
     } catch (UncheckedIOException unknown) {
       return; // The member itself will say more about such a disk.
     }
@@ -333,14 +377,29 @@ public final class HealthChecks {
     }
   }
 
-  private void certificates(Diagnosis found) {
-    parts.certificates().reloadFailures().forEach(found::tlsFiles);
-    found.secretText(parts.certificates().secretTextLines());
+  private void certificates(FileDiagnosis found) {
+    var tls = parts.certificates();
+    var security = parts.settings().security();
+    tls.reloadFailures().forEach(found::unusable);
+    if (security.peers().source() instanceof CertificateSource.Secret(var file)) {
+      found.secrets(
+          file.toAbsolutePath(), tls.secretTextLines(), tls.secretFingerprints().size(), age(file));
+    }
     var metrics = parts.instruments().registry();
     for (var side : List.of("client", "peer")) {
+      var file = OwnMachine.file(side.equals("peer") ? security.peers() : security.clients());
       metrics
           .value("sampo_%s_certificate_expiry_seconds".formatted(side))
-          .ifPresent(left -> found.certificate(side, Duration.ofSeconds((long) left)));
+          .ifPresent(left -> found.certificate(side, Duration.ofSeconds((long) left), file));
+    }
+  }
+
+  /// Zero for a file that cannot be read, which has a finding of its own.
+  private Duration age(Path file) {
+    try {
+      return Duration.between(Files.getLastModifiedTime(file).toInstant(), parts.time().instant());
+    } catch (IOException unreadable) {
+      return Duration.ZERO;
     }
   }
 }

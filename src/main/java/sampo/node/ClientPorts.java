@@ -67,7 +67,11 @@ final class ClientPorts implements AutoCloseable {
   /// Listens at every URL.
   ///
   /// @throws IOException if an address cannot be bound
-  static ClientPorts open(MemberComponents parts, MemberContext member, MemberServices services)
+  static ClientPorts open(
+      MemberComponents parts,
+      MemberContext member,
+      MemberServices services,
+      ConnectionLimit.Handshakes handshakes)
       throws IOException {
     var settings = parts.settings().service().http();
     var inFlight = new InFlightCalls(member.time());
@@ -75,7 +79,7 @@ final class ClientPorts implements AutoCloseable {
     var http = HttpServices.open(parts, member, services, metrics, inFlight);
     var limit =
         limit(parts.config().file(), member.memory()).onlyIf(member.permissions()::servesClients);
-    limit.withReserve(member.time()).register(parts.instruments().registry());
+    limit.withReserve(member.time()).telling(handshakes).register(parts.instruments().registry());
     var open = new CloseStack();
     open.add(http);
     try {
@@ -95,7 +99,7 @@ final class ClientPorts implements AutoCloseable {
                   hasReports ? reports::call : null));
       var ports = new ClientPorts(grpc, open.add(new HttpPorts()), http, inFlight, member.time());
       ports.listen(settings.httpUrls(), parts.certificates(), http.connections(), limit);
-      var monitors = new ConnectionLimit(MONITORS);
+      var monitors = new ConnectionLimit(MONITORS).telling(handshakes);
       ports.listen(settings.metricsUrls(), parts.certificates(), http.observing(), monitors);
       return ports;
     } catch (IOException | RuntimeException failed) {

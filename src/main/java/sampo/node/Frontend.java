@@ -6,6 +6,7 @@ import actors.peers.JoinRequests;
 import actors.peers.RemotePeers;
 import actors.peers.RemovedFromCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,11 +35,14 @@ import sampo.health.WaitingMembers;
 import sampo.monitoring.insight.Delays;
 import sampo.monitoring.metrics.ProcessMetrics;
 import sampo.monitoring.metrics.PromotionMetrics;
+import sampo.node.observe.ClientCertificates;
+import sampo.node.observe.ClusterEvents;
 import sampo.node.observe.EtcdLog;
 import sampo.node.observe.InsightMetrics;
 import sampo.node.observe.MemberInsight;
 import sampo.node.observe.MemberMetrics;
 import sampo.node.tasks.DiskCompaction;
+import sampo.node.tasks.RootPasswordCheck;
 import sampo.node.tasks.RootUser;
 import sampo.node.tasks.SelfPublication;
 import sampo.raft.MemberId;
@@ -131,10 +135,10 @@ public final class Frontend {
     core.checks().startPeriodicChecks(alarms(parts, member, requests));
     startBackups(parts, member, requests, services, open);
     timeouts.with("the quota", () -> space.tick(requests)); // compactions wait for the archive
-    requireRootUser(core, member, services, timeouts);
+    requireRootUser(core, member, services, passwords, timeouts);
     serveRemoting(core.actors().system(), member, services, insight.waiting());
     register(parts, member, requests, maintenance.size(), services.maintenance(), hub);
-    var ports = open.add(ClientPorts.open(parts, member, services));
+    var ports = open.add(ClientPorts.open(parts, member, services, certificates(parts, timeouts)));
     return new Frontend(services, ports, becomeReady(core, member, requests, timeouts), open);
   }
 
@@ -192,7 +196,11 @@ public final class Frontend {
   }
 
   private static void requireRootUser(
-      Core core, MemberContext member, MemberServices services, RequestTimeouts timeouts) {
+      Core core,
+      MemberContext member,
+      MemberServices services,
+      Passwords passwords,
+      RequestTimeouts timeouts) {
     var parts = core.parts();
     var root =
         RootUser.of(
@@ -204,6 +212,17 @@ public final class Frontend {
     if (root != null) {
       timeouts.with("enabling authentication", root::tick);
     }
+    String file = parts.settings().security().auth().effectivePasswordFile(parts.config().file());
+    if (!file.isEmpty()) {
+      var check = new RootPasswordCheck(Path.of(file), member.permissions(), passwords);
+      parts.instruments().checks().add(check);
+    }
+  }
+
+  private static ClientCertificates certificates(MemberComponents parts, RequestTimeouts timeouts) {
+    var clients = new ClientCertificates(parts, members(parts));
+    timeouts.every("the renewals of clients", ClientCertificates.INTERVAL, clients::tick);
+    return clients;
   }
 
   private static Readiness becomeReady(
@@ -227,6 +246,9 @@ public final class Frontend {
     timeouts
         .with("the publication of client URLs", publication::tick)
         .with("the first linearizable read", readiness::tick);
+    var events = ClusterEvents.of(parts, members(parts));
+    var _ = readiness.whenReady().thenRun(events::begin);
+    timeouts.with("the events of the cluster", events::tick);
     if (parts.config().file().getBoolean("sampo.log.etcd-lines")) {
       timeouts.with("the lines of etcd's log", etcdLog(core, publication)::tick);
     }

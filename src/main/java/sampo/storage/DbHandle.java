@@ -95,6 +95,7 @@ record DbHandle(DB db, ManifestGuard guard, MetadataFiles metadata, NeededFiles 
   }
 
   static void warnOfSavedLog(Path log) {
+    SavedLogs.add(log);
     LOGGER.warn(
         "another program has deleted or changed {}. It is a data file, and was saved again in"
             + " time. Exclude the data directory from every cleanup: a stopped member would lose"

@@ -67,6 +67,7 @@ final class PageFiles {
           "deleted.js",
           "difference.js",
           "editor.js",
+          "events.js",
           "figures.js",
           "health.js",
           "history.js",

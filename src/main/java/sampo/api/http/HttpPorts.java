@@ -123,7 +123,14 @@ public final class HttpPorts implements AutoCloseable {
       var engine = expectsGrpc ? tls.serverEngine("http/1.1", "h2") : tls.serverEngine("http/1.1");
       var ssl = new SslHandler(engine, tls.handshakes());
       channel.pipeline().addLast(ssl);
-      ssl.handshakeFuture().addListener(ended -> log(channel, ended.cause(), limit));
+      ssl.handshakeFuture()
+          .addListener(
+              ended -> {
+                if (ended.isSuccess()) {
+                  limit.handshakeSucceeded(channel, tls, engine.getSession());
+                }
+                log(channel, ended.cause(), limit);
+              });
     }
     if (expectsGrpc) {
       channel.pipeline().addLast(new NoHttp2());

@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import org.jspecify.annotations.Nullable;
+import sampo.api.ConnectionLimit;
 import sampo.api.dashboard.Dashboard;
 import sampo.monitoring.insight.Silence.Kind;
 import sampo.monitoring.insight.wire.ReportRequest;
@@ -75,7 +76,7 @@ final class ReportClient implements AutoCloseable {
       };
     } catch (StatusRuntimeException failed) {
       if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        rejectIfWaiting(endpoint, Unreachable.in(failed));
+        rejectIfWaiting(endpoint, failed);
         throw noReport(endpoint, failed);
       }
     }
@@ -84,8 +85,13 @@ final class ReportClient implements AutoCloseable {
   }
 
   /// A process that has not started its member closes connections of gRPC, and responds over HTTP.
-  private void rejectIfWaiting(String endpoint, @Nullable Unreachable failure) {
-    if (failure == null || !failure.wasAccepted() || Dial.isSocket(endpoint)) {
+  private void rejectIfWaiting(String endpoint, StatusRuntimeException failed) {
+    var failure = Unreachable.in(failed);
+    boolean wasClosed =
+        failure == null
+            ? failed.getStatus().getCode() == Status.Code.UNAVAILABLE && failed.getCause() == null
+            : failure.wasAccepted();
+    if (!wasClosed || Dial.isSocket(endpoint)) {
       return;
     }
     try {
@@ -176,6 +182,10 @@ final class ReportClient implements AutoCloseable {
 
   private static JsonElement parse(String endpoint, HttpResponse<String> response) {
     int status = response.statusCode();
+    var waits = response.headers().firstValue(ConnectionLimit.WAITS_HEADER);
+    if (waits.isPresent()) {
+      throw new NoReport(Kind.WAITS, waits.get());
+    }
     if (status == 404) {
       throw new NoReport(
           Kind.NO_REPORTS,

@@ -2,6 +2,8 @@ package sampo.cli.diagnose;
 
 import com.google.gson.GsonBuilder;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -90,7 +92,7 @@ public final class Doctor implements Callable<Integer>, Tabular {
       String awaited =
           failure == null
               ? String.join(", ", needingAction(diagnosis(survey)))
-              : ExitCodes.reason(failure);
+              : withoutMembers(survey.contacts(), failure);
       if ((failure == null && awaited.isEmpty()) || time.nanoTime() - began >= wait.toNanos()) {
         return survey;
       }
@@ -105,6 +107,18 @@ public final class Doctor implements Callable<Integer>, Tabular {
         return survey;
       }
     }
+  }
+
+  /// The failure of a connection guesses at its cause, which a member that waits has told.
+  private static String withoutMembers(List<Contact> contacts, RuntimeException failure) {
+    var result = ClusterDiagnosis.result(List.of(), Map.of(), contacts, false);
+    return isCritical(result)
+        ? String.join(", ", needingAction(result))
+        : ExitCodes.reason(failure);
+  }
+
+  private static boolean isCritical(ClusterDiagnosis.Result result) {
+    return result.findings().stream().anyMatch(one -> one.severity() == Finding.Severity.critical);
   }
 
   private static List<ClusterDiagnosis.Answer> members(MemberReports.Survey survey) {
@@ -132,7 +146,7 @@ public final class Doctor implements Callable<Integer>, Tabular {
   /// @return the error of the command
   private RuntimeException withoutReports(List<Contact> contacts, RuntimeException failure) {
     var result = ClusterDiagnosis.result(List.of(), Map.of(), contacts, false);
-    if (result.findings().stream().noneMatch(one -> one.severity() == Finding.Severity.critical)) {
+    if (!isCritical(result)) {
       return failure;
     }
     options.print(answer(result));
@@ -151,18 +165,8 @@ public final class Doctor implements Callable<Integer>, Tabular {
                 new Table(
                     List.of("severity", "member", "finding", "what to do"),
                     findings.stream().map(Doctor::row).toList()));
+    lines(findings).forEach(answer::line);
     for (var one : findings) {
-      var member = one.member().isEmpty() ? "the cluster" : one.member();
-      answer.line(
-          "%s  %s: %s (%s)"
-              .formatted(
-                  one.severity().name().toUpperCase(Locale.ROOT),
-                  member,
-                  Characters.visible(one.text()),
-                  one.id()));
-      if (!one.command().isEmpty()) {
-        answer.line("    " + one.command());
-      }
       answer
           .field("Finding", one.id())
           .field("Severity", one.severity())
@@ -174,6 +178,34 @@ public final class Doctor implements Callable<Integer>, Tabular {
     return answer.line(
         "Members asked: %d. Findings: %s."
             .formatted(result.members(), findings.isEmpty() ? "none" : findings.size()));
+  }
+
+  /// Members that say the same share a line, which is followed by the commands for all of them.
+  static List<String> lines(List<Finding> findings) {
+    var causes = new LinkedHashMap<List<?>, List<Finding>>();
+    for (var one : findings) {
+      var cause = List.of(one.id(), one.severity(), one.text());
+      causes.computeIfAbsent(cause, _ -> new ArrayList<>()).add(one);
+    }
+    var lines = new ArrayList<String>();
+    for (var same : causes.values()) {
+      var first = same.getFirst();
+      var members = same.stream().map(one -> one.member().isEmpty() ? "the cluster" : one.member());
+      lines.add(
+          Characters.visible(
+              "%s  %s: %s (%s)"
+                  .formatted(
+                      first.severity().name().toUpperCase(Locale.ROOT),
+                      String.join(", ", members.toList()),
+                      first.text(),
+                      first.id())));
+      same.stream()
+          .map(Finding::command)
+          .filter(command -> !command.isEmpty())
+          .distinct()
+          .forEach(command -> lines.add("    " + command));
+    }
+    return lines;
   }
 
   private static List<String> row(Finding one) {

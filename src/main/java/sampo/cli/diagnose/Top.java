@@ -15,6 +15,7 @@ import sampo.cli.output.OutputFormat;
 import sampo.cli.process.CommandFailed;
 import sampo.cli.process.Keyboard;
 import sampo.monitoring.insight.Health;
+import sampo.util.text.Characters;
 import sampo.util.text.Durations;
 
 /// `sampo top`.
@@ -70,7 +71,15 @@ public final class Top implements Callable<Integer> {
     }
     try (var reports = new MemberReports(options)) {
       if (options.format() == OutputFormat.json) {
-        options.print(Answer.ofMembers(json(ask(reports))));
+        var answers = ask(reports);
+        answers
+            .silent()
+            .forEach(
+                (name, why) ->
+                    System.err.println(
+                        Characters.visible(
+                            "Warning: " + name + " is not included: " + why.reason())));
+        options.print(Answer.ofMembers(json(answers)));
       } else if (options.format() != OutputFormat.simple) {
         throw options.format().unsupported();
       } else if (once || !Keyboard.isThere()) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BinaryOperator;
+import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import sampo.cli.connect.MemberReports;
@@ -29,6 +30,7 @@ final class TopScreen {
 
   private static final int MOST = 10;
   private static final int KEY = 36;
+  private static final String UNKNOWN = "-";
 
   private final List<Load> loads;
   private final MemberReports.Answers answers;
@@ -48,11 +50,19 @@ final class TopScreen {
     answers
         .silent()
         .forEach(
-            (name, why) -> lines.add(Characters.visible("%-12s %s".formatted(name, why.reason()))));
+            (name, why) ->
+                lines.add(
+                    Characters.visible(
+                        "%-12s %s; not included below".formatted(name, why.reason()))));
     answers.members().stream()
         .map(member -> member.as("health", Health.class))
         .filter(health -> health.leader() == null)
         .map(health -> "%-12s has no leader, so its data may be stale".formatted(health.member()))
+        .forEach(line -> lines.add(Characters.visible(line)));
+    answers.members().stream()
+        .filter(member -> member.report("load").has("uncounted"))
+        .map(member -> member.as("health", Health.class).member())
+        .map("%-12s counts no requests: sampo.insight.count-requests is off"::formatted)
         .forEach(line -> lines.add(Characters.visible(line)));
     lines.add(legend());
     var tables = new ArrayList<>(List.of(requests(), prefixes(), clients(), slowest()));
@@ -105,15 +115,15 @@ final class TopScreen {
       var series = member.as("history", History.Hour.class).series();
       table.add(
           health.member() + (health.id().equals(health.leader()) ? " *" : ""),
-          (long) last(series, "putsPerSecond"),
-          (long) last(series, "readsPerSecond"),
-          millis(last(series, "p99Micros")),
-          millis(last(series, "diskSyncP99Micros")),
-          (long) last(series, "keys"),
-          (long) last(series, "bytesInUse") >> 20,
-          (long) last(series, "heapBytes") >> 20,
-          (long) last(series, "watchers"),
-          (long) last(series, "leases"));
+          last(series, "putsPerSecond", TopScreen::amount),
+          last(series, "readsPerSecond", TopScreen::amount),
+          last(series, "p99Micros", TopScreen::percentile),
+          last(series, "diskSyncP99Micros", TopScreen::percentile),
+          last(series, "keys", TopScreen::count),
+          last(series, "bytesInUse", bytes -> amount(bytes / (1 << 20))),
+          last(series, "heapBytes", bytes -> amount(bytes / (1 << 20))),
+          last(series, "watchers", TopScreen::count),
+          last(series, "leases", TopScreen::count));
     }
     return table;
   }
@@ -129,9 +139,30 @@ final class TopScreen {
             : "; sampo doctor explains " + findings + (findings == 1 ? " finding" : " findings"));
   }
 
-  private static double last(Map<String, double[]> series, String name) {
+  /// A member has no value in its first second, and none of a series that it does not measure.
+  private static String last(
+      Map<String, double[]> series, String name, DoubleFunction<String> format) {
     var values = series.getOrDefault(name, new double[0]);
-    return values.length == 0 ? 0 : values[values.length - 1];
+    return values.length == 0 ? UNKNOWN : format.apply(values[values.length - 1]);
+  }
+
+  private static String count(double number) {
+    return Long.toString((long) number);
+  }
+
+  /// A rate or a size, which is 0 only if it is exactly that.
+  private static String amount(double value) {
+    if (value == 0 || value >= 10) {
+      return count(value);
+    }
+    return value < 0.001
+        ? "<0.001"
+        : String.format(Locale.ROOT, value < 0.1 ? "%.3f" : "%.1f", value);
+  }
+
+  /// The history has 0 for a step without a request.
+  private static String percentile(double micros) {
+    return micros == 0 ? UNKNOWN : millis(micros);
   }
 
   private static String millis(long micros) {
@@ -208,8 +239,8 @@ final class TopScreen {
                     one.prefixBase64().isEmpty() ? "(all keys)" : key(one.prefixBase64()),
                     one.reads(),
                     one.writes(),
-                    one.readBytes() / 1_000_000,
-                    one.writtenBytes() / 1_000_000,
+                    amount(one.readBytes() / 1e6),
+                    amount(one.writtenBytes() / 1e6),
                     one.watchers()));
     return table;
   }
@@ -237,7 +268,7 @@ final class TopScreen {
                     (one.address() + " " + one.user()).strip(),
                     one.requests(),
                     one.errors(),
-                    one.bytes() / 1_000_000));
+                    amount(one.bytes() / 1e6)));
     return table;
   }
 

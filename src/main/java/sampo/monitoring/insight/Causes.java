@@ -95,7 +95,9 @@ final class Causes {
     var distinct = new LinkedHashMap<Object, Finding>();
     for (var one : findings) {
       if (findings.stream().noneMatch(other -> explains(other, one))) {
-        var key = SHARED.contains(one.id()) ? List.of(one.id(), one.command()) : one;
+        // The members differ a little in the revision that they would compact.
+        var subject = one.id().equals("growing-prefix") ? one.command() : "";
+        var key = SHARED.contains(one.id()) ? List.of(one.id(), subject) : one;
         distinct.merge(key, one, Causes::ofCluster);
       }
     }

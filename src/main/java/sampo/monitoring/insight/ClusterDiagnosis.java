@@ -104,7 +104,7 @@ public final class ClusterDiagnosis {
     cluster.lag();
     cluster.versions();
     cluster.settings();
-    var setup = new SetupDiagnosis(cluster.members().toList());
+    var setup = new SetupDiagnosis(cluster.members().toList(), !silent.isEmpty());
     cluster.findings.addAll(setup.secrets());
     if (production) {
       cluster.findings.addAll(setup.production());
@@ -125,7 +125,8 @@ public final class ClusterDiagnosis {
   private void findingsOf(Health member) {
     for (var one : member.findings()) {
       boolean isExpected = member.hasJustStarted() && OF_STARTUP.contains(one.id());
-      findings.add(isExpected ? one.with(info, one.text()) : one);
+      findings.add(
+          isExpected ? one.with(info, one.text()) : FileDiagnosis.withInstalls(one, members()));
     }
   }
 
@@ -155,7 +156,12 @@ public final class ClusterDiagnosis {
           var text =
               "It is unknown whether this endpoint has the data of the others: %s. Run sampo doctor"
                   + " with it alone, or remove it from --endpoints.";
-          add("endpoint-unknown", warning, endpoint, text.formatted(why.reason()), "");
+          add(
+              "endpoint-unknown",
+              warning,
+              endpoint,
+              text.formatted(why.reason()),
+              "ETCDCTL_ENDPOINTS=" + Machine.word(endpoint) + " sampo doctor");
         }
       }
     }
@@ -173,7 +179,9 @@ public final class ClusterDiagnosis {
           "",
           "The cluster has one member, so nobody takes over when it fails. Add two."
               + (production ? " Helm chart: replicaCount=3." : ""),
-          "sampo member add NAME URL");
+          members().anyMatch(member -> member.place().isOfInit())
+              ? "sampo init m2=HOST2 m3=HOST3"
+              : "sampo member add NAME URL");
     }
   }
 
@@ -227,7 +235,7 @@ public final class ClusterDiagnosis {
                       + " refused, and",
                   clocks.getMax() - clocks.getMin())
               + " the lines of logs do not fit together. Synchronize them.",
-          "timedatectl set-ntp true");
+          Health.atEach(members(), machine -> machine.onHost("timedatectl set-ntp true")));
     }
   }
 
@@ -283,7 +291,7 @@ public final class ClusterDiagnosis {
                     "",
                     "--%s differs: %s. What clients see then depends on who leads."
                         .formatted(name, by(member -> setting(member, name))),
-                    ""));
+                    Health.atEach(members(), Machine::settings)));
   }
 
   private static String setting(Health member, String name) {

@@ -4,12 +4,15 @@ import static sampo.monitoring.insight.Finding.Severity.critical;
 import static sampo.monitoring.insight.Finding.Severity.info;
 import static sampo.monitoring.insight.Finding.Severity.warning;
 
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.AlarmMember;
@@ -36,9 +39,8 @@ public final class Diagnosis {
   private static final long FEW_FILES = 4096;
   private static final double ALMOST = 0.8;
   private static final double LIMIT = 0.95;
-  private static final Duration SOON = Duration.ofDays(30);
-  private static final Duration VERY_SOON = Duration.ofDays(3);
   private static final Duration DAY = Duration.ofDays(1);
+  private static final String KERNEL_LOG = "dmesg --level=err,warn";
   private static final double GREEDY_BYTES = 100e6;
   private static final double GREEDY_SHARE = 0.5;
 
@@ -47,11 +49,21 @@ public final class Diagnosis {
   public static final long FENCE_MEMBER = 1;
 
   private final String member;
+  private final Machine machine;
   private final List<Finding> findings = new ArrayList<>();
 
   /// @param member the name of the member
   public Diagnosis(String member) {
+    this(member, Machine.UNKNOWN);
+  }
+
+  public Diagnosis(String member, Machine machine) {
     this.member = member;
+    this.machine = machine;
+  }
+
+  Machine machine() {
+    return machine;
   }
 
   /// All findings, those that need action first.
@@ -81,7 +93,7 @@ public final class Diagnosis {
     String text = "It has withdrawn, and sends its clients to other members: " + cause.text();
     if (cause == Impairment.NO_ENTRIES) {
       String remedy = ". Check that packets of the full MTU pass between it and its peers.";
-      add("withdrawn", warning, text + remedy, "");
+      add("withdrawn", warning, text + remedy, machine.onHost("ip link"));
     } else {
       add("withdrawn", info, text + ". It returns automatically.", "");
     }
@@ -120,7 +132,8 @@ public final class Diagnosis {
         : alarm.getAlarm().name();
   }
 
-  public void alarm(String alarm) {
+  /// @param room as for [#space]
+  public void alarm(String alarm, LongSupplier room) {
     switch (alarm) {
       case "FENCE" ->
           add(
@@ -136,7 +149,7 @@ public final class Diagnosis {
               "The NOSPACE alarm is on: writes that add data are refused. Compact the history and"
                   + " remove unused keys, or raise --quota-backend-bytes; the alarm then ends by"
                   + " itself.",
-              "sampo endpoint status --cluster -w table");
+              compaction(room));
       case "CORRUPT" ->
           add(
               "corrupt",
@@ -171,17 +184,18 @@ public final class Diagnosis {
         critical,
         "The disk does not answer: a write has not ended for seconds. Look at the disk"
             + " of --data-dir, and at the log of the operating system.",
-        "dmesg --level=err,warn");
+        machine.onHost(KERNEL_LOG));
   }
 
   /// The member cannot write a small file to its data folder.
   public void diskFails(String reason) {
-    add("disk-error", critical, "The disk refuses writes: " + reason, "dmesg --level=err,warn");
+    add("disk-error", critical, "The disk refuses writes: " + reason, machine.onHost(KERNEL_LOG));
   }
 
   /// @param usual what 99 % of the writes to the log usually do not exceed now
   /// @param worst the same for the worst ten seconds of the last minute
-  public void disk(Duration usual, Duration worst, boolean isLeader) {
+  /// @param successor the name of a voter that could lead instead; empty if there is none
+  public void disk(Duration usual, Duration worst, boolean isLeader, String successor) {
     boolean isSlow = usual.compareTo(SLOW_DISK) > 0;
     if (isSlow || worst.compareTo(STALL) > 0) {
       add(
@@ -196,14 +210,17 @@ public final class Diagnosis {
                   (isSlow ? usual : worst).toMillis())
               + (isLeader ? " This member leads, so every write of the cluster waits for it." : "")
               + " Move --data-dir to a faster disk, or move other programs away from this one.",
-          isLeader ? "sampo move-leader MEMBER" : "iostat -x 5");
+          isLeader && !successor.isEmpty()
+              ? "sampo move-leader " + Machine.word(successor)
+              : machine.onHost("iostat -x 1 5"));
     }
   }
 
   /// @param used the bytes of keys and values
   /// @param quota the most that they may be
   /// @param perSecond by how much they grow
-  public void space(long used, long quota, double perSecond) {
+  /// @param room the revision of a compaction that makes room; 0 if the history is not the cause
+  public void space(long used, long quota, double perSecond, LongSupplier room) {
     var fill = new Fill(used, quota, perSecond);
     if (fill.isHigh()) {
       add(
@@ -212,15 +229,21 @@ public final class Diagnosis {
           "The store has %s. Writes are refused when it is full. Compact the history and remove"
                   .formatted(fill.describe())
               + " unused keys, or raise --quota-backend-bytes.",
-          "sampo endpoint status --cluster -w table");
+          compaction(room));
     }
+  }
+
+  private static String compaction(LongSupplier room) {
+    long revision = room.getAsLong();
+    return revision > 0 ? "sampo compaction " + revision : Machine.STATUS;
   }
 
   /// @param used the memory of the index of keys
   /// @param limit the most that it may be
   /// @param perSecond by how much it grows
   /// @param need says how much memory a member needs for an index of some bytes
-  public void index(long used, long limit, double perSecond, LongFunction<String> need) {
+  public void index(
+      long used, long limit, double perSecond, LongFunction<String> need, LongSupplier room) {
     var fill = new Fill(used, limit, perSecond);
     if (fill.isHigh()) {
       long wanted = used >= limit ? used : 2 * limit;
@@ -234,7 +257,7 @@ public final class Diagnosis {
               fill.describe(),
               wanted >> 20,
               need.apply(wanted)),
-          "sampo compaction REVISION");
+          compaction(room));
     }
   }
 
@@ -263,7 +286,7 @@ public final class Diagnosis {
 
   /// @param prefix the keys that only grow
   /// @param minutes the time in which they have grown from `from` to `to`
-  public void growth(String prefix, long from, long to, long minutes) {
+  public void growth(ByteString prefix, long from, long to, long minutes) {
     add(
         "growing-prefix",
         warning,
@@ -271,16 +294,16 @@ public final class Diagnosis {
                 Locale.ROOT,
                 "The keys below \"%s\" only grow: from %,d to %,d in %d minutes. If none ends,"
                     + " give",
-                prefix,
+                LimitedPrefix.name(prefix),
                 from,
                 to,
                 minutes)
             + " them leases or delete old ones.",
-        "sampo get --prefix '%s' --count-only -w fields".formatted(prefix.replace("'", "'\\''")));
+        "sampo get --prefix --count-only -w fields -- " + Machine.quoted(prefix));
   }
 
   /// @param free the free bytes of the disk of the data directory
-  public void freeDisk(long free, long reserve) {
+  public void freeDisk(Path directory, long free, long reserve) {
     if (free < 2 * reserve) {
       add(
           "disk-full",
@@ -291,12 +314,12 @@ public final class Diagnosis {
                   free >> 20,
                   reserve >> 20)
               + " Free some space, or enlarge the volume.",
-          "df -h");
+          machine.run("df -h " + Machine.word(directory.toString())));
     }
   }
 
-  /// @param machine the memory that the process may use; 0 if there is no limit
-  public void memory(long heapUsed, long heapMax, long machine) {
+  /// @param container the memory that the process may use; 0 if there is no limit
+  public void memory(long heapUsed, long heapMax, long container) {
     if (heapUsed > heapMax * LIMIT) {
       add(
           "heap",
@@ -308,7 +331,7 @@ public final class Diagnosis {
               heapMax >> 20),
           "sampo top");
     }
-    if (machine > 0 && heapMax > machine * ALMOST) {
+    if (container > 0 && heapMax > container * ALMOST) {
       add(
           "container-memory",
           warning,
@@ -317,9 +340,9 @@ public final class Diagnosis {
                   "The heap may grow to %,d MB, but the container has %,d MB: the member may be"
                       + " killed.",
                   heapMax >> 20,
-                  machine >> 20)
+                  container >> 20)
               + " Raise the limit of the container or lower SAMPO_HEAP.",
-          "");
+          machine.settings());
     }
   }
 
@@ -330,42 +353,13 @@ public final class Diagnosis {
           open > max * ALMOST ? critical : warning,
           String.format(
               Locale.ROOT,
-              "%,d of %,d files are open. Raise the limit of open files to 65536.",
+              "%,d of %,d files are open. Raise the limit of open files to 65536. The command"
+                  + " raises it until the next restart.",
               open,
               max),
-          "ulimit -n 65536");
+          machine.onHost(
+              "prlimit --pid %s --nofile=%s".formatted(machine.pid(), Math.max(65_536, 2 * max))));
     }
-  }
-
-  /// @param shownTo `client` or `peer`
-  public void certificate(String shownTo, Duration left) {
-    if (left.compareTo(SOON) < 0) {
-      add(
-          "certificate",
-          left.compareTo(VERY_SOON) < 0 ? critical : warning,
-          ("The certificate for %ss %s. Replace its files, or those of its CA; the member reads"
-                  + " them without a restart.")
-              .formatted(shownTo, left.isNegative() ? "has ended" : "ends in " + text(left)),
-          "");
-    }
-  }
-
-  /// @param lines those of the secret file that are in use although they look like text
-  public void secretText(List<Integer> lines) {
-    if (!lines.isEmpty()) {
-      add(SetupDiagnosis.TEXT, critical, SetupDiagnosis.textInUse(lines), "openssl rand -hex 32");
-    }
-  }
-
-  /// @param reason why the member cannot use its current certificate, key or secret
-  public void tlsFiles(String reason) {
-    add(
-        "tls-files",
-        warning,
-        "It cannot use its changed TLS files, and would not start again: "
-            + reason
-            + ". Repair them before a restart.",
-        "");
   }
 
   /// @param watcher the address of the client that is farthest behind
@@ -381,7 +375,7 @@ public final class Diagnosis {
                   watcher.isEmpty() ? "" : " of " + watcher,
                   revisions)
               + " that client; it misses events once they are compacted.",
-          "");
+          "sampo top");
     }
   }
 
@@ -446,7 +440,7 @@ public final class Diagnosis {
                       + " it more",
                   lost)
               + " space; the log of the member says when it happened.",
-          "df -h");
+          machine.log());
     }
   }
 

@@ -2,6 +2,9 @@ package sampo.monitoring.insight;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The report of a member at `/dashboard/api/health`: what is wrong with it, and the facts by which
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param state null in the reports before Sampo 0.4.0
 /// @param data null in the reports up to Sampo 0.4.0
 /// @param waiting why other members do not start, by their ids; null up to Sampo 0.4.0
+/// @param machine null in the reports of releases that do not watch the certificates of clients
 public record Health(
     String member,
     String id,
@@ -38,7 +42,8 @@ public record Health(
     @Nullable Setup setup,
     @Nullable State state,
     @Nullable DataIdentity data,
-    @Nullable Map<String, String> waiting) {
+    @Nullable Map<String, String> waiting,
+    @Nullable Machine machine) {
 
   /// The time in which the members that run have connected to one that starts.
   private static final long STARTUP_SECONDS = 10;
@@ -48,6 +53,16 @@ public record Health(
   /// @param lostData whether it has lost its data, and may not vote yet
   /// @param diskFails whether its disk stalls or rejects writes
   public record State(long uptimeSeconds, boolean lostData, boolean diskFails) {}
+
+  /// The machine, as far as it is known.
+  Machine place() {
+    return machine == null ? Machine.UNKNOWN : machine;
+  }
+
+  /// One line with a command for the machine of each member.
+  static String atEach(Stream<Health> members, Function<Machine, String> command) {
+    return members.map(Health::place).map(command).distinct().collect(Collectors.joining("; "));
+  }
 
   boolean hasJustStarted() {
     return state != null && state.uptimeSeconds < STARTUP_SECONDS;

@@ -70,6 +70,11 @@ public final class Insight {
     return audit;
   }
 
+  /// Whether requests count as load.
+  public boolean counts() {
+    return counts;
+  }
+
   /// Whether requests are observed, to be counted or recorded.
   public boolean isOn() {
     return counts || audit.isOn();

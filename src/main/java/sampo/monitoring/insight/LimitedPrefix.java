@@ -57,8 +57,7 @@ public record LimitedPrefix(
   public void addTo(Diagnosis found) {
     String size = String.format(Locale.ROOT, "%,d keys with %,d bytes", keys, bytes);
     String writer = rejected == null ? "" : " Its writer is " + writer(true) + ".";
-    String command =
-        "sampo get --prefix --keys-only --limit 10 -- '%s'".formatted(name().replace("'", "'\\''"));
+    String command = "sampo get --prefix --keys-only --limit 10 -- " + Machine.quoted(prefix);
     if (hasRunAway) {
       found.add(
           "runaway-prefix",

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import sampo.monitoring.insight.Health.Setup;
@@ -24,7 +25,12 @@ final class SetupDiagnosis {
   /// By the names of the members that report one.
   private final Map<String, Setup> setups = new LinkedHashMap<>();
 
-  SetupDiagnosis(List<Health> members) {
+  /// Whether the setup of some member is unknown, so that no text may speak of all.
+  private final boolean isIncomplete;
+
+  /// @param hasSilent whether a member has given no report
+  SetupDiagnosis(List<Health> members, boolean hasSilent) {
+    this.isIncomplete = hasSilent || members.stream().anyMatch(member -> member.setup() == null);
     this.members = members;
     for (var member : members) {
       if (member.setup() != null) {
@@ -46,13 +52,13 @@ final class SetupDiagnosis {
                   + " broken connection locks one of them out. Give all members the same"
                   + " --peer-secret-file; they read it without a restart. "
                   + fingerprints(),
-              ""));
+              Health.atEach(members.stream(), Machine::log)));
     }
     // With text in use, the line that looks like the old secret may be the only real one.
     boolean usesText =
         members.stream()
             .flatMap(member -> member.findings().stream())
-            .anyMatch(found -> found.id().equals(TEXT));
+            .anyMatch(found -> Set.of(TEXT, FileDiagnosis.SECOND_SECRET).contains(found.id()));
     return usesText || all.stream().allMatch(own -> own.size() == 1)
         ? List.of()
         : List.of(
@@ -60,12 +66,18 @@ final class SetupDiagnosis {
                 "peer-secret-rotation",
                 info,
                 "",
-                "A rotation of the peer secret is unfinished, and no member is locked out. Remove"
+                "A rotation of the peer secret is unfinished, and no member"
+                    + thatReports()
+                    + " is locked out. Remove"
                     + " the old secret once all members present the new one. "
                     + fingerprints()
                     + " If you have begun no rotation, a line may be text: see \"Text in the secret"
                     + " file\" in security.md.",
                 ""));
+  }
+
+  private String thatReports() {
+    return isIncomplete ? " that reports its settings" : "";
   }
 
   static String textInUse(List<Integer> lines) {
@@ -113,7 +125,9 @@ final class SetupDiagnosis {
       found.add(
           lack(
               "no-backups",
-              "No member saves backups. Set --backup-dir on all members, to another disk or to"
+              "No member"
+                  + thatReports()
+                  + " saves backups. Set --backup-dir on all members, to another disk or to"
                   + " s3://BUCKET/PREFIX; with --backup-continuous a restore loses only seconds."
                   + " Helm chart: backups.url.",
               "sampo snapshot save backup.db"));
@@ -149,26 +163,29 @@ final class SetupDiagnosis {
 
   /// @param text has a place for the names of the members that lack it
   private List<Finding> lacking(Predicate<Setup> has, String id, String text) {
-    var names =
-        setups.entrySet().stream()
-            .filter(member -> !has.test(member.getValue()))
-            .map(Map.Entry::getKey)
-            .collect(Collectors.joining(", "));
-    return names.isEmpty() ? List.of() : List.of(lack(id, text.replace("%s", names), ""));
+    var without =
+        members.stream().filter(one -> one.setup() != null && !has.test(one.setup())).toList();
+    var names = without.stream().map(Health::member).collect(Collectors.joining(", "));
+    var command = Health.atEach(without.stream(), Machine::settings);
+    return without.isEmpty() ? List.of() : List.of(lack(id, text.replace("%s", names), command));
   }
 
   private List<Finding> unknown() {
-    return members.stream()
-        .filter(member -> member.setup() == null)
-        .map(
-            member ->
-                new Finding(
-                    "setup-unknown",
-                    warning,
-                    member.member(),
-                    "Its release does not report TLS, compaction and backups. Upgrade it.",
-                    ""))
-        .toList();
+    var found = new ArrayList<Finding>();
+    for (var member : members) {
+      var setup = member.setup();
+      if (setup == null) {
+        found.add(unknown(member, warning, "report TLS, compaction and backups"));
+      } else if (setup.clientTls() && member.machine() == null) {
+        found.add(unknown(member, info, "watch the certificates of clients"));
+      }
+    }
+    return found;
+  }
+
+  private static Finding unknown(Health member, Finding.Severity severity, String lack) {
+    var text = "Its release does not " + lack + ". Upgrade it.";
+    return new Finding("setup-unknown", severity, member.member(), text, "sampo status -w table");
   }
 
   private static Finding lack(String id, String text, String command) {

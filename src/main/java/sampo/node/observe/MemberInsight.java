@@ -27,7 +27,6 @@ import sampo.monitoring.insight.Delays;
 import sampo.monitoring.insight.History;
 import sampo.monitoring.insight.Insight;
 import sampo.monitoring.insight.LimitedPrefix;
-import sampo.monitoring.insight.Load;
 import sampo.monitoring.metrics.ProcessMetrics;
 import sampo.raft.MemberId;
 import sampo.state.watch.Hub;
@@ -84,9 +83,11 @@ public final class MemberInsight {
     var store = parts.state().store();
     var status = parts.status();
     var series = new LinkedHashMap<String, DoubleSupplier>();
-    series.put("putsPerSecond", () -> insight.perSecond(WRITES));
-    series.put("readsPerSecond", () -> insight.perSecond(READS));
-    series.put("p99Micros", () -> insight.p99Micros(ALL));
+    if (insight.counts()) {
+      series.put("putsPerSecond", () -> insight.perSecond(WRITES));
+      series.put("readsPerSecond", () -> insight.perSecond(READS));
+      series.put("p99Micros", () -> insight.p99Micros(ALL));
+    }
     series.put("diskSyncP99Micros", insight.journal()::takeP99Micros);
     series.put("bytesInUse", () -> store.view().liveBytes());
     series.put("indexBytes", parts::indexBytes);
@@ -133,11 +134,7 @@ public final class MemberInsight {
   /// and clients.
   public void addTo(Reports reports) {
     reports
-        .with(
-            "load",
-            Reports.Readers.MONITORS,
-            () -> Json.WRITER.toJsonTree(load()),
-            MemberInsight::cutKeys)
+        .with("load", Reports.Readers.MONITORS, this::load, MemberInsight::cutKeys)
         .with("history", Reports.Readers.MONITORS, () -> Json.WRITER.toJsonTree(history.hour()))
         .with(PeerHistories.RECENT, Reports.Readers.MONITORS, this::recent)
         .with("copies", Reports.Readers.MONITORS, copies::json)
@@ -176,11 +173,17 @@ public final class MemberInsight {
     }
   }
 
-  private Load load() {
+  /// A member that does not count says so, because its empty lists would look like no load.
+  private JsonObject load() {
     var watchers = new HashMap<ByteString, Integer>();
     hub.forEachRange((keys, count) -> watchers.merge(Insight.prefixOf(keys), count, Integer::sum));
-    return parts
-        .insight()
-        .load(parts.settings().name(), parts.time().millis(), watchers, delays.clients());
+    var insight = parts.insight();
+    var load =
+        insight.load(parts.settings().name(), parts.time().millis(), watchers, delays.clients());
+    var json = Json.WRITER.toJsonTree(load).getAsJsonObject();
+    if (!insight.counts()) {
+      json.addProperty("uncounted", true);
+    }
+    return json;
   }
 }

@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -96,6 +97,8 @@ public final class MemberReport implements AutoCloseable {
               json.addProperty("recoveryMillis", last.millis());
             });
     addSizes(json);
+    json.addProperty("lostData", parts.status().hasLostData());
+    json.add("certificates", certificates());
     var errors = new JsonArray();
     parts.state().alarms().raised().forEach(alarm -> errors.add("alarm " + alarm.getAlarm()));
     Optional.ofNullable(parts.withdrawal().cause())
@@ -127,6 +130,21 @@ public final class MemberReport implements AutoCloseable {
     json.addProperty("heapBytes", heap.getUsed());
     json.addProperty("heapLimit", heap.getMax());
     json.addProperty("residentBytes", ProcessMetrics.residentBytes());
+  }
+
+  /// The ends of the member's certificates or their CAs in milliseconds since 1970, by the side
+  /// that sees them. A peer secret has no end.
+  private JsonObject certificates() {
+    var json = new JsonObject();
+    boolean hasSecret = !parts.certificates().secretFingerprints().isEmpty();
+    for (var side : hasSecret ? List.of("client") : List.of("client", "peer")) {
+      parts
+          .instruments()
+          .registry()
+          .value("sampo_%s_certificate_expiry_seconds".formatted(side))
+          .ifPresent(left -> json.addProperty(side, parts.time().millis() + (long) (left * 1000)));
+    }
+    return json;
   }
 
   /// The latest round trips to the others in microseconds. Only a leader measures them.

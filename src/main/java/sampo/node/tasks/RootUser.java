@@ -137,7 +137,7 @@ public final class RootUser {
     return password;
   }
 
-  private static String read(Path file) {
+  static String read(Path file) {
     try {
       String password = TextDecoder.decode(Files.readAllBytes(file)).replaceFirst("[\r\n]+\\z", "");
       if (password.isEmpty()) {

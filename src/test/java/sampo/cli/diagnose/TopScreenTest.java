@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -110,6 +111,22 @@ final class TopScreenTest {
     for (var row : table) {
       assertThat(width(List.of(row))).as(row).isEqualTo(expected).isLessThanOrEqualTo(columns);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "keys: [], putsPerSecond: [] | - - - - - - - - -",
+        "putsPerSecond: [0.3], readsPerSecond: [0], p99Micros: [0], bytesInUse: [20480]"
+            + " | 0.3 0 - - - 0.020 - - -"
+      })
+  void neitherASmallNorAnUnknownValueIsZero(String series, String row) {
+    var reports = new HashMap<>(member(1).answers());
+    reports.put("history", json("{series: {" + series + "}}"));
+    var answers = List.of(new MemberReports.Answer("", reports, 0));
+    var lines = TopScreen.of(new MemberReports.Answers(answers, Map.of())).lines(99, 200);
+    assertThat(lines.get(1).replaceAll(" +", " ")).isEqualTo("etcd-1 " + row);
   }
 
   @Test

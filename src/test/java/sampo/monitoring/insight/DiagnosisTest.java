@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.protobuf.ByteString;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,13 +50,13 @@ final class DiagnosisTest {
   void aHealthyMemberHasNoFindings() {
     found.leader(true, List.of());
     found.lag(10);
-    found.disk(Duration.ofMillis(4), Duration.ofMillis(300), true);
-    found.space(1 << 20, 2L << 30, 100);
-    found.index(1 << 20, 160 << 20, 100, Long::toString);
-    found.freeDisk(10L << 30, 256 << 20);
+    found.disk(Duration.ofMillis(4), Duration.ofMillis(300), true, "");
+    found.space(1 << 20, 2L << 30, 100, () -> 0);
+    found.index(1 << 20, 160 << 20, 100, Long::toString, () -> 0);
+    found.freeDisk(Path.of("data"), 10L << 30, 256 << 20);
     found.memory(100, 1000, 2000);
     found.files(100, 65_536);
-    found.certificate("client", Duration.ofDays(200));
+    new FileDiagnosis(found).certificate("client", Duration.ofDays(200), null);
     found.watcher("", 3);
     found.backups(_ -> -1, null);
     backups(
@@ -71,7 +72,7 @@ final class DiagnosisTest {
 
   @Test
   void aCertificateThatEndsTomorrowIsCritical() {
-    found.certificate("peer", Duration.ofHours(20));
+    new FileDiagnosis(found).certificate("peer", Duration.ofHours(20), null);
     assertThat(found.findings()).first().extracting(Finding::severity).isEqualTo(Severity.critical);
     assertThat(found.findings().getFirst().text()).contains("for peers ends in 20 hours");
   }
@@ -79,47 +80,47 @@ final class DiagnosisTest {
   /// Clients choose the prefix, and an operator pastes the command into a shell.
   @Test
   void aQuoteInAPrefixStaysPartOfItsArgument() {
-    found.growth("it's/", 0, 5000, 2);
-    assertThat(found.findings().getFirst().command()).contains("--prefix 'it'\\''s/' ");
+    found.growth(ByteString.copyFromUtf8("it's/"), 0, 5000, 2);
+    assertThat(found.findings().getFirst().command()).endsWith(" -- 'it'\\''s/'");
   }
 
   @Test
   void aFenceIsNoCorruption() {
     var alarm = AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT);
-    found.alarm(Diagnosis.nameOf(alarm.build()));
-    found.alarm(Diagnosis.nameOf(alarm.setMemberID(Diagnosis.FENCE_MEMBER).build()));
+    found.alarm(Diagnosis.nameOf(alarm.build()), () -> 0);
+    found.alarm(Diagnosis.nameOf(alarm.setMemberID(Diagnosis.FENCE_MEMBER).build()), () -> 0);
     assertThat(ids()).containsExactly("corrupt", "fenced");
   }
 
   @Test
   void aSlowDiskMattersMostAtTheLeader() {
-    found.disk(Duration.ofMillis(300), Duration.ofMillis(300), true);
+    found.disk(Duration.ofMillis(300), Duration.ofMillis(300), true, "");
     assertThat(ids()).containsExactly("slow-disk");
     assertThat(found.findings().getFirst().text()).contains("300 ms", "every write of the cluster");
   }
 
   @Test
   void oneStallOfADiskIsRememberedForAMinute() {
-    found.disk(Duration.ofMillis(4), Duration.ofMillis(3200), false);
+    found.disk(Duration.ofMillis(4), Duration.ofMillis(3200), false, "");
     assertThat(found.findings().getFirst().text()).contains("has stalled", "took 3,200 ms");
   }
 
   @Test
   void theGrowthTellsWhenTheStoreIsFull() {
-    found.space(1L << 30, 2L << 30, 100_000);
+    found.space(1L << 30, 2L << 30, 100_000, () -> 0);
     assertThat(found.findings().getFirst().text()).contains("is full in 2 hours");
   }
 
   @Test
   void theFirstLoadOfANewClusterIsNoWarning() {
-    found.space(11 << 20, 2L << 30, 200_000);
+    found.space(11 << 20, 2L << 30, 200_000, () -> 0);
     assertThat(ids()).isEmpty();
   }
 
   @Test
   void theIndexIsNamedIfItIsFullBeforeTheStore() {
-    found.space(12 << 20, 2L << 30, 10_000);
-    found.index(20 << 20, 160 << 20, 10_000, bytes -> "it needs " + (bytes >> 20));
+    found.space(12 << 20, 2L << 30, 10_000, () -> 0);
+    found.index(20 << 20, 160 << 20, 10_000, bytes -> "it needs " + (bytes >> 20), () -> 0);
     assertThat(ids()).containsExactly("index-memory");
     assertThat(found.findings().getFirst().text()).contains("full in 4 hours", "it needs 320");
   }
@@ -250,6 +251,7 @@ final class DiagnosisTest {
                 null,
                 null,
                 null,
+                null,
                 null),
             5000);
     assertThat(findings(List.of(member(1), member(2), other), Map.of()))
@@ -290,6 +292,15 @@ final class DiagnosisTest {
         .satisfiesExactly(
             peers -> assertThat(peers.text()).contains("the peer port of m2 can pose"),
             old -> assertThat(old.id() + " " + old.member()).isEqualTo("setup-unknown m3"));
+  }
+
+  @Test
+  void noFindingSpeaksForAMemberThatHasNotReported() {
+    var setup = new Health.Setup(true, true, true, true, false, List.of("a", "b"), List.of());
+    var silent = Map.of("m3", new Silence("3", Silence.Kind.NO_RESPONSE, "timeout"));
+    var members = List.of(member(1, "0.3.0", setup), member(2, "0.3.0", setup));
+    assertThat(ClusterDiagnosis.result(members, silent, true).findings().toString())
+        .contains("No member that reports its settings saves", "settings is locked out");
   }
 
   @Test
@@ -376,7 +387,8 @@ final class DiagnosisTest {
             setup,
             null,
             null,
-            null);
+            null,
+            Machine.UNKNOWN);
     return new Answer(health, number);
   }
 }

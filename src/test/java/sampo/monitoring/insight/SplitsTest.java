@@ -50,7 +50,8 @@ final class SplitsTest {
         null,
         null,
         DataIdentity.of(lineage, index, List.of(diverged)),
-        Map.of());
+        Map.of(),
+        null);
   }
 
   private static List<Finding> findings(Map<String, Silence> silent, Health... members) {

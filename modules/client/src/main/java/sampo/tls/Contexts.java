@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -23,12 +24,14 @@ import org.jspecify.annotations.Nullable;
 /// @param expiry when the server's certificate or its trusted CA expires
 /// @param fingerprints those of the secrets in the order of their lines; empty for certificates
 /// @param textLines as [LiveTls#secretTextLines]
+/// @param cas the trusted ones; empty for those of the JVM, and without verification
 record Contexts(
     SSLContext server,
     SSLContext client,
     Instant expiry,
     List<String> fingerprints,
-    List<Integer> textLines) {
+    List<Integer> textLines,
+    List<X509Certificate> cas) {
 
   /// The contents of the files at one moment.
   record FileContents(Map<Path, byte[]> bytes) {
@@ -95,7 +98,12 @@ record Contexts(
       Instant ofCas = cas == null ? Instant.MAX : cas.expiry(ofServer.chain());
       Instant expiry = ofCas.isBefore(ofServer.expiry()) ? ofCas : ofServer.expiry();
       return new Contexts(
-          context(ofServer, trust), context(ofClient, trust), expiry, List.of(), List.of());
+          context(ofServer, trust),
+          context(ofClient, trust),
+          expiry,
+          List.of(),
+          List.of(),
+          cas == null ? List.of() : cas.cas());
     } catch (GeneralSecurityException unusable) {
       throw new InvalidTls("%s: %s".formatted(files.certificate(), unusable.getMessage()));
     }

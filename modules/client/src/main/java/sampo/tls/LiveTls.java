@@ -263,6 +263,11 @@ public final class LiveTls implements AutoCloseable {
     return name == null || name.isEmpty() ? null : name;
   }
 
+  /// The end of a chain that a client has shown, by the CAs that are trusted when it is asked.
+  public ClientChain clientChain(List<X509Certificate> shown) {
+    return new ClientChain(shown, () -> contexts.cas());
+  }
+
   /// Whether the certificate of the other side names an application instead of a member.
   ///
   /// @param session the session of a completed handshake

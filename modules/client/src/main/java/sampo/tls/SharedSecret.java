@@ -175,7 +175,8 @@ public final class SharedSecret {
           context,
           SecretKeys.EXPIRY,
           fingerprints(lines, content),
-          SecretFile.textLines(content, used));
+          SecretFile.textLines(content, used),
+          List.of());
     } catch (GeneralSecurityException | OperatorCreationException unusable) {
       throw new InvalidTls("%s: %s".formatted(file, unusable.getMessage()));
     }

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +67,7 @@ final class ProtocolSniffer extends FirstBytesDecoder {
     }
     if (isRefused(context) && (matching == HTTP2.length || matching < length)) {
       in.skipBytes(in.readableBytes());
-      var refusal = matching == HTTP2.length ? http2Refusal() : connections.httpRefusal();
+      var refusal = matching == HTTP2.length ? http2Refusal(context) : connections.httpRefusal();
       context.writeAndFlush(refusal).addListener(ChannelFutureListener.CLOSE);
     } else if (matching == HTTP2.length) {
       becomeHttp2(context);
@@ -82,8 +83,12 @@ final class ProtocolSniffer extends FirstBytesDecoder {
     }
   }
 
-  /// An empty SETTINGS frame, which every server sends first, and GOAWAY with the reason.
-  private ByteBuf http2Refusal() {
+  /// An empty SETTINGS frame, which every server sends first, and GOAWAY with the reason. Within
+  /// TLS it is nothing, so that clients count the connection as failed, and go to another member.
+  private ByteBuf http2Refusal(ChannelHandlerContext context) {
+    if (context.pipeline().get(SslHandler.class) != null) {
+      return Unpooled.EMPTY_BUFFER;
+    }
     byte[] reason = connections.reason().getBytes(StandardCharsets.US_ASCII);
     var frames = Unpooled.buffer();
     Http2CodecUtil.writeFrameHeader(frames, 0, Http2FrameTypes.SETTINGS, new Http2Flags(), 0);

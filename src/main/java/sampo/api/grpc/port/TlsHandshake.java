@@ -54,6 +54,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
   private void startGrpc(ChannelHandlerContext context) {
     var channel = context.channel();
+    connections.handshakeSucceeded(channel, tls, engine.getSession());
     var attributes =
         InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
             .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.localAddress())

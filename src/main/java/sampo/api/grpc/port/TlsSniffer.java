@@ -54,7 +54,8 @@ final class TlsSniffer extends FirstBytesDecoder {
       context.pipeline().addAfter(context.name(), null, withoutTls);
       context.fireUserEventTriggered(negotiation());
       context.pipeline().remove(this);
-    } else if (!connections().admitTls(context.channel())) {
+    } else if (!connections().admitTls(context.channel())
+        && !connections().explainsWithinTls(context.channel())) {
       // An error within TLS would need the handshake, which costs the most.
       in.skipBytes(in.readableBytes());
       context.close();

@@ -1,0 +1,86 @@
+package sampo.health;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import sampo.config.HttpUrl;
+import sampo.config.Settings;
+import sampo.monitoring.insight.Machine;
+import sampo.tls.CertificateSource;
+import sampo.tls.TlsSettings;
+
+/// Finds out where this process runs, for the commands of its findings.
+final class OwnMachine {
+
+  private static final Pattern NAMESPACE = Pattern.compile("\\.([^.]+)\\.svc(?:\\.|$)");
+  private static final Pattern UNIT = Pattern.compile("(?m)/([^/\\s]+)\\.service$");
+  private static final Pattern SETTINGS_FILE = Pattern.compile("-config-file[= ](\\S+)");
+
+  private OwnMachine() {}
+
+  static Machine of(Settings settings) {
+    String host =
+        settings.advertiseClientUrls().stream()
+            .filter(url -> !isLocal(url) && !url.isWildcard())
+            .map(url -> url.host().replaceAll("[\\[\\]]", ""))
+            .findFirst()
+            .orElse("");
+    String file = group(SETTINGS_FILE, System.getProperty("sun.java.command", ""), "");
+    var certificate = file(settings.security().clients());
+    var kind = kind(System.getenv());
+    return new Machine(
+        kind,
+        host,
+        switch (kind) {
+          case POD -> System.getenv().getOrDefault("POD_NAME", "");
+          case CONTAINER -> System.getenv().getOrDefault("HOSTNAME", "");
+          case SYSTEMD -> group(UNIT, controlGroups(), "sampo");
+          case PROCESS -> "";
+        },
+        group(NAMESPACE, host, ""),
+        ProcessHandle.current().pid(),
+        file.isEmpty() ? "" : Path.of(file).toAbsolutePath().toString(),
+        certificate != null
+            && Files.exists(certificate.resolveSibling("client-ca.pem"))
+            && Files.exists(certificate.resolveSibling("variables")));
+  }
+
+  /// The chart sets `POD_NAME`, and Docker names the host of a container after its id.
+  private static Machine.Kind kind(Map<String, String> environment) {
+    if (environment.containsKey("KUBERNETES_SERVICE_HOST") && environment.containsKey("POD_NAME")) {
+      return Machine.Kind.POD;
+    } else if (environment.containsKey("NOTIFY_SOCKET")) {
+      return Machine.Kind.SYSTEMD;
+    }
+    return environment.getOrDefault("HOSTNAME", "").matches("[0-9a-f]{12}")
+        ? Machine.Kind.CONTAINER
+        : Machine.Kind.PROCESS;
+  }
+
+  private static String controlGroups() {
+    try {
+      return Files.readString(Path.of("/proc/self/cgroup"));
+    } catch (IOException noLinux) {
+      return "";
+    }
+  }
+
+  private static String group(Pattern pattern, String text, String otherwise) {
+    var match = pattern.matcher(text);
+    return match.find() ? match.group(1) : otherwise;
+  }
+
+  static boolean isLocal(HttpUrl url) {
+    return url.isUnixSocket() || url.host().matches("localhost|127\\.[\\d.]+|\\[?::1]?");
+  }
+
+  /// The file of a certificate; null if the member has none.
+  static @Nullable Path file(TlsSettings tls) {
+    return tls.source() instanceof CertificateSource.Files files
+        ? files.certificate().toAbsolutePath()
+        : null;
+  }
+}

@@ -1,0 +1,181 @@
+package sampo.monitoring.insight;
+
+import static sampo.monitoring.insight.Finding.Severity.critical;
+import static sampo.monitoring.insight.Finding.Severity.info;
+import static sampo.monitoring.insight.Finding.Severity.warning;
+import static sampo.monitoring.insight.Machine.word;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import sampo.history.Times;
+
+/// The findings about files that a member or its clients depend on: certificates, secrets, and
+/// those of the data directory.
+public record FileDiagnosis(Diagnosis found) {
+
+  static final String SECOND_SECRET = "peer-secret-extra";
+
+  private static final Duration SOON = Duration.ofDays(30);
+  private static final Duration VERY_SOON = Duration.ofDays(3);
+
+  /// Each step of a rotation changes the file, and none takes so long.
+  private static final Duration ROTATION_STEP = Duration.ofDays(1);
+
+  private static final int NAMED_CLIENTS = 20;
+  private static final String RENEW = "sampo init --renew";
+  private static final String NEW_PASSWORD =
+      "openssl rand -hex 16 | sampo init --root-password-file /dev/stdin"
+          + " && sampo user passwd root --interactive=false <cluster/admin/root-password";
+
+  private static Finding.Severity severity(Duration left) {
+    return left.compareTo(VERY_SOON) < 0 ? critical : warning;
+  }
+
+  private static String end(Duration left) {
+    return left.isNegative() ? "has ended" : "ends in " + Diagnosis.text(left);
+  }
+
+  /// @param shownTo `client` or `peer`
+  /// @param file null for a certificate that the member has generated
+  public void certificate(String shownTo, Duration left, @Nullable Path file) {
+    if (left.compareTo(SOON) >= 0) {
+      return;
+    }
+    var machine = found.machine();
+    String shows =
+        file == null
+            ? machine.settings()
+            : machine.onHost("openssl x509 -noout -issuer -enddate -in " + word(file.toString()));
+    found.add(
+        "certificate",
+        severity(left),
+        ("The certificate for %ss %s. Replace its files, or those of its CA; the member reads"
+                + " them without a restart.")
+            .formatted(shownTo, end(left)),
+        machine.isOfInit() ? RENEW : shows);
+  }
+
+  /// Names the most urgent clients. The texts are the same at all members that a client uses.
+  ///
+  /// @param due the most urgent first
+  public void clients(List<ExpiringClients.Client> due, Instant now) {
+    for (int i = 0; i < Math.min(due.size(), NAMED_CLIENTS); i++) {
+      var one = due.get(i);
+      var left = Duration.between(now, one.expiry());
+      int more = i == NAMED_CLIENTS - 1 ? due.size() - NAMED_CLIENTS : 0;
+      found.add(
+          "client-certificate",
+          severity(left),
+          ("The certificate of the client \"%s\" at %s %s (%s)%s. From then on it cannot connect."
+                  + " Renew %s, and let the client connect again.%s")
+              .formatted(
+                  one.name(),
+                  one.host(),
+                  end(left),
+                  Times.format(one.expiry(), ZoneOffset.UTC),
+                  one.endingCa().isEmpty() ? "" : " with its CA \"" + one.endingCa() + "\"",
+                  one.endingCa().isEmpty() ? "it" : "that CA",
+                  more == 0 ? "" : " Further clients whose certificates end soon: " + more + "."),
+          one.isOfInit() ? RENEW : "sampo top");
+    }
+  }
+
+  /// @param reason why the member cannot use its current certificate, key or secret
+  public void unusable(String reason) {
+    found.add(
+        "tls-files",
+        warning,
+        "It cannot use its changed TLS files, and would not start again: "
+            + reason
+            + ". Repair them before a restart.",
+        found.machine().log());
+  }
+
+  /// Finds lines of the secret file that are secrets by mistake. No rule tells a checksum from a
+  /// secret, so only the age of the file tells it from a rotation.
+  ///
+  /// @param textLines those that are in use although they look like text
+  /// @param unchanged the time since the file was last written
+  public void secrets(Path file, List<Integer> textLines, int secrets, Duration unchanged) {
+    if (!textLines.isEmpty()) {
+      var text = SetupDiagnosis.textInUse(textLines);
+      found.add(SetupDiagnosis.TEXT, critical, text, "openssl rand -hex 32");
+    } else if (secrets > 1 && unchanged.compareTo(ROTATION_STEP) > 0) {
+      found.add(
+          SECOND_SECRET,
+          critical,
+          ("It accepts %d peer secrets, and --peer-secret-file has not changed for over a day."
+                  + " Whoever knows one of them can pose as a member: an old secret, or a checksum"
+                  + " on a line of its own. Finish the rotation. If you have begun none, follow"
+                  + " \"Text in the secret file\" in security.md. The command shows how each line"
+                  + " begins.")
+              .formatted(secrets),
+          found.machine().run("cut -c1-4 " + word(file.toString()) + " | cat -n"));
+    }
+  }
+
+  /// The file of `--auth-root-password-file` has another password than root. That is harmless where
+  /// it is only the initial one, but the procedures of `sampo init` log in with it.
+  public void rootPassword(Path file) {
+    var machine = found.machine();
+    found.add(
+        "root-password-file",
+        machine.isOfInit() ? warning : info,
+        file
+            + " does not have the current password of root, so a recovery that logs in with it"
+            + " fails. "
+            + (machine.isOfInit()
+                ? "The command gives root and all members a new one, from"
+                    + " cluster/admin/root-password."
+                : "Write the current one into it."),
+        machine.isOfInit() ? NEW_PASSWORD : machine.run("ls -l " + word(file.toString())));
+  }
+
+  /// Adds to a command of `sampo init` that all members get the files that it writes. A client gets
+  /// its own from the operator.
+  static Finding withInstalls(Finding one, Stream<Health> members) {
+    if (!one.command().equals(RENEW) && !one.command().equals(NEW_PASSWORD)) {
+      return one;
+    }
+    var command =
+        members
+            .filter(member -> member.place().isOfInit())
+            .map(member -> " && " + member.place().install(member.member()))
+            .collect(Collectors.joining("", one.command(), ""));
+    return new Finding(one.id(), one.severity(), one.member(), one.text(), command);
+  }
+
+  /// @param fault why the next startup would reject the data directory
+  public void lostRecord(String fault) {
+    found.add(
+        "files-lost",
+        critical,
+        "It has all data, but will not start again: %s. Save a backup now, and follow \"When files"
+                .formatted(fault)
+            + " are missing\" in operations.md.",
+        "sampo snapshot save backup.db");
+  }
+
+  /// Another program has deleted or changed a data file, and the member has all keys.
+  ///
+  /// @param isRepaired false while a restart would find the loss
+  public void deleted(Duration ago, boolean isRepaired) {
+    found.add(
+        "files-deleted",
+        warning,
+        (isRepaired
+                ? "Another program has deleted or changed a file in its data directory %s ago."
+                        .formatted(Diagnosis.text(ago))
+                    + " The member has repaired that, but a stopped one would lose data."
+                : "Another program has destroyed older entries of its journal. Do not restart the"
+                    + " member while this sentence is shown.")
+            + " Exclude the directory from every cleanup: the files *.log are data.",
+        found.machine().log());
+  }
+}

@@ -1,0 +1,124 @@
+package sampo.monitoring.insight;
+
+import com.google.protobuf.ByteString;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import sampo.util.text.Characters;
+
+/// The place where a member runs. It turns a command for that place into one that an administrator
+/// can paste into the own shell.
+///
+/// @param host the name or address of the machine; empty if clients reach it only locally
+/// @param name that of the unit, the pod or the container; empty for a plain process
+/// @param namespace that of a pod; otherwise empty
+/// @param settingsFile the `--config-file`; empty if there is none
+/// @param isOfInit whether the member has the files of `sampo init`
+public record Machine(
+    Kind kind,
+    String host,
+    String name,
+    String namespace,
+    long pid,
+    String settingsFile,
+    boolean isOfInit) {
+
+  /// The program that has started a member.
+  public enum Kind {
+    SYSTEMD,
+    POD,
+    CONTAINER,
+    PROCESS
+  }
+
+  /// The machine of a member whose release does not report one.
+  static final Machine UNKNOWN = new Machine(Kind.PROCESS, "", "", "", 0, "", false);
+
+  static final String STATUS = "sampo endpoint status --cluster -w table";
+
+  private static final Pattern PLAIN = Pattern.compile("[\\w./@:,=+-]+");
+
+  /// A later release may report a kind that this one does not know.
+  public Machine {
+    kind = Objects.requireNonNullElse(kind, Kind.PROCESS);
+  }
+
+  /// Runs a command that needs the files of the member, and only the programs of a minimal Linux.
+  public String run(String command) {
+    return switch (kind) {
+      case SYSTEMD, PROCESS -> overSsh(command);
+      case POD -> kubectl("exec") + " -- sh -c " + word(command);
+      case CONTAINER -> "docker exec " + word(name) + " sh -c " + word(command);
+    };
+  }
+
+  /// Runs a program of the operating system. A container lacks it, and is described instead.
+  public String onHost(String command) {
+    return switch (kind) {
+      case SYSTEMD, PROCESS -> overSsh(command);
+      case POD -> kubectl("describe pod");
+      case CONTAINER -> "docker inspect " + word(name);
+    };
+  }
+
+  /// Shows the end of the member's log, or its status if the place of the log is unknown.
+  public String log() {
+    return switch (kind) {
+      case SYSTEMD -> overSsh("journalctl --no-pager -n 100 -u " + word(name));
+      case POD -> kubectl("logs --tail=100");
+      case CONTAINER -> "docker logs --tail=100 " + word(name);
+      case PROCESS -> STATUS;
+    };
+  }
+
+  /// Shows the settings of the member, or its status if their place is unknown.
+  String settings() {
+    if (!settingsFile.isEmpty()) {
+      return run("cat " + word(settingsFile));
+    }
+    return pid == 0 ? STATUS : onHost("ps -ww -o args= -p " + pid);
+  }
+
+  /// Installs the files that `sampo init` has written for a member.
+  String install(String member) {
+    String directory = "cluster/" + member;
+    return host.isEmpty()
+        ? word(directory + "/install")
+        : "scp -r %s %s && %s"
+            .formatted(
+                word(directory),
+                word("root@" + (host.contains(":") ? "[" + host + "]" : host) + ":"),
+                overSsh(word(member + "/install")));
+  }
+
+  private String overSsh(String command) {
+    return host.isEmpty() ? command : "ssh " + word("root@" + host) + " " + word(command);
+  }
+
+  private String kubectl(String verb) {
+    return "kubectl"
+        + (namespace.isEmpty() ? "" : " -n " + word(namespace))
+        + " "
+        + verb
+        + " "
+        + word(name);
+  }
+
+  /// A text as one word of a shell.
+  public static String word(String text) {
+    return PLAIN.matcher(text).matches() ? text : quoted(ByteString.copyFromUtf8(text));
+  }
+
+  /// Bytes as one word of a shell. Those that a terminal would not show are escaped.
+  static String quoted(ByteString bytes) {
+    String text = bytes.toStringUtf8();
+    if (bytes.isValidUtf8() && text.codePoints().noneMatch(Characters::isInvisible)) {
+      return "'" + text.replace("'", "'\\''") + "'";
+    }
+    var escaped = new StringBuilder("$'");
+    for (byte one : bytes.toByteArray()) {
+      String character = Character.toString(one & 0xff);
+      escaped.append(PLAIN.matcher(character).matches() ? character : "\\x%02x".formatted(one));
+    }
+    return escaped + "'";
+  }
+}

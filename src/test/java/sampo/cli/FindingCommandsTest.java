@@ -1,0 +1,195 @@
+package sampo.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import sampo.monitoring.insight.ClientLimits;
+import sampo.monitoring.insight.ClusterDiagnosis;
+import sampo.monitoring.insight.Contact;
+import sampo.monitoring.insight.Diagnosis;
+import sampo.monitoring.insight.ExpiringClients;
+import sampo.monitoring.insight.FileDiagnosis;
+import sampo.monitoring.insight.Finding;
+import sampo.monitoring.insight.Health;
+import sampo.monitoring.insight.LimitedPrefix;
+import sampo.monitoring.insight.Load;
+import sampo.monitoring.insight.Machine;
+import sampo.monitoring.insight.Silence;
+import sampo.raft.impairment.Impairment;
+
+/// Each finding that needs action has a command that can be pasted: bash reads it, and the parser
+/// of `sampo` accepts its words.
+@EnabledOnOs(OS.LINUX)
+final class FindingCommandsTest {
+
+  private static final Path FILE = Path.of("/etc/it's a file");
+  private static final Duration DAYS = Duration.ofDays(2);
+  private static final ByteString PREFIX = ByteString.copyFromUtf8("-a'$(b)\u001b\n/");
+
+  /// The sources of the rules. Those about availability, splits and backups have their own tests.
+  private static final List<String> RULES =
+      List.of(
+          "Diagnosis",
+          "FileDiagnosis",
+          "ClusterDiagnosis",
+          "SetupDiagnosis",
+          "ClientLimits",
+          "LimitedPrefix");
+
+  private static final Pattern ID =
+      Pattern.compile(
+          "(?:add\\(|lack\\(|new (?:Finding|Limit)\\(|Setup::\\w+,|String (?:TEXT|SECOND_SECRET) =)"
+              + "\\s*\"([a-z-]+)\"");
+
+  private static List<Finding> ofMember(Machine machine) {
+    var found = new Diagnosis("m1", machine);
+    found.leader(false, List.of());
+    found.withdrawn(Impairment.NO_ENTRIES);
+    found.lostData();
+    found.rejectedEntries(1);
+    Stream.of("FENCE", "NOSPACE", "CORRUPT", "OTHER").forEach(name -> found.alarm(name, () -> 7));
+    found.lag(1_000_000);
+    found.diskStalls();
+    found.diskFails("");
+    found.disk(DAYS, DAYS, true, "m2");
+    found.disk(DAYS, DAYS, true, "");
+    found.space(9, 9, 0, () -> 0);
+    found.index(9, 9, 0, _ -> "", () -> 7);
+    found.growth(PREFIX, 0, 1, 1);
+    found.freeDisk(FILE, 0, 1);
+    found.memory(9, 9, 9);
+    found.files(9, 9);
+    found.watcher("", 1_000_000);
+    found.clients(List.of(new Load.Client("", "", 1, Integer.MAX_VALUE, 0, 0)));
+    found.delays(List.of(new Load.Delay("", "", "", "", 1, Integer.MAX_VALUE)));
+    found.audit(1);
+    ClientLimits.addTo(found, _ -> 1);
+    new LimitedPrefix(PREFIX, 1, 1, 1, true, null, true).addTo(found);
+    new LimitedPrefix(PREFIX, 1, 1, 1, false, null, true).addTo(found);
+    var files = new FileDiagnosis(found);
+    files.certificate("client", DAYS, FILE);
+    files.certificate("peer", DAYS, null);
+    var client = new ExpiringClients.Client("", "", Instant.EPOCH, "", machine.isOfInit());
+    files.clients(List.of(client), Instant.EPOCH);
+    files.unusable("");
+    files.secrets(FILE, List.of(1), 2, DAYS);
+    files.secrets(FILE, List.of(), 2, DAYS);
+    files.rootPassword(FILE);
+    files.lostRecord("");
+    files.deleted(DAYS, true);
+    return found.findings();
+  }
+
+  private static List<Finding> ofInit(Machine machine) {
+    return ofMember(machine).stream().filter(one -> one.command().contains("sampo init")).toList();
+  }
+
+  /// Members that differ in everything.
+  private static ClusterDiagnosis.Answer member(int number, Machine machine, String setup) {
+    var json =
+        """
+        {member: m%1$d, id: '%1$d', cluster: c, term: %1$d, leader: '%1$d', sampoVersion: '%1$d',
+         members: {'1': m1, '2': m2, '3': m3, '9%1$d': m9}, voters: ['%1$d'], silent: [],
+         settings: {a: '%1$d'}, commitIndex: %1$d00000, appliedIndex: %1$d00000,
+         machine: %2$s, setup: %3$s, findings: %4$s}
+        """
+            .formatted(
+                number, new Gson().toJson(machine), setup, new Gson().toJson(ofInit(machine)));
+    return new ClusterDiagnosis.Answer(new Gson().fromJson(json, Health.class), 9000L * number);
+  }
+
+  private static List<Finding> ofCluster(Machine machine) {
+    var first = member(1, machine, "{secrets: [a, b], failedHandshakes: []}");
+    var second = member(2, machine, "{secrets: [c], failedHandshakes: []}");
+    Contact unknown = new Contact.Silent("[::1]:1", "", new Silence("", Silence.Kind.REJECTS, ""));
+    return Stream.of(List.of(first), List.of(first, second, member(3, machine, "null")))
+        .map(members -> ClusterDiagnosis.result(members, Map.of(), List.of(unknown), true))
+        .flatMap(result -> result.findings().stream())
+        .toList();
+  }
+
+  private static List<Finding> all(Machine.Kind kind, boolean isOfInit) {
+    var file = isOfInit ? FILE.toString() : "";
+    var machine = new Machine(kind, "10.0.0.1", "sampo", "", 42, file, isOfInit);
+    return Stream.concat(ofMember(machine).stream(), ofCluster(machine).stream()).toList();
+  }
+
+  @Test
+  void thisClassKnowsEveryFinding() throws IOException {
+    var ids = new TreeSet<String>();
+    for (var name : RULES) {
+      var source = Path.of("src/main/java/sampo/monitoring/insight", name + ".java");
+      ID.matcher(Files.readString(source)).results().forEach(id -> ids.add(id.group(1)));
+    }
+    assertThat(ids).hasSizeGreaterThan(45);
+    assertThat(all(Machine.Kind.PROCESS, false)).extracting(Finding::id).containsAll(ids);
+    assertThat(Files.readString(Path.of("docs/guides/insight.md")))
+        .contains(ids.stream().map(id -> "`" + id + "`").toList());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachFindingThatNeedsActionHasACommand(Machine.Kind kind) throws Exception {
+    var commands = new TreeSet<String>();
+    for (var one : Stream.concat(all(kind, true).stream(), all(kind, false).stream()).toList()) {
+      if (one.severity() != Finding.Severity.info) {
+        assertThat(one.command()).as(one.id()).matches("[ -~]+");
+        // Only the operator knows the new machines.
+        if (!List.of("single-member", "no-spare-member").contains(one.id())) {
+          assertThat(one.command()).as(one.id()).doesNotContainPattern(" [A-Z-]{3,}( |$)");
+          commands.add(one.command());
+        }
+      }
+    }
+    assertThat(commands).anyMatch(one -> one.matches("sampo init --renew && scp .* m3/install"));
+    var calls = calls(String.join("\n", commands).replace("<cluster/admin/root-password", ""));
+    assertThat(calls).contains(List.of("compaction", "7"), List.of("move-leader", "m2"));
+    assertThat(calls).anyMatch(words -> words.getLast().equals(PREFIX.toStringUtf8()));
+    for (var words : calls) {
+      var line = words.toArray(String[]::new);
+      Main.commandLine(Map.of(), line).parseArgs(line);
+    }
+  }
+
+  /// The words of each call of `sampo`. No program runs: bash finds none, and only reads the
+  /// commands for other machines.
+  private static List<List<String>> calls(String commands) throws Exception {
+    var script =
+        """
+        set -e; PATH=/nonexistent
+        sampo() { printf '%s\\1' "$@"; printf '\\2'; }
+        ssh() { [[ $# == 2 ]] && "$BASH" -nc "$2"; }
+        kubectl() { "$BASH" -nc "${!#}"; }
+        docker() { kubectl "$@"; }
+        openssl() { :; }
+        scp() { [[ $3 == root@10.0.0.1: ]]; }
+        """;
+    var bash =
+        new ProcessBuilder("bash", "-c", script + commands).redirectErrorStream(true).start();
+    var output = new String(bash.getInputStream().readAllBytes(), UTF_8);
+    assertThat(bash.waitFor()).as(output).isZero();
+    var calls = new ArrayList<List<String>>();
+    Pattern.compile("\2")
+        .splitAsStream(output)
+        .forEach(call -> calls.add(Pattern.compile("\1").splitAsStream(call).toList()));
+    return calls;
+  }
+}
