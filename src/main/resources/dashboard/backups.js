@@ -9,7 +9,7 @@ const { p, span, strong } = /** @type {Record<string, (...content: unknown[]) =>
  * The report `backups`, whose times are 0 if unknown.
  * @typedef {{destination: string, backupMillis: number, backupBytes: number, intervalMillis: number,
  *   continuous: boolean, archivedMillis: number, archivedRevision: number, oldestMillis: number, gap: boolean,
- *   failure: string, restorableMillis?: number}} State
+ *   failure: string, restorableMillis?: number, access?: "PENDING" | "FAILED" | "UNMOUNTED" | "READ"}} State
  */
 /** @typedef {{id: string, name: string, report?: object}} Member */
 /** @typedef {{id: string, name: string, state?: State, absent?: string}} Row */
@@ -39,19 +39,41 @@ const problem = (/** @type {string} */ text) =>
 
 export const isLate = (/** @type {State} */ state) => Date.now() - state.backupMillis > 2 * state.intervalMillis;
 
+const UNKNOWN = {
+  PENDING: "the location has not been read yet",
+  FAILED: "the location cannot be read",
+  UNMOUNTED: "the disk of the location is not mounted",
+  READ: "",
+};
+
+/**
+ * Why the location may have backups although the times are 0; empty if it has none then.
+ * @param {State} state
+ */
+export const whyUnknown = ({ access }) =>
+  access ? UNKNOWN[access] : "an older release does not report whether it has read the location";
+
+/**
+ * @param {State} state
+ * @param {string} none
+ */
+const noTime = (state, none) => whyUnknown(state)
+  ? [span({ class: "tag fair" }, "unknown"), note(whyUnknown(state))] : span({ class: "tag fair" }, none);
+
 /** @param {State} state */
 function lastBackup(state) {
   const { backupMillis, backupBytes, intervalMillis } = state;
-  if (!backupMillis) return span({ class: "tag fair" }, "none yet");
+  if (!backupMillis) return noTime(state, "none yet");
   const late = isLate(state);
   return [span({ class: "tag " + (late ? "bad" : "good") }, age(backupMillis), late && ", overdue"),
     note(`${clock(backupMillis)}, ${size(backupBytes)}, every ${duration(intervalMillis / 1000)}`)];
 }
 
 /** @param {State} state */
-function archive({ continuous, archivedMillis, archivedRevision, oldestMillis, gap, failure }) {
+function archive(state) {
+  const { continuous, archivedMillis, archivedRevision, oldestMillis, gap, failure } = state;
   if (!continuous) return span({ class: "note" }, "off");
-  if (!archivedMillis) return span({ class: "tag fair" }, "nothing yet");
+  if (!archivedMillis) return noTime(state, "nothing yet");
   return [span({ class: "tag " + (gap ? "bad" : failure ? "fair" : "good") }, age(archivedMillis), gap && ", has a gap"),
     note(`${oldestMillis ? `from ${clock(oldestMillis)} ` : ""}to revision ${count(archivedRevision)}`)];
 }

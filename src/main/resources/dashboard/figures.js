@@ -1,7 +1,7 @@
 // The main figures of the whole cluster, at the top of the first view.
 
 import { api, clock, count, perSecond, size, tags, usePolled } from "./lib.js";
-import { age, isLate, useBackups } from "./backups.js";
+import { age, isLate, useBackups, whyUnknown } from "./backups.js";
 import { last, requests } from "./history.js";
 import { nameOf } from "./members.js";
 
@@ -32,14 +32,25 @@ function rate(histories) {
       [`reads ${perSecond(reads)}, writes ${perSecond(writes)}`, without(missing)]);
 }
 
+/**
+ * The reasons for which backups may exist that no row shows.
+ * @param {import("./backups.js").Row[]} rows
+ */
+const doubts = (rows) => [...new Set(rows.map(({ state }) => state ? whyUnknown(state) : "")),
+  without(rows.filter((row) => !row.state && row.absent !== "none"))].filter(Boolean);
+
 /** @param {import("./backups.js").Row[] | undefined} rows */
 function backup(rows) {
   if (!rows) return figure("Last backup", "–", []);
   const unknown = without(rows.filter((row) => !row.state && row.absent !== "none"));
   const [newest] = rows.flatMap(({ state }) => state ?? []).sort((x, y) => y.backupMillis - x.backupMillis);
   if (!newest) return figure("Last backup", unknown ? "unknown" : "none", [unknown || "no --backup-dir"], "fair");
-  const fails = rows.some(({ state }) => state?.failure) ? "the last attempt failed" : "";
-  if (!newest.backupMillis) return figure("Last backup", "none yet", [fails, unknown], fails ? "bad" : "fair");
+  const fails = rows.some(({ state }) => state?.access === "UNMOUNTED") ? "a disk is not mounted"
+    : rows.some(({ state }) => state?.failure) ? "the last attempt failed" : "";
+  if (!newest.backupMillis) {
+    const why = doubts(rows);
+    return figure("Last backup", why.length ? "unknown" : "none yet", why.length ? why : [fails], fails ? "bad" : "fair");
+  }
   return figure("Last backup", age(newest.backupMillis),
     [`${clock(newest.backupMillis)}, ${size(newest.backupBytes)}`, isLate(newest) ? "overdue" : "", fails, unknown],
     isLate(newest) ? "bad" : fails ? "fair" : "");
@@ -53,7 +64,9 @@ function restorable(rows) {
   const times = (rows ?? []).flatMap(({ state }) => state?.restorableMillis ?? []);
   if (!times.length) return null;
   const newest = Math.max(...times);
-  return newest ? figure("Restorable until", age(newest), [clock(newest)]) : figure("Restorable until", "nothing", [], "fair");
+  const why = doubts(rows ?? []);
+  return newest ? figure("Restorable until", age(newest), [clock(newest)])
+    : figure("Restorable until", why.length ? "unknown" : "nothing", why, "fair");
 }
 
 /**

@@ -481,6 +481,16 @@ final class DashboardPageTest {
       open(member, "health");
       assertThat(browser.find("[aria-label=Backups] .problem").getText()).contains("--backup-dir");
       browser.open("about:blank");
+      member.kill();
+      member.start();
+      member.awaitServing();
+      open(member, "");
+      browser.awaitText("Last backup\nunknown\nthe location cannot be read");
+      browser.awaitText("Restorable until\nunknown\nthe location cannot be read");
+      browser.click("Health");
+      browser.awaitMatch(
+          "[aria-label=Backups]", "(?s)unknown.*cannot be read.*unknown.*cannot be read");
+      browser.open("about:blank");
     }
   }
 

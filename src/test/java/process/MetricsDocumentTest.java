@@ -54,6 +54,7 @@ final class MetricsDocumentTest {
           "sampo_backup_interval_seconds",
           "sampo_backup_bytes",
           "sampo_backup_auto_restore_ready",
+          "sampo_backup_location_readable",
           "sampo_backup_restorable",
           "sampo_backup_restorable_age_seconds",
           "sampo_backup_deletion_failing",

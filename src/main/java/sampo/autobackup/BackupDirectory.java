@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,6 +16,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import sampo.backup.archive.Archive;
+import sampo.backup.archive.GivenUpMark;
 import sampo.backup.archive.Label;
 import sampo.backup.archive.MemberFiles;
 import sampo.backup.archive.Owner;
@@ -119,6 +121,17 @@ final class BackupDirectory {
   /// The last backup that this process has saved; null for none.
   @Nullable SavedBackup lastSaved() {
     return lastSaved;
+  }
+
+  /// The epoch of [#lastSaved], which must exist.
+  long lastSavedEpoch() {
+    return Objects.requireNonNull(lastSaved).stamp().epoch();
+  }
+
+  /// Null for a bucket.
+  @Nullable BackupDisk disk() {
+    Path folder = settings.folder();
+    return folder == null ? null : new BackupDisk(folder, dataDir);
   }
 
   /// Removes the remains of interrupted backups, and adopts those of an older release.
@@ -251,7 +264,8 @@ final class BackupDirectory {
     }
   }
 
-  /// The keys of a cluster with this id that had ended when a store was founded empty; 0 for none.
+  /// The keys of a cluster with this id that had ended when a store was founded empty, and that was
+  /// not given up; 0 for none.
   long displacedKeys(Lineage lineage) throws IOException {
     long keys = 0;
     if (lineage.origins().isEmpty()
@@ -264,7 +278,11 @@ final class BackupDirectory {
           if (files.isPartial() && !files.foreignTo(files.in(lineage)).isEmpty()) {
             files = MemberFiles.list(destination, each, withHidden);
           }
-          keys = Math.max(keys, files.keysBefore(lineage.bornMillis()));
+          long found = files.keysBefore(lineage.bornMillis());
+          if (found > keys) {
+            var kept = GivenUpMark.uncovered(files, GivenUpMark.list(destination));
+            keys = Math.max(keys, kept.keysBefore(lineage.bornMillis()));
+          }
         }
       }
     }

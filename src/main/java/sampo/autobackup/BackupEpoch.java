@@ -32,6 +32,11 @@ final class BackupEpoch implements Supplier<CompletableFuture<Boolean>> {
     return confirm.get().thenCompose(_ -> published());
   }
 
+  /// Begins a new epoch.
+  CompletableFuture<Boolean> next() {
+    return confirm.get().thenCompose(_ -> publish.get());
+  }
+
   private synchronized CompletableFuture<Boolean> published() {
     if (published.isCompletedExceptionally()
         || (published.isDone() && store.lineage().open() == null)) {

@@ -20,6 +20,7 @@ import sampo.backup.archive.Restorable.Problem;
 import sampo.backup.archive.Retention;
 import sampo.backup.archive.SavedBackup;
 import sampo.config.BackupSettings;
+import sampo.monitoring.insight.BackupState.Access;
 import sampo.monitoring.metrics.Metrics;
 import sampo.raft.Lineage;
 import sampo.state.mvcc.Store;
@@ -41,6 +42,10 @@ final class BackupHealth {
   /// How long a second writer counts as running after its last segment.
   private static final Duration WRITER_TIMEOUT = Duration.ofMinutes(15);
 
+  /// The time after which a listing counts as failed although it has not ended, as on a mount that
+  /// hangs.
+  private static final Duration HANGS = Duration.ofMinutes(1);
+
   /// The result of a listing.
   ///
   /// @param attempts the number of backups that were saved or had failed before it
@@ -59,6 +64,7 @@ final class BackupHealth {
   private final BackupSettings settings;
   private final BackupDirectory directory;
   private final BackupCleanup cleanup;
+  private final @Nullable BackupDisk disk;
   private final Store store;
   private final @Nullable Archiver archiver;
   private final InstantSource clock;
@@ -76,6 +82,14 @@ final class BackupHealth {
   private volatile boolean hadBackup;
   private final LongAdder gaps = new LongAdder();
   private volatile String failure = "";
+  private volatile Access access = Access.PENDING;
+
+  /// When the running listing has begun; null if none runs.
+  private volatile @Nullable Instant listingSince;
+
+  /// Whether the next listing must [#acceptLocation].
+  private volatile boolean isAccepted;
+
   private volatile long secondWriterMillis;
 
   /// Whether the last listing has omitted segments, so that a second writer may show only by its
@@ -95,6 +109,7 @@ final class BackupHealth {
     this.settings = settings;
     this.directory = directory;
     this.cleanup = new BackupCleanup(settings.keep(), directory);
+    this.disk = directory.disk();
     this.store = store;
     this.archiver = archiver;
     this.clock = clock;
@@ -109,7 +124,11 @@ final class BackupHealth {
     metrics.gauge(
         "sampo_backup_restorable",
         "1 while the files in --backup-dir restore all that the member has written there.",
-        () -> result.problem() == Problem.NONE ? 1 : 0);
+        () -> result.problem() == Problem.NONE && access != Access.UNMOUNTED ? 1 : 0);
+    metrics.gauge(
+        "sampo_backup_location_readable",
+        "1 if the last listing of --backup-dir has succeeded; else its content is unknown.",
+        () -> access() == Access.READ ? 1 : 0);
     metrics.gauge(
         "sampo_backup_second_writer",
         "1 while another cluster writes to --backup-dir under the name of this member.",
@@ -131,7 +150,26 @@ final class BackupHealth {
 
   /// Why the last listing has failed; empty if it has succeeded.
   String failure() {
-    return failure;
+    if (hangs()) {
+      return "a listing of %s has not ended within a minute: check its disk or its server"
+          .formatted(directory);
+    }
+    return failure.isEmpty() && disk != null ? disk.failure() : failure;
+  }
+
+  Access access() {
+    return hangs() ? Access.FAILED : access;
+  }
+
+  private boolean hangs() {
+    Instant since = listingSince;
+    return since != null && clock.instant().isAfter(since.plus(HANGS));
+  }
+
+  /// Ends the reports of other writers, of an earlier cluster and of a missing disk, because an
+  /// operator has accepted the location as it is. Files that others write later count again.
+  void acceptLocation() {
+    isAccepted = true;
   }
 
   /// The archive, if its newest segments extend a chain that the last listing has found whole.
@@ -174,13 +212,16 @@ final class BackupHealth {
   boolean hasSecondWriter() {
     var timeout =
         archiver == null || isPartial ? settings.interval().multipliedBy(2) : Duration.ZERO;
-    return secondWriterMillis > 0
+    return !isAccepted
+        && secondWriterMillis > 0
         && clock.millis() - secondWriterMillis < timeout.plus(WRITER_TIMEOUT).toMillis();
   }
 
   /// Clients soon write to an empty cluster, so it counts as one while it has fewer keys.
   long strandedKeys() {
-    return displacedKeys > 0 && displacedKeys > store.view().keys() ? displacedKeys : 0;
+    return !isAccepted && displacedKeys > 0 && displacedKeys > store.view().keys()
+        ? displacedKeys
+        : 0;
   }
 
   /// Does what is due. Must be called regularly, by a thread that may wait for the destination.
@@ -189,7 +230,7 @@ final class BackupHealth {
     var progress = archiver == null ? null : archiver.progress();
     long chain = progress == null ? -1 : progress.chain();
     long attempts = directory.attempts();
-    boolean hasNews = attempts != result.attempts || chain != result.chain;
+    boolean hasNews = attempts != result.attempts || chain != result.chain || isAccepted;
     Duration pause = failure.isEmpty() ? hasNews ? Duration.ZERO : INTERVAL : Archiver.INTERVAL;
     if (Duration.between(lastAttempt, now).abs().compareTo(pause) >= 0) {
       lastAttempt = now;
@@ -207,7 +248,8 @@ final class BackupHealth {
   private void check(Archiver.@Nullable Progress progress, long attempts, Instant now)
       throws IOException {
     SavedBackup saved = attempts == result.attempts ? null : directory.lastSaved();
-    MemberFiles all = list();
+    forgetIfAccepted();
+    MemberFiles all = listWatched(now);
     Lineage lineage = store.lineage();
     MemberFiles own = all.in(lineage);
     expected = saved == null ? expected : saved;
@@ -225,6 +267,7 @@ final class BackupHealth {
     var retention = new Retention(all, lineage);
     boolean wantsBackup = wantsBackup(restorable.backup(), all, retention);
     result = new Result(restorable, attempts, chain, own.oldestMillis(), wantsBackup);
+    access = disk == null || disk.failure().isEmpty() ? Access.READ : Access.UNMOUNTED;
     watchForeign(all, own, now);
     // Both show that a leader has confirmed the lineage, which may be stale after a rollback.
     if (progress != null || directory.lastSaved() != null) {
@@ -233,6 +276,36 @@ final class BackupHealth {
     }
     if (displacedKeys < 0 && lineage.timeline() != 0) {
       displacedKeys = directory.displacedKeys(lineage);
+    }
+  }
+
+  private void forgetIfAccepted() throws IOException {
+    if (isAccepted) {
+      listed = null;
+      secondWriterMillis = 0;
+      displacedKeys = -1;
+      isAccepted = false;
+      if (disk != null) {
+        disk.forget();
+      }
+    }
+  }
+
+  private MemberFiles listWatched(Instant now) throws IOException {
+    listingSince = now;
+    try {
+      MemberFiles all = list();
+      if (disk != null) {
+        disk.check(all.backups());
+      }
+      return all;
+    } catch (IOException failed) {
+      // A report must not show the state without its cause.
+      failure = directory.reason(failed);
+      access = Access.FAILED;
+      throw failed;
+    } finally {
+      listingSince = null;
     }
   }
 

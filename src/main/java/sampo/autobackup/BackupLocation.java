@@ -1,6 +1,7 @@
 package sampo.autobackup;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +11,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.archive.Candidate;
 import sampo.backup.archive.Timelines;
@@ -26,6 +31,7 @@ import sampo.startup.DataState;
 import sampo.startup.Machine;
 import sampo.startup.MemberRecord;
 import sampo.storage.IoFailure;
+import sampo.util.threads.Threads;
 
 /// A member's `--backup-dir`, as evidence for its startup.
 public final class BackupLocation {
@@ -37,8 +43,16 @@ public final class BackupLocation {
   /// The first reading has a fifth of the usual timeouts, because a new member waits for it.
   private static final int FIRST_TIMEOUT_DIVISOR = 5;
 
+  /// How long a directory may take for its first response.
+  private static final Duration DIRECTORY_TIMEOUT = Duration.ofSeconds(12);
+
   /// @param failure why no state can be restored; null if one can, or there is no backup
-  record Reading(Backups backups, Declaration.Use use, @Nullable Exception failure) {
+  /// @param timelines all of them, also those that were given up
+  record Reading(
+      Backups backups,
+      Declaration.Use use,
+      @Nullable Exception failure,
+      List<Timelines.Entry> timelines) {
 
     /// Whether the choice was made and its file was fetched, but no key decrypts it.
     boolean lacksKey() {
@@ -51,9 +65,18 @@ public final class BackupLocation {
   private final BackupSettings backups;
   private final Declaration declaration;
   private final InstantSource clock;
+  private final Duration directoryTimeout;
   private boolean hasRead;
 
+  /// The last question to a directory. While it hangs, no other one is asked.
+  private @Nullable FutureTask<?> probe;
+
   public BackupLocation(Settings settings, InstantSource clock) {
+    this(settings, clock, DIRECTORY_TIMEOUT);
+  }
+
+  BackupLocation(Settings settings, InstantSource clock, Duration directoryTimeout) {
+    this.directoryTimeout = directoryTimeout;
     this.settings = settings;
     this.declared = settings.service().membership().restore();
     this.backups = settings.service().backups();
@@ -101,6 +124,7 @@ public final class BackupLocation {
     List<MemberRecord> records = List.of();
     try (var destination =
         Objects.requireNonNull(backups.location()).open(keys, backups.atStore(), divisor)) {
+      requireResponse(destination);
       records = MemberRecords.list(destination).newest();
       return choose(destination, Timelines.list(destination, isRunning), records, keys, badKey);
     } catch (IOException | IllegalArgumentException unreadable) {
@@ -115,7 +139,32 @@ public final class BackupLocation {
               records,
               Set.of(),
               false);
-      return new Reading(found, new Declaration.Unused(), unreadable);
+      return new Reading(found, new Declaration.Unused(), unreadable, List.of());
+    }
+  }
+
+  /// A call to a mount that hangs has no timeout, and cannot be interrupted. So another thread
+  /// makes the first one. A failure other than silence shows again in the calls that follow.
+  private void requireResponse(Destination destination) throws IOException {
+    if (backups.folder() == null) {
+      return;
+    }
+    if (probe == null || probe.isDone()) {
+      probe = new FutureTask<>(() -> destination.list(""));
+      Threads.named("backup-probe").newThread(probe).start();
+    }
+    try {
+      var _ = probe.get(directoryTimeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException _) {
+      // The directory has responded.
+    } catch (TimeoutException silent) {
+      throw new AccessFailure(
+          AccessFailure.Kind.UNAVAILABLE,
+          "cannot list %s: no response within %d s: check its disk or its server"
+              .formatted(destination, directoryTimeout.toSeconds()));
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("cannot list " + destination + ": interrupted");
     }
   }
 
@@ -155,7 +204,7 @@ public final class BackupLocation {
             records,
             lastWriters(all, newest),
             !(use instanceof Declaration.Unused));
-    return new Reading(found, use, failure);
+    return new Reading(found, use, failure, all);
   }
 
   private void requireKnown(Declaration.Use use) throws IOException {
@@ -169,8 +218,13 @@ public final class BackupLocation {
     }
   }
 
+  /// A timeline that was given up tells only its id and its revision. So it is nobody's rival, but
+  /// can still be declared, and a recovery begins above it.
   private static DataState end(Timelines.Entry timeline) {
     Candidate files = timeline.candidate();
+    if (timeline.isGivenUp()) {
+      return new DataState(0, files.timeline(), 0, 0, 0, Math.max(0, files.revision()), 0, 0);
+    }
     return new DataState(
         files.clusterId(),
         files.timeline(),
@@ -202,6 +256,7 @@ public final class BackupLocation {
       return;
     }
     try (var destination = backups.open()) {
+      requireResponse(destination);
       var records = MemberRecords.list(destination);
       Set<Long> tokens = records.tokensOf(cluster.clusterId());
       tokens.add(MemberRecord.hash(settings.initialCluster().token()));

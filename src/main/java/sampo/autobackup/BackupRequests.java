@@ -21,13 +21,17 @@ final class BackupRequests {
   synchronized SaveBackupResponse ask(long ticket) {
     long own = ticket == 0 ? ++issued : ticket;
     var response = SaveBackupResponse.newBuilder().setTicket(own);
-    if (own <= first || own > issued) {
+    if (!hasIssued(own)) {
       return response.setFailure("the member has restarted").build();
     }
     if (own <= served && outcome != null) {
       return response.mergeFrom(outcome).build();
     }
     return response.setProgress(own <= begun ? progress : 0).build();
+  }
+
+  synchronized boolean hasIssued(long ticket) {
+    return first < ticket && ticket <= issued;
   }
 
   synchronized boolean isAwaited() {

@@ -27,6 +27,7 @@ import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.history.wire.SaveBackupResponse;
 import sampo.monitoring.insight.BackupState;
+import sampo.monitoring.insight.BackupState.Access;
 import sampo.monitoring.insight.BackupState.AutoRestore;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.raft.proposal.wire.PublishMember;
@@ -38,6 +39,10 @@ import sampo.util.threads.Worker;
 /// The threads that fill a member's `--backup-dir`. Each job has its own, because a backup can take
 /// hours, and a merged segment minutes.
 public final class MemberBackups implements AutoCloseable {
+
+  /// The ticket of a new request that also makes the member's timeline the current one. A release
+  /// that does not know it fails, and responds with this ticket.
+  public static final long MAKE_CURRENT = -1;
 
   private static final Duration TICK = Duration.ofSeconds(1);
 
@@ -53,6 +58,7 @@ public final class MemberBackups implements AutoCloseable {
   private final BackupHealth health;
   private final BackupDirectory directory;
   private final MemberRecorder recorder;
+  private final CurrentTimeline choice;
   private final @Nullable ContinuousArchive archive;
   private final Worker backupThread;
   private final Worker archiveThread;
@@ -63,7 +69,10 @@ public final class MemberBackups implements AutoCloseable {
   private final @Nullable RestoreCheck restore;
 
   private MemberBackups(
-      MemberComponents parts, MemberRecorder.Cluster cluster, ScheduledBackups.Member member) {
+      MemberComponents parts,
+      MemberRecorder.Cluster cluster,
+      ScheduledBackups.Member member,
+      BackupEpoch epoch) {
     var owner = new Owner(parts.settings().name(), cluster.id());
     var config = parts.config();
     var time = parts.time();
@@ -89,17 +98,25 @@ public final class MemberBackups implements AutoCloseable {
     this.health = new BackupHealth(settings, directory, member.store(), archiver, time);
     this.backups = new ScheduledBackups(settings, directory, member, health, time);
     this.recorder = new MemberRecorder(settings, destination, cluster, time);
-    this.restore =
-        parts.settings().service().membership().restore().automatic()
-            ? new RestoreCheck(
-                new BackupLocation(parts.settings(), time), cluster.id(), member.store(), time)
-            : null;
+    this.restore = restoreCheck(parts, cluster);
+    var steps =
+        new CurrentTimeline.Member(
+            member.store(), epoch, backups.requests(), recorder, this::recheck);
+    this.choice = new CurrentTimeline(destination, directory, steps);
     this.restoreThread = Worker.start("restore-check", time);
     this.recordThread = Worker.start("member-record", time);
     this.backupThread = Worker.start("scheduled-backups", time);
     this.archiveThread = Worker.start("archive", time);
     this.mergeThread = Worker.start("archive-merge", time);
     this.healthThread = Worker.start("backup-health", time);
+  }
+
+  private static @Nullable RestoreCheck restoreCheck(
+      MemberComponents parts, MemberRecorder.Cluster cluster) {
+    var location = new BackupLocation(parts.settings(), parts.time());
+    return parts.settings().service().membership().restore().automatic()
+        ? new RestoreCheck(location, cluster.id(), cluster.store(), parts.time())
+        : null;
   }
 
   /// Starts the backups of a member that has a `--backup-dir`.
@@ -131,7 +148,7 @@ public final class MemberBackups implements AutoCloseable {
             () -> addresses(members.get()),
             requests::confirm,
             parts.state().store());
-    var started = new MemberBackups(parts, cluster, member);
+    var started = new MemberBackups(parts, cluster, member, current);
     started.run(parts);
     return started;
   }
@@ -156,6 +173,7 @@ public final class MemberBackups implements AutoCloseable {
           restoreThread.every(
               "the check of the restore", TICK, () -> restore.tick(backups.lastMillis()));
     }
+    var _ = restoreThread.every("making the timeline current", ARCHIVE_TICK, choice::tick);
     var _ =
         healthThread.every("the check of the backups", Duration.ZERO, ARCHIVE_TICK, health::tick);
     var _ = backupThread.every("a scheduled backup", TICK, () -> backups.tick(recorder::update));
@@ -168,6 +186,13 @@ public final class MemberBackups implements AutoCloseable {
       var _ =
           mergeThread.every("merging segments", TICK, () -> archive.merge(parts.time().instant()));
       var _ = archiveThread.every("the archive", Duration.ZERO, ARCHIVE_TICK, archive::tick);
+    }
+  }
+
+  private void recheck() {
+    health.acceptLocation();
+    if (restore != null) {
+      restore.check();
     }
   }
 
@@ -191,9 +216,13 @@ public final class MemberBackups implements AutoCloseable {
 
   /// Asks for a backup, or for the state of that request.
   ///
-  /// @param ticket 0 for a new request
+  /// @param ticket 0 or [#MAKE_CURRENT] for a new request
   public SaveBackupResponse request(long ticket) {
-    return backups.requests().ask(ticket);
+    if (ticket == MAKE_CURRENT) {
+      return choice.requests().ask(0);
+    }
+    return (choice.requests().hasIssued(ticket) ? choice.requests() : backups.requests())
+        .ask(ticket);
   }
 
   /// Without its record, the cluster's backups can count as those of another installation.
@@ -208,8 +237,11 @@ public final class MemberBackups implements AutoCloseable {
 
   public BackupState state() {
     var restorable = restoreResult();
+    var access = health.access();
+    // A failed listing comes first, because all members of a bucket have it in the same words.
     var failures =
         Stream.of(
+            access == Access.FAILED ? health.failure() : "",
             archive == null ? "" : archive.failure(),
             backups.failure(),
             health.failure(),
@@ -236,7 +268,9 @@ public final class MemberBackups implements AutoCloseable {
         health.strandedKeys(),
         restorable.state(),
         AccessFailure.causeFirst(restorable.failure()),
-        directory.isOnDataDisk());
+        directory.isOnDataDisk(),
+        access,
+        restorable.rivals());
   }
 
   /// Stops, after a last segment.

@@ -111,7 +111,7 @@ final class MemberRecorder {
       lastAttempt = clock.instant();
       var records = MemberRecords.list(destination);
       if (!isCurrent(records) && isConfirmed()) {
-        write(records, cluster.addresses.get());
+        write(records, cluster.addresses.get(), 0);
       }
       failure = null;
     } catch (IOException failed) {
@@ -119,6 +119,19 @@ final class MemberRecorder {
         LOGGER.warn("the members are not recorded in {}: {}", destination, IoFailure.text(failed));
       }
       failure = failed;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Records a revision above which each later recovery begins.
+  void reserve(long revision) throws IOException, InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      var records = MemberRecords.list(destination);
+      tokens.addAll(records.tokensOf(cluster.id));
+      write(records, cluster.addresses.get(), revision);
+      failure = null;
     } finally {
       lock.unlock();
     }
@@ -132,7 +145,8 @@ final class MemberRecorder {
     return recorded.equals(cluster.addresses.get()) && current.count() == tokens.size();
   }
 
-  private void write(MemberRecords records, Set<String> addresses) throws IOException {
+  private void write(MemberRecords records, Set<String> addresses, long reserved)
+      throws IOException {
     long revision = cluster.store.view().revision();
     Predicate<MemberRecord> isPredecessor =
         each -> each.revision() <= revision && !Collections.disjoint(each.addresses(), addresses);
@@ -143,7 +157,7 @@ final class MemberRecorder {
           .findFirst()
           .ifPresent(last -> tokens.addAll(records.tokensOf(last.clusterId())));
     }
-    records.write(cluster.id, tokens, addresses, revision, lastAttempt.toEpochMilli());
+    records.write(cluster.id, tokens, addresses, Math.max(revision, reserved), clock.millis());
     recorded = addresses;
     if (settings.keep().deletes()) {
       deleteReplaced(records, isPredecessor.and(each -> tokens.contains(each.token())));

@@ -221,14 +221,18 @@ final class ScheduledBackups {
         times.next(member.turn.get(), now));
   }
 
+  static IOException unconfirmed(Exception noLeader) {
+    return new IOException(
+        "no leader confirms that this member has all data (%s), see \"sampo status\""
+            .formatted(IoFailure.text(noLeader)));
+  }
+
   private void save(Preparation preparation) throws IOException, InterruptedException {
     member.requireIntact();
     try {
       var _ = member.current.get().get();
     } catch (ExecutionException noLeader) {
-      throw new IOException(
-          "no leader confirms that this member has all data (%s), see \"sampo status\""
-              .formatted(IoFailure.text(noLeader)));
+      throw unconfirmed(noLeader);
     }
     preparation.run();
     MemberFiles files = directory.prepare(member.store, member.throttle);

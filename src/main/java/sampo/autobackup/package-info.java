@@ -4,7 +4,7 @@
 /// - [ScheduledBackups] and [ContinuousArchive] write into a [BackupDirectory]. [BackupCleanup]
 ///   deletes what has expired, and [BackupHealth] checks what can be restored.
 /// - [MemberRecorder] records the members there, and [BackupLocation] reads what a startup needs
-///   for a restore.
+///   for a restore. [CurrentTimeline] lets an operator say which timeline that takes.
 @NullMarked
 package sampo.autobackup;
 

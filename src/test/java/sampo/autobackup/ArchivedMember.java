@@ -52,6 +52,8 @@ final class ArchivedMember {
 
   Store store;
   @Nullable ContinuousArchive archive;
+  BackupDirectory files;
+  BackupEpoch epoch;
   BackupHealth health;
   ScheduledBackups backups;
   private StateMachine machine;
@@ -121,14 +123,11 @@ final class ArchivedMember {
     store = Store.open(backend, StoreLimits.defaults(), leases);
     machine = machine(store, leases);
     destination.real = settings.open();
-    var files = new BackupDirectory(settings, destination, owner, directory, diskReserve, () -> 0);
+    epoch = new BackupEpoch(store, this::confirm, this::publish);
+    files = new BackupDirectory(settings, destination, owner, directory, diskReserve, () -> 0);
     var member =
         new ScheduledBackups.Member(
-            () -> new BackupTimes.Turn(0, 1),
-            new BackupEpoch(store, this::confirm, this::publish),
-            () -> false,
-            store,
-            Throttle.FULL);
+            () -> new BackupTimes.Turn(0, 1), epoch, () -> false, store, Throttle.FULL);
     var merger = new Merger(destination, owner, directory, 0);
     var target =
         new Archiver.Target(destination, owner, settings.encryption().fingerprint(), merger);

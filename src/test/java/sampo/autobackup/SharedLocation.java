@@ -18,7 +18,7 @@ import sampo.config.flags.Configuration;
 final class SharedLocation implements InstantSource {
 
   final Path directory;
-  Instant now = Instant.parse("2024-01-01T00:00:00Z");
+  volatile Instant now = Instant.parse("2024-01-01T00:00:00Z");
   private long lives;
 
   SharedLocation(Path directory) {

@@ -29,6 +29,7 @@ final class WatchedDestination implements Destination {
   boolean isReadable;
 
   Duration latency = Duration.ZERO;
+  Runnable onRequest = () -> {};
   Consumer<String> onCommit = _ -> {};
   Consumer<String> onDelete = _ -> {};
   final AtomicLong requests = new AtomicLong();
@@ -39,6 +40,7 @@ final class WatchedDestination implements Destination {
 
   private Destination request() throws IOException {
     requests.incrementAndGet();
+    onRequest.run();
     if (latency.isPositive()) {
       LockSupport.parkNanos(latency.toNanos());
     }

@@ -8,11 +8,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.DoubleConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import sampo.backup.destination.AccessFailure;
 import sampo.backup.destination.Destination;
 import sampo.history.Times;
@@ -23,7 +27,10 @@ public final class ArchiveCheck {
   /// The files of one timeline of a cluster.
   ///
   /// @param spans what the intact files restore to any second
-  public record Cluster(long id, Candidate timeline, List<Member> members, List<Span> spans) {}
+  /// @param locked the number of files for which a key or a permission is missing. Their content is
+  ///   unknown, so they leave no gap, and are in no span
+  public record Cluster(
+      long id, Candidate timeline, List<Member> members, List<Span> spans, long locked) {}
 
   /// The files of one member.
   ///
@@ -65,6 +72,7 @@ public final class ArchiveCheck {
   private final Map<String, Backup> backups = new HashMap<>();
 
   private final Map<String, String> corrupt = new HashMap<>();
+  private final Set<String> locked = new HashSet<>();
   private long total;
   private long done;
 
@@ -123,6 +131,9 @@ public final class ArchiveCheck {
           && access.kind() == AccessFailure.Kind.UNAVAILABLE) {
         throw unreadable;
       }
+      if (AccessFailure.isCauseOf(unreadable)) {
+        locked.add(path);
+      }
       corrupt.put(path, String.valueOf(unreadable.getMessage()));
     }
     progress.accept(++done / (double) total);
@@ -158,7 +169,16 @@ public final class ArchiveCheck {
       members.add(member(files, intact, hasEnded));
       chains.addAll(intact.chains());
     }
-    return new Cluster(timeline.clusterId(), timeline.candidate(), members, Span.of(chains));
+    long unknown =
+        timeline.members().stream().flatMap(ArchiveCheck::paths).filter(locked::contains).count();
+    return new Cluster(
+        timeline.clusterId(), timeline.candidate(), members, Span.of(chains), unknown);
+  }
+
+  private static Stream<String> paths(MemberFiles files) {
+    return Stream.concat(
+        files.backups().stream().map(SavedBackup::name),
+        files.segments().stream().map(each -> files.owner().directory() + each.name()));
   }
 
   private Member member(MemberFiles files, MemberFiles intact, boolean hasEnded) {
@@ -170,15 +190,19 @@ public final class ArchiveCheck {
       Backup last = saved.removeLast();
       saved.add(new Backup(last.file, last.time, last.revision, last.keys, true));
     }
-    var paths = new ArrayList<>(files.backups().stream().map(SavedBackup::name).toList());
-    files.segments().forEach(each -> paths.add(files.owner().directory() + each.name()));
+    Predicate<String> mayBeIntact = path -> locked.contains(path) || !corrupt.containsKey(path);
+    MemberFiles possible =
+        files.with(
+            backup -> backups.containsKey(backup.name()) || locked.contains(backup.name()),
+            _ -> true,
+            each -> each.isEmpty() || mayBeIntact.test(files.owner().directory() + each.name()));
     return new Member(
         files.owner().member(),
         saved,
         intact.segments().size(),
         files.bytes(),
-        gaps(intact),
-        paths.stream().filter(corrupt::containsKey).map(corrupt::get).toList());
+        gaps(possible),
+        paths(files).filter(corrupt::containsKey).map(corrupt::get).toList());
   }
 
   /// The gaps between chains, and before a first chain that has lost its beginning or its backup.

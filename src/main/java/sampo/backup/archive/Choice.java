@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Decides which timeline a request means, where only one can be meant. It never guesses.
+/// Decides which timeline a request means, where only one can be meant. It never guesses. One that
+/// an operator has given up is meant only if no other one can be.
 ///
 /// @param location names the destination in messages
 /// @param timelines at least one, in the order in which they have begun
@@ -13,11 +14,12 @@ record Choice(String location, List<TimelineFiles> timelines) {
 
   /// The timeline that has replaced all others by restores or forced new clusters.
   TimelineFiles newest() throws UncertainTimelineException {
+    List<TimelineFiles> kept = keptAmong(timelines);
     // A cluster that was started empty by mistake, and never written to, has nothing to lose.
-    List<TimelineFiles> written = those(each -> each.end().revision() != 1);
+    var written = kept.stream().filter(each -> each.end().revision() != 1).toList();
     List<TimelineFiles> left =
-        (written.isEmpty() ? timelines : written)
-            .stream().filter(old -> timelines.stream().noneMatch(t -> replaces(t, old))).toList();
+        (written.isEmpty() ? kept : written)
+            .stream().filter(old -> kept.stream().noneMatch(t -> replaces(t, old))).toList();
     if (left.size() != 1) {
       throw uncertain("the newest state");
     }
@@ -30,7 +32,7 @@ record Choice(String location, List<TimelineFiles> timelines) {
 
   /// The timeline that ran at a time, if it has followed all earlier ones.
   TimelineFiles at(long millis) throws UncertainTimelineException {
-    List<TimelineFiles> begun = those(each -> each.firstMillis() <= millis);
+    List<TimelineFiles> begun = keptAmong(those(each -> each.firstMillis() <= millis));
     if (begun.isEmpty()) {
       return timelines.getFirst();
     }
@@ -44,7 +46,7 @@ record Choice(String location, List<TimelineFiles> timelines) {
 
   /// The only timeline that has written a revision, if all have run one after the other.
   TimelineFiles with(long revision) throws UncertainTimelineException {
-    List<TimelineFiles> able = those(each -> each.beginning().revision() < revision);
+    List<TimelineFiles> able = keptAmong(those(each -> each.beginning().revision() < revision));
     if (able.size() <= 1) {
       return able.isEmpty() ? timelines.getFirst() : able.getFirst();
     }
@@ -71,11 +73,16 @@ record Choice(String location, List<TimelineFiles> timelines) {
     return timelines.getFirst();
   }
 
+  private static List<TimelineFiles> keptAmong(List<TimelineFiles> some) {
+    var kept = some.stream().filter(each -> !each.isGivenUp()).toList();
+    return kept.isEmpty() ? some : kept;
+  }
+
   private List<TimelineFiles> those(Predicate<TimelineFiles> test) {
     return timelines.stream().filter(test).toList();
   }
 
-  private UncertainTimelineException uncertain(String what) {
+  UncertainTimelineException uncertain(String what) {
     boolean isOneCluster = timelines.stream().map(TimelineFiles::clusterId).distinct().count() == 1;
     return new UncertainTimelineException(
         "%s is ambiguous in %s: %s. Choose one with --timeline ID%s:%s"

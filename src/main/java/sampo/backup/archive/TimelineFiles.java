@@ -14,8 +14,22 @@ import sampo.raft.Lineage;
 /// @param lineages as its members know it, the newest first; none if all files are unstamped
 /// @param beginning how it has begun
 /// @param members each has a file
+/// @param isGivenUp whether a [GivenUpMark] covers its end
 record TimelineFiles(
-    long clusterId, List<Lineage> lineages, Beginning beginning, List<MemberFiles> members) {
+    long clusterId,
+    List<Lineage> lineages,
+    Beginning beginning,
+    List<MemberFiles> members,
+    boolean isGivenUp) {
+
+  TimelineFiles(
+      long clusterId, List<Lineage> lineages, Beginning beginning, List<MemberFiles> members) {
+    this(clusterId, lineages, beginning, members, false);
+  }
+
+  TimelineFiles givenUp() {
+    return new TimelineFiles(clusterId, lineages, beginning, members, true);
+  }
 
   /// @param id the id by which users choose the timeline
   /// @param millis the time of its first own epoch since the epoch; 0 if unknown
@@ -121,7 +135,7 @@ record TimelineFiles(
     return new Candidate(
         clusterId,
         id(),
-        beginning.description,
+        beginning.description + (isGivenUp ? "; given up" : ""),
         Instant.ofEpochMilli(firstMillis()),
         Instant.ofEpochMilli(lastMillis()),
         end().revision,

@@ -17,7 +17,7 @@ import sampo.raft.Lineage;
 /// Decides whether a timeline may be removed, and which files are only its own. It stays unless:
 ///
 /// 1. a related timeline has later files and a higher revision, so that neither the newest state
-///    nor the highest revision is lost;
+///    nor the highest revision is lost. The revision of one that was given up is reserved;
 /// 2. it has ended: a recovery of the same installation has replaced it, or its next file is
 ///    overdue;
 /// 3. a restore chooses the same timeline without it.
@@ -41,6 +41,12 @@ public final class TimelineRemoval {
 
   public Candidate candidate() {
     return timeline.candidate();
+  }
+
+  /// Whether an operator can give it up for a running timeline with later files.
+  public boolean canBeGivenUp() {
+    return !timeline.isGivenUp()
+        && others.stream().anyMatch(each -> each.lastMillis() > timeline.lastMillis());
   }
 
   /// Why the timeline must stay; empty if it may be removed.
@@ -87,8 +93,9 @@ public final class TimelineRemoval {
 
   /// Backups without labels tell no revision, so only a descendant is known to be newer.
   private boolean isNewer(TimelineFiles other) {
-    long end = timeline.end().revision();
-    return other.backups().stream().anyMatch(SavedBackup::isWhole)
+    long end = timeline.isGivenUp() && !other.isGivenUp() ? 0 : timeline.end().revision();
+    return (timeline.isGivenUp() || !other.isGivenUp())
+        && other.backups().stream().anyMatch(SavedBackup::isWhole)
         && other.lastMillis() > timeline.lastMillis()
         && (end < 0 ? other.descendsFrom(timeline) : other.end().revision() >= end);
   }

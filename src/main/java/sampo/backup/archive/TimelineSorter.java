@@ -26,6 +26,7 @@ import sampo.raft.Lineage.Epoch;
 /// 3. Of two timelines with a common epoch, the one that has left it first is a fork of the other.
 /// 4. Unstamped lines join a timeline that they fit, or are timelines of their own. Backups that
 ///    have lost their labels are sorted by the source that they name.
+/// 5. A timeline whose end a [GivenUpMark] covers is given up.
 final class TimelineSorter {
 
   /// The number of files of one epoch that are tried if the first is unreadable.
@@ -117,6 +118,8 @@ final class TimelineSorter {
         .sorted(Comparator.comparingLong(MemberFiles::lastMillis).reversed())
         .forEach(line -> sorter.split(line, timelines));
     timelines.sort(Comparator.comparingLong(TimelineFiles::firstMillis));
+    List<GivenUpMark> marks = GivenUpMark.list(destination);
+    timelines.replaceAll(each -> GivenUpMark.cover(marks, each) ? each.givenUp() : each);
     return timelines;
   }
 

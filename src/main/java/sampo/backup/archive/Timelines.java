@@ -21,7 +21,9 @@ public final class Timelines {
   /// @param lineages as its members know it, the newest first; none if no file with one was read
   /// @param term of the last entry; 0 if unknown
   /// @param index of the last entry; 0 if unknown
-  public record Entry(Candidate candidate, List<Lineage> lineages, long term, long index) {
+  /// @param isGivenUp see [GivenUpMark]
+  public record Entry(
+      Candidate candidate, List<Lineage> lineages, long term, long index, boolean isGivenUp) {
 
     /// The newest lineage.
     public Lineage lineage() {
@@ -64,23 +66,28 @@ public final class Timelines {
             .findFirst()
             .orElse(0);
     var read = timeline.lineages().stream().filter(each -> each.recorded() > 0).toList();
-    return new Entry(timeline.candidate(), read, term, index);
+    return new Entry(timeline.candidate(), read, term, index, timeline.isGivenUp());
   }
 
   /// The state that an automatic restore takes. Beyond [Archive#newest], a recovery has decided
-  /// against all timelines that had ended by then, and not only against its ancestors.
+  /// against all timelines that had ended by then, and not only against its ancestors. One that an
+  /// operator has given up is never taken.
   ///
   /// @param declared the clusters that were restored from a declared state
-  /// @throws UncertainTimelineException if several timelines are left
+  /// @throws UncertainTimelineException if several timelines are left, or none
   /// @throws sampo.history.HistoryException if the newest changes are behind a gap
   public Point newest(Set<Long> declared, Path scratch) throws IOException {
-    return new Archive(destination, scratch, current(timelines, declared), List.of(), false)
-        .newest();
+    List<TimelineFiles> left = current(timelines, declared);
+    if (left.isEmpty()) {
+      throw new Choice(destination.toString(), timelines).uncertain("the newest state");
+    }
+    return new Archive(destination, scratch, left, List.of(), false).newest();
   }
 
   static List<TimelineFiles> current(List<TimelineFiles> all, Set<Long> declared) {
-    return all.stream()
-        .filter(old -> all.stream().noneMatch(next -> supersedes(next, old, declared)))
+    var kept = all.stream().filter(each -> !each.isGivenUp()).toList();
+    return kept.stream()
+        .filter(old -> kept.stream().noneMatch(next -> supersedes(next, old, declared)))
         .toList();
   }
 
@@ -91,9 +98,17 @@ public final class Timelines {
 
   /// The highest revision that the name of any file tells; 0 for none.
   public static long highestRevision(Destination destination) throws IOException {
-    long highest = 0;
+    var all = new ArrayList<MemberFiles>();
     for (Owner owner : Archive.owners(destination)) {
-      var files = MemberFiles.listRecent(destination, owner, true, all -> all);
+      all.add(MemberFiles.listRecent(destination, owner, true, files -> files));
+    }
+    return highestRevision(all);
+  }
+
+  /// The same in a listing.
+  public static long highestRevision(List<MemberFiles> all) {
+    long highest = 0;
+    for (MemberFiles files : all) {
       highest =
           files.backups().stream().mapToLong(SavedBackup::revision).reduce(highest, Math::max);
       highest =

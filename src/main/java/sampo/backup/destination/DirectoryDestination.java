@@ -62,6 +62,12 @@ final class DirectoryDestination implements Destination {
           "cannot use %s: the disk at %s is not mounted any more: mount it again"
               .formatted(root, known.point()));
     }
+    if (Mount.isSealed(root)) {
+      throw new AccessFailure(
+          AccessFailure.Kind.UNAVAILABLE,
+          "cannot use %s: it has the mode 000, as when its disk is not mounted: mount it"
+              .formatted(root));
+    }
     Mount found = Mount.of(root);
     // A disk that was unmounted just now must stay the expected one.
     if (known == null || !known.point().startsWith(found.point())) {

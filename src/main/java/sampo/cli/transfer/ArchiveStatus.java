@@ -31,7 +31,11 @@ record ArchiveStatus(List<ArchiveCheck.Cluster> clusters) {
       lines.add("cluster %016x".formatted(cluster.id()));
       lines.add("  " + cluster.timeline());
       cluster.spans().forEach(span -> lines.add("  restorable: " + span));
-      if (cluster.spans().isEmpty()) {
+      if (cluster.locked() > 0) {
+        lines.add(
+            "  restorable: unknown for the files that cannot be opened without a key (--identity)"
+                + " or a permission");
+      } else if (cluster.spans().isEmpty()) {
         boolean hasBackup = cluster.members().stream().anyMatch(m -> !m.backups().isEmpty());
         lines.add(
             "  restorable: "
@@ -88,7 +92,10 @@ record ArchiveStatus(List<ArchiveCheck.Cluster> clusters) {
     var members = clusters.stream().flatMap(cluster -> cluster.members().stream()).toList();
     var corrupt = members.stream().flatMap(member -> member.corrupt().stream()).toList();
     if (members.isEmpty()) {
-      throw new IOException(location + " has no scheduled backups: give a member's --backup-dir");
+      throw new IOException(
+          location
+              + " has no scheduled backups: give a member's --backup-dir"
+              + SnapshotTimelines.WHERE);
     }
     if (!corrupt.isEmpty()) {
       throw new IOException(
@@ -99,7 +106,9 @@ record ArchiveStatus(List<ArchiveCheck.Cluster> clusters) {
       for (var gap : member.gaps()) {
         if (!gap.isClosed()) {
           throw new IOException(
-              "the archive of %s in %s has a gap: %s".formatted(member.name(), location, gap));
+              ("the archive of %s in %s has a gap: %s. If that member runs, this closes it:"
+                      + " sampo snapshot now --cluster")
+                  .formatted(member.name(), location, gap));
         }
       }
     }

@@ -51,7 +51,8 @@ import sampo.raft.Recovered;
       SnapshotNow.class,
       SnapshotCommand.Status.class,
       SnapshotCommand.Restore.class,
-      SnapshotTimelines.class
+      SnapshotTimelines.class,
+      SnapshotLocation.class
     },
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)

@@ -2,7 +2,6 @@ package sampo.cli.transfer;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -20,6 +19,9 @@ import sampo.backup.archive.Timelines;
 import sampo.backup.destination.Destination;
 import sampo.backup.destination.Location;
 import sampo.cli.connect.BackupSource;
+import sampo.monitoring.insight.BackupState;
+import sampo.storage.Directories;
+import sampo.tools.init.Variables;
 import sampo.util.time.Time;
 
 /// `sampo snapshot timelines`.
@@ -33,6 +35,10 @@ import sampo.util.time.Time;
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true)
 final class SnapshotTimelines implements Callable<Integer> {
+
+  /// Ends an error about a wrong location.
+  static final String WHERE =
+      ". This command shows those of a running cluster: " + BackupState.SHOW;
 
   @Parameters(paramLabel = "LOCATION", description = "A directory, or s3://BUCKET/PREFIX.")
   private String location = "";
@@ -57,13 +63,15 @@ final class SnapshotTimelines implements Callable<Integer> {
     requireValidOptions();
     try (var destination = source.open(location)) {
       if (Location.parse(location) instanceof Location.Directory(var path)
-          && !Files.isDirectory(path)) {
-        throw new IOException(location + " is not a directory: give a member's --backup-dir");
+          && !Directories.isDirectory(path)) {
+        throw new IOException(
+            location + " is not a directory: give a member's --backup-dir" + WHERE);
       }
       var records = MemberRecords.list(destination);
       List<TimelineRemoval> all = Timelines.list(destination, false).removals();
       if (all.isEmpty()) {
-        throw new IOException(location + " has no scheduled backups: give a member's --backup-dir");
+        throw new IOException(
+            location + " has no scheduled backups: give a member's --backup-dir" + WHERE);
       }
       if (remove == null) {
         all.forEach(
@@ -113,8 +121,13 @@ final class SnapshotTimelines implements Callable<Integer> {
   private IOException unknown(long id, List<TimelineRemoval> all) {
     boolean isCluster = all.stream().anyMatch(each -> each.candidate().clusterId() == id);
     return new IOException(
-        "%s has no timeline %s%s: omit --remove for a list"
-            .formatted(location, remove, isCluster ? ", which is the id of a cluster" : ""));
+        "%s has no timeline %s%s: omit --remove for a list: %s"
+            .formatted(
+                location, remove, isCluster ? ", which is the id of a cluster" : "", listing()));
+  }
+
+  private String listing() {
+    return "sampo snapshot timelines " + Variables.quoted(location);
   }
 
   private void remove(
@@ -127,7 +140,13 @@ final class SnapshotTimelines implements Callable<Integer> {
             .orElseThrow(() -> unknown(id, all));
     Optional<String> obstacle = obstacle(timeline, records);
     if (obstacle.isPresent()) {
-      throw new IOException("timeline %016x stays, because %s".formatted(id, obstacle.get()));
+      String next =
+          timeline.canBeGivenUp()
+              ? "If the running cluster has the right data, give this timeline up: "
+                  + BackupState.MAKE_CURRENT
+              : "This command shows which timelines can be removed: " + listing();
+      throw new IOException(
+          "timeline %016x stays, because %s. %s".formatted(id, obstacle.get(), next));
     }
     if (!yes) {
       print(

@@ -1,19 +1,26 @@
 package sampo.monitoring.insight;
 
+import static sampo.monitoring.insight.BackupState.MAKE_CURRENT;
+import static sampo.monitoring.insight.BackupState.SHOW;
 import static sampo.monitoring.insight.Finding.Severity.critical;
 import static sampo.monitoring.insight.Finding.Severity.info;
 import static sampo.monitoring.insight.Finding.Severity.warning;
 
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.archive.Restorable;
+import sampo.monitoring.insight.BackupState.Access;
 
 /// The rules by which a member finds out what is wrong with its backups. They read the metrics that
 /// the alerts read, so that both agree.
+///
+/// A text with a cause has no changing numbers, so that the findings of members with the same cause
+/// can be joined. No text or command has the location, which only the role root may see.
 ///
 /// @param metric returns the value of a metric, and -1 if the member does not have it
 /// @param state has the causes; null for a member without a `--backup-dir`
@@ -25,21 +32,84 @@ record BackupDiagnosis(
   /// The time that the first backup of a member may take.
   private static final Duration FIRST_BACKUP = Duration.ofMinutes(15);
 
-  private static final String SAVE = "sampo snapshot now";
-  private static final String STATUS = "sampo snapshot status BACKUP-DIR";
+  private static final String SAVE = "sampo snapshot now --cluster";
+  private static final String LOCATION = "the backup location";
+  private static final String RELEASED_SAVE = "sampo snapshot now";
+  private static final Set<String> RELEASED_COMMANDS =
+      Set.of(
+          RELEASED_SAVE,
+          "sampo snapshot status BACKUP-DIR",
+          "sampo snapshot status BACKUP-DIR --identity KEY-FILE",
+          "sampo snapshot timelines BACKUP-DIR");
+  private static final String MISSING = "Its --backup-dir has no backup that can be restored.";
 
   void check() {
     location();
-    schedule();
-    archive();
-    if (state != null) {
-      autoRestore(state);
+    Access access = state == null ? Access.READ : state.access();
+    if (access == Access.UNMOUNTED) {
+      found.add(
+          "backup-disk",
+          warning,
+          "The disk that has its earlier backups is not mounted, so new ones go to the disk below"
+              + " it. Mount it again. If it is gone for good, run \"%s\".".formatted(MAKE_CURRENT),
+          SHOW);
+    } else if (access == Access.READ) {
+      schedule();
+      archive();
+      autoRestore();
+    } else {
+      unread(access == Access.PENDING);
     }
+  }
+
+  /// The ages count from the startup while nothing is known, and say nothing then.
+  private void unread(boolean isPending) {
+    int before = found.findings().size();
+    if (state != null && state.restorableMillis() > 0) {
+      schedule();
+      archive();
+    }
+    if (found.findings().size() == before) {
+      found.add(
+          "backup-unknown",
+          isPending ? info : warning,
+          cause(BackupState::failure)
+              + "It is unknown which backups its --backup-dir has, because "
+              + (isPending ? "it has not been read yet." : "it cannot be read."),
+          SHOW);
+    }
+  }
+
+  /// A finding of Sampo 0.5 or older, with a command that can be pasted. Those releases report an
+  /// unreadable location as empty. Other findings stay as they are.
+  static Finding updated(Finding old) {
+    boolean isDoubtful = old.id().equals("backup-missing") && old.command().equals(RELEASED_SAVE);
+    String unknown =
+        "Its --backup-dir is empty or cannot be read: its release does not tell which.";
+    return RELEASED_COMMANDS.contains(old.command())
+        ? new Finding(
+            old.id(),
+            old.severity(),
+            old.member(),
+            (isDoubtful ? old.text().replace(MISSING, unknown) : old.text())
+                .replace("BACKUP-DIR", LOCATION),
+            SHOW)
+        : old;
+  }
+
+  /// A new backup helps only where nothing fails.
+  private String remedy() {
+    return fails() ? SHOW : SAVE;
+  }
+
+  private boolean fails() {
+    return state != null && !state.failure().isEmpty();
   }
 
   /// The findings of `doctor --production`, for which unknown is not healthy.
   void production() {
-    if (state == null) {
+    // A location that fails has its finding in any case.
+    if (state == null || state.access() == Access.FAILED || state.access() == Access.UNMOUNTED) {
       return;
     }
     if (!state.failure().isEmpty() || state.problem() != Restorable.Problem.NONE) {
@@ -48,13 +118,13 @@ record BackupDiagnosis(
           warning,
           cause(BackupState::failure)
               + "It has not shown that its --backup-dir gets and restores its newest state.",
-          SAVE);
+          remedy());
     } else if (state.autoRestore() == BackupState.AutoRestore.UNKNOWN) {
       found.add(
           "backup-unverified",
           warning,
           "It has not yet checked whether --auto-restore would work. Ask again in a minute.",
-          "");
+          "sampo doctor --production --wait=1m");
     }
     if (state.onDataDisk()) {
       found.add(
@@ -62,7 +132,7 @@ record BackupDiagnosis(
           info,
           "Its --backup-dir is on the disk of its data, and is lost with them. Use another disk, or"
               + " s3://BUCKET/PREFIX.",
-          "");
+          SHOW);
     }
   }
 
@@ -73,19 +143,27 @@ record BackupDiagnosis(
       return "";
     }
     String file = "(?:" + Pattern.quote(state.destination()) + "|s3://)(?:\\S*[^\\s:,.)])?";
-    return "Cause: " + failure.apply(state).replaceAll(file, "BACKUP-DIR") + ". ";
+    return "Cause: " + failure.apply(state).replaceAll(file, LOCATION) + ". ";
   }
 
-  private void autoRestore(BackupState backups) {
-    switch (backups.autoRestore()) {
+  private void autoRestore() {
+    if (state == null) {
+      return;
+    }
+    boolean hasRivals = state.rivals() != null && !state.rivals().isEmpty();
+    switch (state.autoRestore()) {
       case OFF, UNKNOWN, READY -> {}
       case FAILS ->
           found.add(
               "auto-restore",
               warning,
               cause(BackupState::restoreFailure)
-                  + "After a loss of all data, --auto-restore would not bring this cluster back.",
-              "sampo snapshot timelines BACKUP-DIR");
+                  + "After a loss of all data, --auto-restore would not bring this cluster back."
+                  + (hasRivals
+                      ? " If this cluster has the right data, make its timeline the current one."
+                          + " That deletes no backup."
+                      : ""),
+              hasRivals ? MAKE_CURRENT : SHOW);
       case NEEDS_KEY ->
           found.add(
               "auto-restore-key",
@@ -93,7 +171,7 @@ record BackupDiagnosis(
               "After a loss of all data, --auto-restore waits for the private key of"
                   + " --initial-snapshot-identity, which this member does not have. Verify the key"
                   + " where it is kept.",
-              STATUS + " --identity KEY-FILE");
+              SHOW);
       case DECLARED ->
           found.add(
               "auto-restore-declared",
@@ -101,7 +179,7 @@ record BackupDiagnosis(
               "Its --backup-dir does not show that the state of its --initial-snapshot flags was"
                   + " restored, so a loss of all data may bring that state back, and not the"
                   + " newest. Remove these flags unless that is meant.",
-              "");
+              SHOW);
     }
   }
 
@@ -125,17 +203,20 @@ record BackupDiagnosis(
                   + " one with %,d keys. If its data were lost, stop the clients, move the new data"
                   + " directories aside, and start all members with --initial-cluster-state=auto"
                   + " --auto-restore: see \"All data are lost\" in disasters.md. If it is meant to"
-                  + " be new, give it another --backup-dir.",
-              stranded),
-          STATUS);
+                  + " be new, give it another --backup-dir, or run \"%s\".",
+              stranded,
+              MAKE_CURRENT),
+          SHOW);
     }
     if (value("sampo_backup_second_writer") > 0) {
       found.add(
           "second-writer",
           critical,
           "Another process writes backups to its --backup-dir under the same member name and"
-              + " cluster id, such as a copy of the cluster. Give that one another --backup-dir.",
-          STATUS);
+              + " cluster id, such as a copy of the cluster. Give that one another --backup-dir. If"
+              + " it has stopped, and this cluster has the right data, make its timeline the"
+              + " current one.",
+          MAKE_CURRENT);
     }
     if (value("sampo_backup_deletion_failing") > 0) {
       found.add(
@@ -144,7 +225,7 @@ record BackupDiagnosis(
           cause(BackupState::deletionFailure)
               + "It cannot delete obsolete backups, so its --backup-dir grows. Allow"
               + " the deletion, or set --backup-delete=false if the bucket expires them.",
-          "");
+          SHOW);
     }
   }
 
@@ -157,17 +238,16 @@ record BackupDiagnosis(
           warning,
           cause(BackupState::failure)
               + "The last good backup is %s old, and there should be one every %s."
-                  .formatted(Diagnosis.text(age), Diagnosis.text(interval)),
-          SAVE);
+                  .formatted(
+                      fails()
+                          ? "over " + Diagnosis.text(interval.multipliedBy(2))
+                          : Diagnosis.text(age),
+                      Diagnosis.text(interval)),
+          remedy());
     } else if (value("sampo_backup_restorable") == 0
         && value("sampo_archive_gap_open") <= 0
-        && (time("sampo_backup_restorable_age_seconds").compareTo(FIRST_BACKUP) > 0
-            || !cause(BackupState::failure).isEmpty())) {
-      found.add(
-          "backup-missing",
-          warning,
-          cause(BackupState::failure) + "Its --backup-dir has no backup that can be restored.",
-          SAVE);
+        && (time("sampo_backup_restorable_age_seconds").compareTo(FIRST_BACKUP) > 0 || fails())) {
+      found.add("backup-missing", warning, cause(BackupState::failure) + MISSING, remedy());
     }
   }
 
@@ -180,22 +260,23 @@ record BackupDiagnosis(
           cause(BackupState::failure)
               + "The archive has a gap, and nothing after it can be restored until a backup is"
               + " saved.",
-          STATUS);
+          remedy());
     } else if (lag.compareTo(ARCHIVE_LAG) > 0) {
       found.add(
           "archive-lag",
           warning,
           cause(BackupState::failure)
               + "The archive lacks the last %s: its --backup-dir is slow or fails."
-                  .formatted(Diagnosis.text(lag)),
-          "");
+                  .formatted(
+                      fails() ? Diagnosis.text(ARCHIVE_LAG) + " or more" : Diagnosis.text(lag)),
+          SHOW);
     } else if (value("sampo_archive_gaps") > 0) {
       found.add(
           "archive-gap",
           info,
           "The archive has had a gap, which a backup has closed. The times within it cannot be"
               + " restored from this member's files.",
-          STATUS);
+          SHOW);
     }
   }
 }

@@ -1,6 +1,7 @@
 package sampo.monitoring.insight;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import sampo.backup.archive.Restorable.Problem;
 
 /// The report `backups` of a member that has a `--backup-dir`. Times are in milliseconds since
@@ -19,6 +20,9 @@ import sampo.backup.archive.Restorable.Problem;
 ///   founded empty; 0 if there is none, or this one has as many
 /// @param restoreFailure why an automatic restore would not bring this cluster back; else empty
 /// @param onDataDisk whether the location is on the file system of the data directory
+/// @param access whether the times tell what the location has; null up to Sampo 0.5
+/// @param rivals the timelines of the location, if the automatic restore cannot choose this
+///   cluster's among them; else empty. Null up to Sampo 0.5
 public record BackupState(
     String destination,
     long backupMillis,
@@ -37,7 +41,37 @@ public record BackupState(
     long strandedKeys,
     AutoRestore autoRestore,
     String restoreFailure,
-    boolean onDataDisk) {
+    boolean onDataDisk,
+    @Nullable Access access,
+    @Nullable List<String> rivals) {
+
+  /// The command that makes the running timeline the current one.
+  public static final String MAKE_CURRENT = "sampo snapshot now --make-current";
+
+  /// The command that shows the location of each member, and what fails there.
+  public static final String SHOW = "sampo snapshot location";
+
+  /// The result of the last listing of the location.
+  public enum Access {
+    /// The first one has not ended.
+    PENDING,
+    /// It has failed or hangs. The times are those of an earlier one, or 0.
+    FAILED,
+    /// It is of the disk below the one that has the earlier backups.
+    UNMOUNTED,
+    READ
+  }
+
+  /// Why the location may have backups although the times are 0; empty if it has none then.
+  public String whyUnknown() {
+    return switch (access) {
+      case null -> "its release does not report whether it has read the location";
+      case PENDING -> "the location has not been read yet";
+      case FAILED -> "the location cannot be read";
+      case UNMOUNTED -> "the disk of the location is not mounted";
+      case READ -> "";
+    };
+  }
 
   /// The findings that only `doctor --production` reports.
   public List<Finding> inProduction(String member) {

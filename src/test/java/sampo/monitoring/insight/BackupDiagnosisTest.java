@@ -2,16 +2,24 @@ package sampo.monitoring.insight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sampo.backup.archive.Restorable.Problem;
 import sampo.backup.destination.AccessFailure;
+import sampo.monitoring.insight.BackupState.Access;
 import sampo.monitoring.insight.BackupState.AutoRestore;
 
 final class BackupDiagnosisTest {
 
   private static BackupState state(Problem problem, AutoRestore restore, String failure) {
+    return state(problem, restore, failure, Access.READ, 0);
+  }
+
+  private static BackupState state(
+      Problem problem, AutoRestore restore, String failure, Access access, long restorable) {
     return new BackupState(
         "s3://b/p",
         0,
@@ -23,14 +31,16 @@ final class BackupDiagnosisTest {
         0,
         false,
         failure,
-        0,
+        restorable,
         problem,
         false,
         "",
         0,
         restore,
         failure,
-        true);
+        true,
+        access,
+        List.of());
   }
 
   @Test
@@ -45,7 +55,60 @@ final class BackupDiagnosisTest {
         .containsExactlyInAnyOrder("backup-missing", "auto-restore");
     assertThat(found.findings())
         .map(Finding::text)
-        .allMatch(text -> text.startsWith("Cause: 403: allow it (cannot write BACKUP-DIR). "));
+        .allMatch(
+            text -> text.startsWith("Cause: 403: allow it (cannot write the backup location). "));
+    assertThat(found.findings()).map(Finding::command).containsOnly(BackupState.SHOW);
+  }
+
+  /// The metrics of a member that has restored nothing for some seconds.
+  private static List<Finding> after(long seconds, Access access, long restorable) {
+    var metrics =
+        Map.of(
+            "sampo_backup_restorable", restorable > 0 ? 1L : 0L,
+            "sampo_backup_restorable_age_seconds", seconds,
+            "sampo_backup_age_seconds", seconds,
+            "sampo_backup_interval_seconds", 60L,
+            "sampo_archive_lag_seconds", seconds);
+    String failure = access == Access.PENDING ? "" : "refused";
+    var state = state(Problem.NO_BACKUP, AutoRestore.FAILS, failure, access, restorable);
+    var found = new Diagnosis("m1");
+    found.backups(name -> metrics.getOrDefault(name, -1L), state);
+    return found.findings();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PENDING, backup-unknown, info",
+    "FAILED, backup-unknown, warning",
+    "UNMOUNTED, backup-disk, warning"
+  })
+  void aLocationThatWasNotReadHasOneFindingAndIsNotEmpty(
+      Access access, String id, Finding.Severity severity) {
+    assertThat(after(3600, access, 0))
+        .singleElement()
+        .extracting(Finding::id, Finding::severity, Finding::command)
+        .containsExactly(id, severity, BackupState.SHOW);
+  }
+
+  @Test
+  void membersWithTheSameCauseHaveTheSameText() {
+    assertThat(after(200, Access.FAILED, 1)).isEqualTo(after(900, Access.FAILED, 1));
+    assertThat(after(200, Access.FAILED, 1))
+        .map(Finding::id)
+        .containsExactly("old-backup", "archive-lag");
+  }
+
+  @Test
+  void theFindingOfAnOlderReleaseClaimsNoMoreThanItKnows() {
+    String text =
+        "Cause: refused (cannot list BACKUP-DIR). Its --backup-dir has no backup that can be"
+            + " restored.";
+    var old =
+        new Finding("backup-missing", Finding.Severity.warning, "m1", text, "sampo snapshot now");
+    assertThat(BackupDiagnosis.updated(old).text())
+        .contains("or cannot be read")
+        .doesNotContain("BACKUP-DIR", "has no backup");
+    assertThat(BackupDiagnosis.updated(old).command()).isEqualTo(BackupState.SHOW);
   }
 
   @ParameterizedTest
