@@ -15,8 +15,11 @@ commonAnnotations: {}
 clusterDomain: cluster.local
 # More objects to install
 extraDeploy: []
+# Unknown names that a parent chart reads itself, such as [tls, auth.user]. Only those about security or storage need this.
+parentValues: []
 
 # The image of ops/container/Containerfile. There is no public one: build it, and push it to a registry of yours.
+# An image of etcd, as the values of a parent chart name it, gives way to these defaults.
 image:
   registry: ""
   repository: sampo
@@ -44,7 +47,7 @@ auth:
     ttl: 10m
     privateKey:
       filename: jwt-token.pem
-      existingSecret: "" # needed for jwt
+      existingSecret: "" # at random, in a secret
   client:
     secureTransport: false
     useAutoTLS: false
@@ -93,7 +96,7 @@ args: []
 
 updateStrategy:
   type: RollingUpdate
-podManagementPolicy: Parallel
+podManagementPolicy: Parallel # always, because members need each other to become ready
 hostAliases: []
 lifecycleHooks: {}
 containerPorts:
@@ -271,6 +274,9 @@ recovery:
   # The current time, each time that you set these two or startFromSnapshot. They then count until the next recovery, even
   # if their state was restored before.
   declaredAt: ""
+  # Restores the state that you have named although backups.url cannot be read or written, or records members that do not
+  # respond. Newer writes there are lost.
+  acceptLoss: false
   # After the loss of most volumes: a pod with data and the id of its cluster, such as sampo-2@cdf818194e3a8c32.
   # Append :ignore-silent if pods that do not respond are gone for good, and :accept-loss to give up newer writes that
   # only other pods or the backups have.

@@ -1,7 +1,7 @@
 {{- /* The variables of a member. Those of extraEnvVars replace the chart's, because server-side apply rejects a name that
 occurs twice. They come last, so that they can refer to the others, and to the value that they replace. */}}
 {{- define "sampo.env" -}}
-{{- $extra := include "sampo.render" (list . (default list .Values.extraEnvVars)) | fromYamlArray }}
+{{- $extra := include "sampo.list" (list . "extraEnvVars") | fromYamlArray }}
 {{- $byName := dict }}
 {{- range $extra }}{{ $_ := set $byName .name . }}{{ end }}
 {{- $all := list }}
@@ -13,7 +13,7 @@ occurs twice. They come last, so that they can refer to the others, and to the v
 {{- /* The chart's variables refer to it. */}}
 {{- $all = append $all $other }}
 {{- $extra = without $extra $other }}
-{{- else if kindIs "string" $other.value }}
+{{- else if and (kindIs "string" $other.value) $own.value }}
 {{- $_ := set $other "value" (replace (printf "$(%s)" $own.name) $own.value $other.value) }}
 {{- end }}
 {{- end }}
@@ -23,7 +23,7 @@ occurs twice. They come last, so that they can refer to the others, and to the v
 {{- /* Not with another --initial-cluster-state, with which a member does not ask the others for their data. */}}
 {{- define "sampo.restoresAutomatically" -}}
 {{- $asks := true }}
-{{- range include "sampo.render" (list . (default list .Values.extraEnvVars)) | fromYamlArray }}
+{{- range include "sampo.list" (list . "extraEnvVars") | fromYamlArray }}
 {{- if and (eq .name "ETCD_INITIAL_CLUSTER_STATE") (ne (toString .value) "auto") }}{{ $asks = false }}{{ end }}
 {{- end }}
 {{- if and $asks (.Values.backups).url (dig "automatic" true (default dict .Values.recovery)) }}yes{{ end }}
@@ -42,9 +42,19 @@ may be missing. */}}
 {{- $client := .Values.auth.client }}
 {{- $peer := .Values.auth.peer }}
 {{- $peerCertificates := include "sampo.peerHasCertificates" . }}
-{{- $jwt := and .Values.auth.token.enabled (eq .Values.auth.token.type "jwt") }}
+{{- $jwt := include "sampo.hasJwt" . }}
 {{- $restore := .Values.startFromSnapshot }}
 - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+{{- /* Values for Bitnami's chart refer to its variables. */}}
+{{- $referring := toJson (list .Values.extraEnvVars .Values.command .Values.args .Values.lifecycleHooks) }}
+{{- range $variable, $field := dict "MY_POD_NAME" "metadata.name" "MY_POD_IP" "status.podIP" }}
+{{- if contains $variable $referring }}
+- {name: {{ $variable }}, valueFrom: {fieldRef: {fieldPath: {{ $field }}}}}
+{{- end }}
+{{- end }}
+{{- if contains "MY_STS_NAME" $referring }}
+- {name: MY_STS_NAME, value: {{ include "sampo.fullname" . | quote }}}
+{{- end }}
 - {name: ETCD_NAME, value: $(POD_NAME)}
 - {name: ETCD_DATA_DIR, value: /var/lib/etcd/data}
 - name: ETCD_LISTEN_CLIENT_URLS
@@ -99,6 +109,9 @@ may be missing. */}}
 {{- end }}
 {{- with (.Values.recovery).declaredAt }}
 - {name: ETCD_INITIAL_SNAPSHOT_DECLARED_AT, value: {{ quote . }}}
+{{- end }}
+{{- if (.Values.recovery).acceptLoss }}
+- {name: ETCD_INITIAL_SNAPSHOT_ACCEPT_LOSS, value: "true"}
 {{- end }}
 {{- with (.Values.recovery).continueFrom }}
 - {name: ETCD_CONTINUE_FROM, value: {{ quote . }}}

@@ -3,13 +3,19 @@
 {{- end }}
 
 {{- define "sampo.fullname" -}}
-{{- $name := include "sampo.name" . }}
-{{- if .Values.fullnameOverride }}
-{{- .Values.fullnameOverride | trunc 50 | trimSuffix "-" }}
-{{- else if contains $name .Release.Name }}
-{{- .Release.Name | trunc 50 | trimSuffix "-" }}
+{{- include "sampo.uncutName" (list . .Chart.Name) | trunc 50 | trimSuffix "-" }}
+{{- end }}
+
+{{- /* Arguments: the context, and the name of a chart. */}}
+{{- define "sampo.uncutName" -}}
+{{- $ := first . }}
+{{- $name := default (last .) $.Values.nameOverride | trunc 63 | trimSuffix "-" }}
+{{- if $.Values.fullnameOverride }}
+{{- $.Values.fullnameOverride | trimSuffix "-" }}
+{{- else if contains $name $.Release.Name }}
+{{- $.Release.Name }}
 {{- else }}
-{{- printf "%s-%s" .Release.Name $name | trunc 50 | trimSuffix "-" }}
+{{- printf "%s-%s" $.Release.Name $name }}
 {{- end }}
 {{- end }}
 
@@ -49,6 +55,11 @@ annotations:
 {{- tpl $value (index . 0) }}
 {{- end }}
 
+{{- /* A list among the values as YAML, also if it is missing. Arguments: the context and its name. */}}
+{{- define "sampo.list" -}}
+{{- include "sampo.render" (list (first .) (default list (index (first .).Values (last .)))) }}
+{{- end }}
+
 {{- define "sampo.image" -}}
 {{- $registry := default .Values.image.registry .Values.global.imageRegistry }}
 {{- with $registry }}{{ . }}/{{ end }}{{ .Values.image.repository }}
@@ -56,7 +67,7 @@ annotations:
 {{- end }}
 
 {{- define "sampo.pullSecrets" -}}
-{{- with concat .Values.global.imagePullSecrets .Values.image.pullSecrets }}
+{{- with concat (default list .Values.global.imagePullSecrets) (default list .Values.image.pullSecrets) }}
 imagePullSecrets:
   {{- range . }}
   - name: {{ if kindIs "string" . }}{{ . }}{{ else }}{{ .name }}{{ end }}
@@ -116,17 +127,31 @@ of replicas: scaling would restart the pods that stay while others leave. */}}
 {{- if dig "enabled" .Values.auth.rbac.create .Values.auth.rbac }}yes{{ end }}
 {{- end }}
 
+{{- define "sampo.hasJwt" -}}
+{{- if and .Values.auth.token.enabled (eq .Values.auth.token.type "jwt") }}yes{{ end }}
+{{- end }}
+
 {{- define "sampo.defaultStorageClass" -}}
 {{- default (dig "storageClass" "" .Values.global) .Values.global.defaultStorageClass }}
 {{- end }}
 
-{{- /* The field securityContext, if it is enabled. OpenShift rejects pods that choose their own user or group.
-Arguments: the context and the value. */}}
+{{- /* OpenShift rejects pods that choose their own user or group. */}}
+{{- define "sampo.platformChoosesUser" -}}
+{{- $adapt := dig "compatibility" "openshift" "adaptSecurityContext" "auto" .Values.global }}
+{{- if or (eq $adapt "force") (and (eq $adapt "auto") (.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}yes{{ end }}
+{{- end }}
+
+{{- /* The files of a secret belong to root, and to the pod's fsGroup. Without one, a member reads them as anybody else. */}}
+{{- define "sampo.secretMode" -}}
+{{- $pod := .Values.podSecurityContext }}
+{{- if or (and $pod.enabled (not (kindIs "invalid" $pod.fsGroup))) (include "sampo.platformChoosesUser" .) }}0400{{ else }}0444{{ end }}
+{{- end }}
+
+{{- /* The field securityContext, if it is enabled. Arguments: the context and the value. */}}
 {{- define "sampo.securityContext" -}}
 {{- $ := index . 0 }}
 {{- $context := index . 1 }}
-{{- $adapt := dig "compatibility" "openshift" "adaptSecurityContext" "auto" $.Values.global }}
-{{- if or (eq $adapt "force") (and (eq $adapt "auto") ($.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
+{{- if include "sampo.platformChoosesUser" $ }}
 {{- $context = omit $context "runAsUser" "runAsGroup" "fsGroup" }}
 {{- end }}
 {{- if $context.enabled }}securityContext: {{ toJson (omit $context "enabled") }}{{ end }}

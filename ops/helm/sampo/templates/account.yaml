@@ -1,3 +1,4 @@
+{{- include "sampo.review" . }}
 {{- $name := include "sampo.fullname" . }}
 {{- with .Values.serviceAccount }}
 {{- if .create }}

@@ -1,3 +1,4 @@
+{{- include "sampo.review" . }}
 {{- range .Values.extraDeploy }}
 ---
 {{ include "sampo.render" (list $ .) }}

@@ -1,3 +1,4 @@
+{{- include "sampo.review" . }}
 {{- $name := include "sampo.fullname" . }}
 {{- range $kind, $endpoints := dict "ServiceMonitor" "endpoints" "PodMonitor" "podMetricsEndpoints" }}
 {{- with index $.Values.metrics (untitle $kind) }}

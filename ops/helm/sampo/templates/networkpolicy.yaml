@@ -1,3 +1,4 @@
+{{- include "sampo.review" . }}
 {{- with .Values.networkPolicy }}
 {{- if .enabled }}
 {{- $name := include "sampo.fullname" $ }}

@@ -1,3 +1,4 @@
+{{- include "sampo.review" . }}
 {{- with .Values.pdb }}
 {{- if .create }}
 apiVersion: policy/v1

@@ -1,3 +1,4 @@
+{{- include "sampo.review" . }}
 {{- $name := include "sampo.fullname" . }}
 {{- with .Values.service }}
 {{- if .enabled }}
@@ -13,7 +14,7 @@ spec:
     - name: client
       port: {{ .ports.client }}
       targetPort: client
-      {{- if and .nodePorts.client (ne .type "ClusterIP") }}
+      {{- if and (.nodePorts).client (ne .type "ClusterIP") }}
       nodePort: {{ .nodePorts.client }}
       {{- end }}
     {{- with .extraPorts }}

@@ -1,3 +1,4 @@
+{{- include "sampo.review" . }}
 {{- $name := include "sampo.fullname" . }}
 {{- /* The name of a CronJob has at most 52 characters. The hash keeps releases with a common prefix apart. */}}
 {{- $job := printf "%s-snapshotter" $name }}
@@ -115,7 +116,7 @@ spec:
               persistentVolumeClaim:
                 claimName: {{ if .pvc.existingClaim }}{{ include "sampo.render" (list $ .pvc.existingClaim) }}{{ else }}{{ $name }}-snapshotter{{ end }}
             {{- with $client.existingSecret }}
-            - {name: client-certificates, secret: {secretName: {{ . }}, defaultMode: 0400}}
+            - {name: client-certificates, secret: {secretName: {{ tpl . $ }}, defaultMode: {{ include "sampo.secretMode" $ }}}}
             {{- end }}
 {{- if not .pvc.existingClaim }}
 ---

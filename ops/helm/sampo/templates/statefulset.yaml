@@ -1,13 +1,12 @@
+{{- include "sampo.review" . }}
 {{- $name := include "sampo.fullname" . }}
 {{- $client := .Values.auth.client }}
 {{- $peer := .Values.auth.peer }}
 {{- $peerCertificates := include "sampo.peerHasCertificates" . }}
-{{- $jwt := and .Values.auth.token.enabled (eq .Values.auth.token.type "jwt") }}
+{{- $jwt := include "sampo.hasJwt" . }}
+{{- $mode := include "sampo.secretMode" . }}
 {{- if and (.Values.backups).required (not (and (hasPrefix "s3://" (lower (default "" .Values.backups.url))) .Values.backups.recipient)) }}
 {{- fail "backups.required needs backups.url as s3://BUCKET/PREFIX, and backups.recipient, the public key to which they are encrypted" }}
-{{- end }}
-{{- if and $jwt (not .Values.auth.token.privateKey.existingSecret) }}
-{{- fail "auth.token.type=jwt needs a secret with the private key: auth.token.privateKey.existingSecret" }}
 {{- end }}
 {{- if and $client.secureTransport (not $client.useAutoTLS) (not $client.existingSecret) }}
 {{- fail "auth.client.secureTransport needs certificates: auth.client.existingSecret, or auth.client.useAutoTLS" }}
@@ -39,14 +38,19 @@
 {{- end }}
 {{- end }}
 {{- $restoresFile := and $restore.enabled (not $restore.url) }}
+{{- $annotations := dict "sampo/replica-count" (toString (int .Values.replicaCount)) }}
+{{- with include "sampo.findings" . | trim }}
+{{- /* Annotations are templates, and findings quote values. */}}
+{{- $_ := set $annotations "sampo/notes" (replace "{{" "{ {" .) }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  {{- include "sampo.metadata" (dict "context" . "name" $name "annotations" (dict "sampo/replica-count" (toString (int .Values.replicaCount)))) | nindent 2 }}
+  {{- include "sampo.metadata" (dict "context" . "name" $name "annotations" $annotations) | nindent 2 }}
 spec:
   replicas: {{ include "sampo.replicas" . }}
   serviceName: {{ $name }}-headless
-  podManagementPolicy: {{ .Values.podManagementPolicy }}
+  podManagementPolicy: Parallel
   updateStrategy:
     {{- $strategy := deepCopy (default dict .Values.updateStrategy) }}
     {{- if and (eq (toString $strategy.type) "RollingUpdate") (not $strategy.rollingUpdate) }}
@@ -95,9 +99,28 @@ spec:
         {{- . | nindent 8 }}
       {{- end }}
       {{- include "sampo.securityContext" (list . .Values.podSecurityContext) | nindent 6 }}
-      {{- with .Values.initContainers }}
+      {{- if or .Values.initContainers (include "sampo.ownsVolume" .) }}
       initContainers:
+        {{- with .Values.initContainers }}
         {{- include "sampo.render" (list $ .) | nindent 8 }}
+        {{- end }}
+        {{- if include "sampo.ownsVolume" . }}
+        {{- $user := dig "runAsUser" 1001 .Values.containerSecurityContext | int }}
+        - name: volume-permissions
+          image: {{ include "sampo.image" . }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [chown, -R, "{{ $user }}:{{ dig "fsGroup" $user .Values.podSecurityContext | int }}", /var/lib/etcd]
+          securityContext:
+            runAsUser: 0
+            runAsNonRoot: false
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL], add: [CHOWN, DAC_OVERRIDE]}
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/etcd}
+        {{- end }}
       {{- end }}
       containers:
         - name: sampo
@@ -179,21 +202,21 @@ spec:
       volumes:
         - {name: tmp, emptyDir: {}}
         {{- if $peerCertificates }}
-        - {name: peer-certificates, secret: {secretName: {{ $peer.existingSecret }}, defaultMode: 0400}}
+        - {name: peer-certificates, secret: {secretName: {{ tpl $peer.existingSecret . }}, defaultMode: {{ $mode }}}}
         {{- else }}
-        - {name: peer-secret, secret: {secretName: {{ default (printf "%s-peer" $name) $peer.existingPeerSecret }}, defaultMode: 0400}}
+        - {name: peer-secret, secret: {secretName: {{ default (printf "%s-peer" $name) $peer.existingPeerSecret }}, defaultMode: {{ $mode }}}}
         {{- end }}
         {{- with $client.existingSecret }}
-        - {name: client-certificates, secret: {secretName: {{ . }}, defaultMode: 0400}}
+        - {name: client-certificates, secret: {secretName: {{ tpl . $ }}, defaultMode: {{ $mode }}}}
         {{- end }}
         {{- if include "sampo.hasRoot" $ }}
-        - {name: root-password, secret: {secretName: {{ include "sampo.passwordSecret" . }}, defaultMode: 0400}}
+        - {name: root-password, secret: {secretName: {{ include "sampo.passwordSecret" . }}, defaultMode: {{ $mode }}}}
         {{- end }}
         {{- if $jwt }}
-        - {name: token-key, secret: {secretName: {{ .Values.auth.token.privateKey.existingSecret }}, defaultMode: 0400}}
+        - {name: token-key, secret: {secretName: {{ default (printf "%s-jwt-token" $name) .Values.auth.token.privateKey.existingSecret }}, defaultMode: {{ $mode }}}}
         {{- end }}
         {{- with include "sampo.identitySecret" . }}
-        - {name: backup-identity, secret: {secretName: {{ . }}, optional: true, defaultMode: 0400}}
+        - {name: backup-identity, secret: {secretName: {{ . }}, optional: true, defaultMode: {{ $mode }}}}
         {{- end }}
         {{- if $restoresFile }}
         - {name: snapshot, persistentVolumeClaim: {claimName: {{ .Values.startFromSnapshot.existingClaim }}, readOnly: true}}

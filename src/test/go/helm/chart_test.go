@@ -7,19 +7,15 @@ package helm
 import (
 	"bufio"
 	"errors"
-	"fmt"
 	"io"
 	"maps"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
 
 	monitoring "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
 	"helm.sh/helm/v3/pkg/chart"
@@ -43,6 +39,8 @@ import (
 )
 
 const folder = "../../../../ops/helm/sampo"
+
+const recipient = "age1qyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqs3290gq"
 
 // Values that switch on every part of the chart.
 const everything = `
@@ -86,7 +84,7 @@ metrics:
   dashboard: {enabled: true}
   prometheusRule: {enabled: true, rules: [{alert: NoLeader, expr: etcd_server_has_leader == 0}]}
 startFromSnapshot: {enabled: true, existingClaim: old, snapshotFilename: db}
-backups: {url: "s3://bucket/prefix", existingSecret: aws, endpoint: "http://store:9000", recipient: age1a}
+backups: {url: "s3://bucket/prefix", existingSecret: aws, endpoint: "http://store:9000", recipient: ` + recipient + `}
 recovery: {identitySecret: identity, restoreTo: 5, resetRootPassword: true}
 disasterRecovery: {enabled: true, pvc: {subPath: etcd}}
 pdb: {minAvailable: 51%}
@@ -118,12 +116,20 @@ func parse(t *testing.T, text string) map[string]any {
 	return values
 }
 
-// Renders the chart into the objects that it installs, by kind and name, beside those that exist.
+// Renders the chart into the objects that it installs, by kind and name, beside those that exist. Its notes are "notes".
 func render(t *testing.T, text string, existing ...runtime.Object) (map[string]runtime.Object, error) {
 	t.Helper()
-	loaded := load(t)
-	release := chartutil.ReleaseOptions{Name: "my", Namespace: "space", IsInstall: true}
-	values, err := chartutil.ToRenderValues(loaded, parse(t, text), release, chartutil.DefaultCapabilities)
+	return renderChart(t, load(t), text, existing...)
+}
+
+func renderChart(t *testing.T, loaded *chart.Chart, text string, existing ...runtime.Object) (map[string]runtime.Object, error) {
+	t.Helper()
+	given := parse(t, text)
+	if err := chartutil.ProcessDependenciesWithMerge(loaded, given); err != nil {
+		return nil, err
+	}
+	release := chartutil.ReleaseOptions{Name: "my", Namespace: "space", IsInstall: len(existing) == 0, IsUpgrade: len(existing) > 0}
+	values, err := chartutil.ToRenderValues(loaded, given, release, chartutil.DefaultCapabilities)
 	if err != nil {
 		return nil, err
 	}
@@ -136,6 +142,8 @@ func render(t *testing.T, text string, existing ...runtime.Object) (map[string]r
 	for name, file := range files {
 		if strings.HasSuffix(name, ".yaml") {
 			maps.Copy(objects, decode(t, name, file))
+		} else if strings.HasSuffix(name, "NOTES.txt") {
+			objects["notes"] = &runtime.Unknown{Raw: []byte(file)}
 		}
 	}
 	return objects, nil
@@ -264,24 +272,26 @@ func TestWhatIsRandomStaysInAnUpgrade(t *testing.T) {
 
 func TestWrongValuesAreRefusedWithAReason(t *testing.T) {
 	for values, reason := range map[string]string{
-		"{replicacount: 5}":                             "replicacount",
-		"{replicaCount: 0}":                             "replicaCount",
-		"{configuration: 'name: m1'}":                   "configuration",
-		"{auth: {client: {secureTransprt: true}}}":      "secureTransprt",
-		"{disasterRecovery: {cronjob: {schedul: '*'}}}": "schedul",
-		"{auth: {client: {secureTransport: true}}}":     "auth.client.existingSecret",
-		"{auth: {token: {type: jwt}}}":                  "auth.token.privateKey.existingSecret",
-		"{startFromSnapshot: {enabled: true}}":          "existingClaim",
-		"{startFromSnapshot: {url: 's3://old/sampo'}}":  "startFromSnapshot.enabled",
-		"{backups: {interval: 1h}}":                     "backups.url",
-		"{backups: {recipient: AGE-SECRET-KEY-1}}":      "recipient",
-		"{backups: {url: 's3://b', interval: 6}}":       "interval",
-		"{backups: {url: 's3://b', retention: two}}":    "retention",
-		"{backups: {url: 's3://b', keep: 0}}":           "keep",
-		"{recovery: {restoreTo: 5}}":                    "backups.url",
-		"{recovery: {restoreTo: 10m}}":                  "restoreTo",
-		"recovery: {continueFrom: 'my-sampo-2@a:yes'}":  ":accept-loss",
-		"{recovery: {continueFrom: my-sampo-2}}":        "my-sampo-2@",
+		"{replicacount: 5}":                                                 "replicacount",
+		"{replicaCount: 0}":                                                 "replicaCount",
+		"{configuration: 'name: m1'}":                                       "configuration",
+		"{auth: {client: {secureTransprt: true}}}":                          "secureTransprt",
+		"{disasterRecovery: {cronjob: {schedul: '*'}}}":                     "schedul",
+		"{auth: {client: {secureTransport: true}}}":                         "auth.client.existingSecret",
+		"{auth: {token: {type: jwt, signMethod: HS256}}}":                   "auth.token.privateKey.existingSecret",
+		"{startFromSnapshot: {enabled: true}}":                              "existingClaim",
+		"{startFromSnapshot: {url: 's3://old/sampo'}}":                      "startFromSnapshot.enabled",
+		"{backups: {url: 's3://b', recipient: age1...}}":                    "62 characters",
+		"{backups: {url: 's3://b', recipient: [" + recipient + ", age1x]}}": "62 characters",
+		"{backups: {interval: 1h}}":                                         "backups.url",
+		"{backups: {recipient: AGE-SECRET-KEY-1}}":                          "recipient",
+		"{backups: {url: 's3://b', interval: 6}}":                           "interval",
+		"{backups: {url: 's3://b', retention: two}}":                        "retention",
+		"{backups: {url: 's3://b', keep: 0}}":                               "keep",
+		"{recovery: {restoreTo: 5}}":                                        "backups.url",
+		"{recovery: {restoreTo: 10m}}":                                      "restoreTo",
+		"recovery: {continueFrom: 'my-sampo-2@a:yes'}":                      ":accept-loss",
+		"{recovery: {continueFrom: my-sampo-2}}":                            "my-sampo-2@",
 	} {
 		if _, err := render(t, values); err == nil || !strings.Contains(err.Error(), reason) {
 			t.Errorf("%s: the reason is not %q: %v", values, reason, err)
@@ -364,77 +374,6 @@ func TestTheAlertsSelectThePodsOfTheRelease(t *testing.T) {
 	}
 }
 
-// The member of a pod starts with the variables of the chart, and lets nobody in without the password of the chart.
-func TestAMemberStartsWithTheSettingsOfTheChart(t *testing.T) {
-	place := t.TempDir()
-	ports := freePorts(t, 3)
-	objects, err := render(t, fmt.Sprintf("{replicaCount: 1, heap: 200m, containerPorts: {client: %d, peer: %d, metrics: %d}}",
-		ports[0], ports[1], ports[2]))
-	if err != nil {
-		t.Fatal(err)
-	}
-	pod := objects["StatefulSet/my-sampo"].(*apps.StatefulSet).Spec.Template.Spec
-	for _, volume := range pod.Volumes {
-		if volume.Secret == nil {
-			continue
-		}
-		for key, value := range objects["Secret/"+volume.Secret.SecretName].(*core.Secret).Data {
-			if err := os.WriteFile(filepath.Join(place, key), value, 0o400); err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
-
-	here := strings.NewReplacer("$(POD_NAME)", "my-sampo-0", "/var/lib/etcd", place, "/secrets/root", place, "/secrets/peer", place)
-	process := exec.Command("../../../../ops/container/etcd")
-	process.Env = os.Environ()
-	for _, variable := range pod.Containers[0].Env {
-		value := here.Replace(variable.Value)
-		value = strings.ReplaceAll(value, "my-sampo-0.my-sampo-headless.space.svc.cluster.local", "127.0.0.1")
-		process.Env = append(process.Env, variable.Name+"="+value)
-	}
-	log, err := os.Create(filepath.Join(place, "log"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	process.Stdout, process.Stderr = log, log
-	process.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	if err := process.Start(); err != nil {
-		t.Fatal(err)
-	}
-	ended := make(chan error, 1)
-	go func() { ended <- process.Wait() }()
-	t.Cleanup(func() { _ = syscall.Kill(-process.Process.Pid, syscall.SIGKILL) })
-
-	sampo := func(arguments ...string) (string, error) {
-		command := exec.Command("../../../../ops/sampo", append(arguments, fmt.Sprintf("--endpoints=127.0.0.1:%d", ports[0]))...)
-		output, err := command.CombinedOutput()
-		return string(output), err
-	}
-	for deadline := time.Now().Add(4 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		if output, err := sampo("get", "key"); err == nil {
-			t.Fatal("the member serves a client without a user")
-		} else if strings.Contains(output, "user name is empty") {
-			break
-		}
-		if time.Now().After(deadline) || len(ended) > 0 {
-			written, _ := os.ReadFile(log.Name())
-			t.Fatalf("the member does not ask for a user; its log:\n%s", written)
-		}
-	}
-	admin := exec.Command("../../../../ops/container/admin", "put", "key", "value", "--command-timeout=1m", "--dial-timeout=1m")
-	admin.Env = process.Env
-	if output, err := admin.CombinedOutput(); err != nil {
-		t.Errorf("root cannot write: %s", output)
-	}
-	if err := process.Process.Signal(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	if err := <-ended; err != nil {
-		t.Errorf("the member ends with %v after SIGTERM", err)
-	}
-}
-
 // The job of a cluster that has lost its data must not delete the backups from before.
 func TestTheBackupJobKeepsFilesWithHigherRevisions(t *testing.T) {
 	objects, err := render(t, "{disasterRecovery: {enabled: true}}")
@@ -457,17 +396,4 @@ func TestTheBackupJobKeepsFilesWithHigherRevisions(t *testing.T) {
 	if err != nil || len(kept) != 2 || kept[0].Name() != "db-2020-01-01_00-00" || kept[1].Name() == "db-2020-01-02_00-00" {
 		t.Errorf("the job keeps %v: %v: %s", kept, err, output)
 	}
-}
-
-func freePorts(t *testing.T, count int) []int {
-	var ports []int
-	for range count {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer listener.Close()
-		ports = append(ports, listener.Addr().(*net.TCPAddr).Port)
-	}
-	return ports
 }

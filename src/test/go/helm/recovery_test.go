@@ -43,13 +43,16 @@ func TestValuesBecomeTheVariablesOfTheMembers(t *testing.T) {
 		backups + "\nrecovery: {restoreTo: 1000000123, timeline: '1e5'}": {
 			"ETCD_INITIAL_SNAPSHOT_TO": "1000000123", "ETCD_INITIAL_SNAPSHOT_TIMELINE": "1e5"},
 		backups + "\nrecovery: {restoreTo: 2030-01-01T14:01:00Z}": {"ETCD_INITIAL_SNAPSHOT_TO": "2030-01-01T14:01:00Z"},
-		"backups: {url: 's3://b', interval: 1h, keepDaily: 0, delete: false, recipient: [age1a, age1b]}": {
+		"backups: {url: 's3://b', interval: 1h, keepDaily: 0, delete: false, recipient: [" + recipient + ", " + recipient + "]}": {
 			"ETCD_BACKUP_INTERVAL": "1h", "ETCD_BACKUP_KEEP_DAILY": "0", "ETCD_BACKUP_DELETE": "false",
-			"ETCD_BACKUP_RECIPIENT": "age1a,age1b"},
+			"ETCD_BACKUP_RECIPIENT": recipient + "," + recipient},
 		"recovery: {continueFrom: my-sampo-2@ab, resetRootPassword: true}": {
 			"ETCD_CONTINUE_FROM": "my-sampo-2@ab", "SAMPO_RESET_ROOT_PASSWORD": "true"},
 		"recovery: {continueFrom: 'my-sampo-2@ab:ignore-silent:accept-loss'}": {
 			"ETCD_CONTINUE_FROM": "my-sampo-2@ab:ignore-silent:accept-loss"},
+		backups + "\nrecovery: {restoreTo: 5, acceptLoss: true}": {"ETCD_INITIAL_SNAPSHOT_ACCEPT_LOSS": "true"},
+		`extraEnvVars: [{name: WHERE, value: "$(MY_STS_NAME) $(MY_POD_NAME) $(MY_POD_IP)"}]`: {
+			"WHERE": "my-sampo <metadata.name> <status.podIP>"},
 		"recovery: {declaredAt: '2030-01-01T14:01:00+01:00'}": {
 			"ETCD_INITIAL_SNAPSHOT_DECLARED_AT": "2030-01-01T14:01:00+01:00"},
 		`extraEnvVars: [{name: LEVEL, value: warn}, {name: ETCD_LOG_LEVEL, value: $(LEVEL)},
@@ -73,12 +76,12 @@ func TestTheProductionValuesHaveTheProtectionsOfInit(t *testing.T) {
 		t.Fatal(err)
 	}
 	unencrypted := strings.Replace(string(file), `url: ""`, "url: s3://b/p", 1)
-	for _, values := range []string{string(file), unencrypted, "backups: {required: true, url: /b, recipient: age1a}"} {
+	for _, values := range []string{string(file), unencrypted, "backups: {required: true, url: /b, recipient: " + recipient + "}"} {
 		if _, err := render(t, values); err == nil || !strings.Contains(err.Error(), "backups.required needs") {
 			t.Errorf("without encrypted backups: %v", err)
 		}
 	}
-	found := variables(t, strings.Replace(unencrypted, `recipient: ""`, "recipient: age1a", 1))
+	found := variables(t, strings.Replace(unencrypted, `recipient: ""`, "recipient: "+recipient, 1))
 	template, err := os.ReadFile("../../../main/resources/init/cluster.yml")
 	if err != nil {
 		t.Fatal(err)
