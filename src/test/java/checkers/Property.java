@@ -141,7 +141,9 @@ public enum Property {
   WATCHER_KEEPS_HISTORY,
   /// No installation restores the state of another one automatically.
   OWN_BACKUPS,
-  /// All members serve one history after the operator has followed their advice.
+  /// A member that an operator has removed does not ask to be added again.
+  REMOVAL_HOLDS,
+  /// All members serve one history after the operator has pasted the commands that they print.
   ADVICE_HELPS;
 
   /// The error to throw when this property does not hold.

@@ -169,12 +169,14 @@ final class LifeChecker {
     return new Beginning(directory.last, true, firstRevision, life.nextNumber());
   }
 
-  void bootstraps(LifeHost host, StartupFlags flags) {
+  /// @param unheard the addresses that it has asked in vain
+  void bootstraps(LifeHost host, StartupFlags flags, Set<String> unheard) {
     var beginning = fromBackup(LifeWrite.NONE, 0);
     countsBackups =
         cluster.members().stream().allMatch(each -> each.restore.automatic())
             && flags.restore().isOn();
-    if (flags.state() == ClusterState.NEW && recorded(host, flags).isEmpty()) {
+    if (flags.state() == ClusterState.NEW
+        && (recorded(host, flags).isEmpty() || !unheard.isEmpty())) {
       toldNew.add(host);
       if (2 * toldNew.size() > flags.cluster().members().size()) {
         excuses.grant(Excuse.TOLD_NEW, beginning);
@@ -206,7 +208,7 @@ final class LifeChecker {
     } else if (original != null) {
       excuses.use(Excuse.TWIN);
     }
-    if ((isDeclared && isFirstUse(flags.restore(), beginning))
+    if ((isDeclared && (flags.restore().acceptsLoss() || isFirstUse(flags.restore(), beginning)))
         || (host.directory != null && flags.survivor() != null && flags.survivor().acceptsLoss())) {
       excuses.grant(Excuse.GIVEN_UP, beginning);
     }

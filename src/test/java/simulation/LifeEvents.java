@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import sampo.config.HttpUrl;
+import sampo.config.InitialCluster;
 import sampo.config.RestoreSettings;
 import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
@@ -157,7 +158,7 @@ final class LifeEvents {
       var removal = leader.get().remove(old.directory.member);
       if (life.await(3, removal::isDone) && !removal.isCompletedExceptionally()) {
         life.count(old, "members removed");
-        if (!life.oneIn(4)) {
+        if (life.oneIn(2)) {
           old.destroy();
           grow();
         }
@@ -269,7 +270,7 @@ final class LifeEvents {
       return;
     }
     life.count(host, "clusters forced");
-    allBut(host).forEach(LifeOperator::startEmpty);
+    allBut(host).forEach(LifeEvents::startEmpty);
     host.restart();
     long firstRevision = host.directory.revision + LifeStartup.BUMP;
     cluster.checker.overrules(cluster.checker.fromDirectory(host.directory, firstRevision));
@@ -284,11 +285,12 @@ final class LifeEvents {
     var declared =
         life.oneIn(2)
             ? new RestoreSettings(true, life.pick(List.copyOf(cluster.files.keySet())), "", "", "")
-            : LifeOperator.declaration(life.pick(timelines));
+            : new RestoreSettings(
+                true, "", "", Long.toHexString(life.pick(timelines).end().timeline()), "");
 
     for (LifeHost host : cluster.members()) {
       host.restore = declared;
-      LifeOperator.startEmpty(host);
+      startEmpty(host);
     }
     cluster.checker.discarded();
   }
@@ -296,7 +298,24 @@ final class LifeEvents {
   private void restoreManually() {
     if (!cluster.files.isEmpty()) {
       var file = life.pick(List.copyOf(cluster.files.values()));
-      LifeOperator.restore(cluster, file, file.end().revision() + LifeStartup.BUMP);
+      long revision = file.end().revision() + LifeStartup.BUMP;
+      life.count(file.last(), "manual restores");
+      cluster.checker.overrules(cluster.checker.fromBackup(file.last(), revision));
+      var members =
+          new InitialCluster(
+              cluster.listOfAll(), cluster.token, (file.end().hashCode() + revision) | 1);
+      for (LifeHost host : cluster.members()) {
+        host.restart();
+        host.moveAside();
+        host.directory = LifeDirectory.restored(file, revision, members, host.name);
+      }
     }
+  }
+
+  private static void startEmpty(LifeHost host) {
+    host.restart();
+    host.moveAside();
+    host.listed = host.cluster.listOfAll();
+    host.state = ClusterState.AUTO;
   }
 }

@@ -44,6 +44,15 @@ final class LifeHost {
   @Nullable LifeDirectory olderCopy;
   boolean isGone;
 
+  /// The store of the directory that a command has moved aside to restore it.
+  LifeLocation.@Nullable Backup aside;
+
+  /// Whether the operator has stopped the service.
+  boolean isStopped;
+
+  /// The lines with commands that the last wait or exit has logged.
+  String printed = "";
+
   /// Whether the process may end between two steps of a recovery.
   boolean isFragile;
 
@@ -115,6 +124,8 @@ final class LifeHost {
   void restart() {
     advice = null;
     failure = null;
+    printed = "";
+    isStopped = false;
     restartAfter(life.random.nextLong(Life.SECOND));
   }
 
@@ -156,6 +167,7 @@ final class LifeHost {
   void open(StartupFlags flags, @Nullable Identity decided) {
     stop();
     advice = null;
+    printed = failure == null ? "" : printed;
     after(
         life.random.nextLong(Life.SECOND / 2),
         () -> {
@@ -190,6 +202,9 @@ final class LifeHost {
   void exit(RuntimeException why) {
     life.count(this, "exit " + why.getClass().getSimpleName());
     failure = why;
+    if (!(why instanceof RemovedFromCluster)) {
+      printed = LifeShell.SUPERVISOR.lines(List.of(flags().rejoining()));
+    }
     restartAfter(3 * Life.SECOND);
   }
 
@@ -199,6 +214,10 @@ final class LifeHost {
       return member.respond();
     }
     return startup == null ? null : startup.respond();
+  }
+
+  boolean respondsToClients() {
+    return member != null && member.respond() != null;
   }
 
   void moveAside() {
@@ -221,6 +240,7 @@ final class LifeHost {
     wipe();
     life.note(this + " is gone");
     olderCopy = null;
+    aside = null;
     location = cluster.newLocation();
     isGone = true;
   }

@@ -1,5 +1,6 @@
 package simulation;
 
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -103,9 +104,21 @@ final class LifeLocation {
   }
 
   boolean hasUsed(RestoreSettings restore) {
-    return declared.stream()
-        .filter(note -> note.declaration.equals(restore.declaration()))
-        .anyMatch(note -> timelines.stream().anyMatch(each -> each.end.toMillis() > note.millis));
+    long since =
+        restore.declaredAt().isEmpty()
+            ? 0
+            : OffsetDateTime.parse(restore.declaredAt()).toInstant().toEpochMilli();
+    boolean isRecovered =
+        since > 0
+            && timelines.stream()
+                .anyMatch(
+                    each -> !each.lineage.origins().isEmpty() && each.end.fromMillis() > since);
+    return isRecovered
+        || declared.stream()
+            .filter(note -> note.millis >= since)
+            .filter(note -> note.declaration.equals(restore.declaration()))
+            .anyMatch(
+                note -> timelines.stream().anyMatch(each -> each.end.toMillis() > note.millis));
   }
 
   Backups read(RestoreSettings restore) {

@@ -38,6 +38,7 @@ import sampo.config.Identity;
 import sampo.etcd.etcdserverpb.MemberRemoveRequest;
 import sampo.history.ClockReading;
 import sampo.memory.ClientMemory;
+import sampo.monitoring.insight.DataIdentity;
 import sampo.monitoring.insight.Insight;
 import sampo.monitoring.metrics.Metrics;
 import sampo.monitoring.metrics.PromotionMetrics;
@@ -123,6 +124,7 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
   final Kv kv;
   final Hub hub;
   RaftStatus status;
+  boolean hasLostData;
 
   private final LifeHost host;
   private final Life life;
@@ -149,9 +151,7 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
   private EntryId recoveredEnd = EntryId.ZERO;
   private Set<String> recorded = Set.of();
   private CompletableFuture<?> task = CompletableFuture.completedFuture(null);
-  private boolean hasLostData;
   private boolean isFetching;
-  private long rejectedUntil;
   private long archived;
 
   LifeMember(
@@ -362,12 +362,22 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
     return status.leader() != null && flags.name().equals(table.nameOf(id));
   }
 
-  boolean seesOtherHistory() {
-    return life.queue.now() < rejectedUntil || isDiverged();
+  /// Whether a peer runs, and the two take each other's messages.
+  boolean hears(MemberId peer) {
+    return !peers.fence().divergedPeers().contains(peer)
+        && !host.cluster
+            .those(
+                each ->
+                    each.member != null
+                        && each.member.id.equals(peer)
+                        && each.directory.clusterId == directory.clusterId)
+            .isEmpty();
   }
 
-  boolean isDivergedFrom(MemberId peer) {
-    return peers.fence().divergedPeers().contains(peer);
+  DataIdentity identity() {
+    var diverged =
+        peers.fence().divergedPeers().stream().map(each -> Long.toHexString(each.value()));
+    return DataIdentity.of(store.lineage(), store.view().revision(), diverged.toList());
   }
 
   private boolean isDiverged() {
@@ -479,7 +489,6 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
 
   private void rejected(Handshake.Refusal refusal) {
     life.tally.add("refusal " + refusal.reason());
-    rejectedUntil = life.queue.now() + 2 * Life.SECOND;
     handshake.deliver(refusal);
   }
 

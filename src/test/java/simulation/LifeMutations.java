@@ -64,6 +64,12 @@ final class LifeMutations {
             "data.members().stream().filter(this::canRun).forEach(named::add);",
             ""),
         of(
+            "a removed member asks to be added",
+            Property.REMOVAL_HOLDS,
+            RULES,
+            "-> !isOtherCluster;",
+            "-> false;"),
+        of(
             "a second installation restores the first one",
             Property.OWN_BACKUPS,
             RECOVERY,

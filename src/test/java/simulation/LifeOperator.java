@@ -1,29 +1,27 @@
 package simulation;
 
-import actors.RoleName;
 import checkers.Property;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import sampo.config.InitialCluster;
 import sampo.config.RestoreSettings;
 import sampo.config.Settings.ClusterState;
-import sampo.config.Survivor;
-import sampo.raft.MemberId;
-import sampo.startup.Decision;
+import sampo.monitoring.insight.Finding;
 import simulation.LifeExcuses.Position;
 
-/// Follows the advice of the members of a [Life] until all serve again, which is
-/// [Property#ADVICE_HELPS]. It acts only on a symptom that lasts: a [Decision.Cause], an exit, a
-/// rejection by a peer, or the lack of a leader.
+/// Pastes the commands that the members of a [Life] and `doctor` print, until all serve again,
+/// which is [Property#ADVICE_HELPS].
+///
+/// The operator sees no directory, location or history. Beside the printed text, the operator knows
+/// only which machines there are and which are gone, and can replace one or repair its location. A
+/// command is pasted if it is printed in two rounds in a row, and the next one for the same symptom
+/// if that has not helped.
 final class LifeOperator {
 
   private static final int MAX_ROUNDS = 80;
@@ -34,16 +32,30 @@ final class LifeOperator {
   /// The rounds after a remedy in which the members may settle.
   private static final int ROUNDS_OF_GRACE = 2;
 
+  private static final Pattern IN_LOG = Pattern.compile("(?m)^(.*), run: (.*)$");
+  private static final Pattern IN_FINDING = Pattern.compile("([^.`]*), run `([^`]*)`");
+
+  private record Option(String purpose, String command) {}
+
   private final Installation cluster;
   private final Life life;
-  private final Map<LifeHost, Decision.@Nullable Cause> lastCauses = new HashMap<>();
+  private final LifeShell shell;
+  private final LifeDoctor doctor;
+
+  /// The round in which each command was last pasted.
+  private final Map<String, Integer> pasted = new HashMap<>();
+
+  private Set<String> printedBefore = Set.of();
   private @Nullable Position probe;
   private long nextProbe;
-  private int roundsSinceRemedy;
+  private int round;
+  private int lastRemedy;
 
   LifeOperator(Installation cluster) {
     this.cluster = cluster;
     this.life = cluster.life;
+    this.shell = new LifeShell(cluster);
+    this.doctor = new LifeDoctor(cluster);
   }
 
   void settle() {
@@ -51,22 +63,34 @@ final class LifeOperator {
     cluster.cutOff.clear();
     probe = null;
     nextProbe = 0;
-    roundsSinceRemedy = 0;
-    for (int round = 0; !life.await(4, this::serves); round++) {
+    lastRemedy = -1;
+    pasted.clear();
+    printedBefore = Set.of();
+    for (round = 0; !life.await(4, this::serves); round++) {
+      var symptoms = symptoms();
       if (round == MAX_ROUNDS) {
         throw Property.ADVICE_HELPS.violation(
-            cluster.members().stream().map(LifeOperator::describe).toList().toString());
+            cluster.members().stream().map(LifeOperator::describe).toList() + " " + symptoms);
       }
-      if (++roundsSinceRemedy >= ROUNDS_OF_GRACE) {
-        act();
+      if (round - lastRemedy >= ROUNDS_OF_GRACE) {
+        act(symptoms);
       }
-      cluster
-          .members()
-          .forEach(each -> lastCauses.put(each, each.advice == null ? null : each.advice.cause()));
+      var printed = new HashSet<String>();
+      symptoms.forEach(options -> options.forEach(each -> printed.add(each.command)));
+      printedBefore = printed;
     }
+    cluster.members().forEach(LifeOperator::endAcceptedLoss);
     cluster.client.watcher.catchUp(probe);
     life.count("--", "episodes");
     cluster.checker.settled();
+  }
+
+  /// As the manual says. All other settings of a recovery stay.
+  private static void endAcceptedLoss(LifeHost host) {
+    var old = host.restore;
+    host.restore =
+        new RestoreSettings(
+            old.automatic(), old.snapshot(), old.to(), old.timeline(), "", old.declaredAt());
   }
 
   private static String describe(LifeHost host) {
@@ -97,306 +121,81 @@ final class LifeOperator {
         && all.stream().allMatch(each -> each.directory.last.contains(probe.write()));
   }
 
-  private void remedy(Object subject, String what) {
-    life.count(subject, "remedy " + what);
-    roundsSinceRemedy = 0;
+  /// The commands for each wait, exit and finding, in the order in which they are printed.
+  private List<List<Option>> symptoms() {
+    var all = new ArrayList<List<Option>>();
+    for (LifeHost host : cluster.those(each -> each.member == null || each.failure != null)) {
+      all.add(options(IN_LOG, host.printed));
+    }
+    for (Finding finding : doctor.findings()) {
+      var options = new ArrayList<>(List.of(new Option(finding.id(), finding.command())));
+      options.addAll(options(IN_FINDING, finding.text()));
+      options.removeIf(each -> !LifeShell.acts(each.command));
+      all.add(options);
+    }
+    all.removeIf(List::isEmpty);
+    return all;
   }
 
-  private void act() {
-    if (!cluster.those(each -> each.member != null && each.member.seesOtherHistory()).isEmpty()
-        || cluster
-                .those(each -> each.member != null && each.member.status.role() == RoleName.LEADER)
-                .size()
-            > 1) {
-      if (keepOneCluster()) {
-        return;
-      }
-    }
-    var hosts = new ArrayList<>(cluster.members());
-    Collections.shuffle(hosts, life.random);
-    for (LifeHost host : hosts) {
-      var advice = host.advice;
-      if (advice != null
-          && (advice.cause() == lastCauses.get(host) || roundsSinceRemedy > ROUNDS_OF_BACKOFF)
-          && follow(host, advice)) {
-        remedy(host, advice.cause().name());
-        return;
-      }
-      if (host.failure != null
-          && (cluster.leader().isPresent()
-              || roundsSinceRemedy > ROUNDS_OF_BACKOFF
-              || host.directory == null
-              || host.directory.isRemoved
-              || host.directory.revision == 1)) {
-        remedy(host, "for an exit");
-        startEmpty(host);
-        return;
-      }
-    }
-    cluster.leader().ifPresentOrElse(this::repairMembers, this::repairQuorum);
+  private static List<Option> options(Pattern form, String text) {
+    return form.matcher(text)
+        .results()
+        .map(each -> new Option(each.group(1), each.group(2)))
+        .toList();
   }
 
-  private void repairMembers(LifeMember leader) {
-    var members = leader.directory.members;
-    for (MemberId id : members.members()) {
-      LifeHost host = cluster.hosts.get(LifeDirectory.address(members.urlsOf(id).getFirst()));
-      if (host.isGone) {
-        remedy(host, "member remove");
-        var _ = leader.remove(id);
-        return;
-      }
-    }
-    if (roundsSinceRemedy > ROUNDS_OF_GRACE) {
-      for (LifeHost host :
-          cluster.those(
-              each ->
-                  each.member != null
-                      && (each.member.status.role() == RoleName.BOOTSTRAPPING
-                          || each.member.seesOtherHistory()
-                          || !members.contains(each.directory.member))
-                      && !each.member.isReady())) {
-        remedy(host, "for one lost member");
-        startEmpty(host);
-        return;
-      }
-    }
-  }
-
-  private void repairQuorum() {
-    if (roundsSinceRemedy > ROUNDS_OF_GRACE
-        && !cluster
-            .those(
-                each ->
-                    each.member != null
-                        && (each.directory.revision > 1
-                            || each.member.status.term() > 0
-                            || waiting().isEmpty()))
-            .isEmpty()) {
-      remedy("doctor", "for a lost quorum");
-      continueFromNewest();
-    }
-  }
-
-  /// @return false if the advice needs no action
-  private boolean follow(LifeHost host, Decision.Wait advice) {
-    var named = advice.members().stream().map(cluster.hosts::get).filter(Objects::nonNull).toList();
-    return switch (advice.cause()) {
-      case OTHERS -> false;
-      case NOT_ADDED -> change(List.of(host), each -> each.state = ClusterState.AUTO);
-      case INITIAL_CLUSTER -> change(waiting(), LifeOperator::nameAll);
-      case SILENT -> replaceOrGiveUp(host, named.stream().filter(each -> each.isGone).toList());
-      case NO_LEADER, SURVIVOR -> cluster.leader().isEmpty() && continueFromNewest();
-      case OTHER_CLUSTER -> keepOneCluster() || change(named, LifeOperator::startEmpty);
-      case LOCATION ->
-          repairLocations() || (roundsSinceRemedy > ROUNDS_OF_BACKOFF && declareNewest());
-      case OTHER_INSTALLATION, AMBIGUOUS -> declareNewest();
-      case RECOVERY_FLAGS -> change(waiting(), this::allowRecovery);
-      case LOSS -> life.oneIn(2) ? addSuffix(true, false) : restoreNewest();
-    };
-  }
-
-  private List<LifeHost> waiting() {
-    return cluster.those(each -> each.member == null);
-  }
-
-  /// Restarts the members that run, or whose flags or directories have changed.
-  ///
-  /// @return whether there are any
-  private static boolean change(List<LifeHost> hosts, Consumer<LifeHost> change) {
-    boolean hasChanged = false;
-    for (LifeHost host : hosts) {
-      var before = List.of(host.flags(), host.disk(), host.isGone);
-      change.accept(host);
-      if (host.member != null || !before.equals(List.of(host.flags(), host.disk(), host.isGone))) {
-        host.restart();
-        hasChanged = true;
-      }
-    }
-    return hasChanged;
-  }
-
-  private static void nameAll(LifeHost host) {
-    host.listed = host.cluster.listOfAll();
-    host.state = ClusterState.AUTO;
-  }
-
-  private void allowRecovery(LifeHost host) {
-    nameAll(host);
-    host.restore = host.location == null ? Installation.NO_RESTORE : Installation.AUTO_RESTORE;
-    if (host.directory != null && host.directory.isRemoved) {
-      host.moveAside();
-    }
-  }
-
-  static void startEmpty(LifeHost host) {
-    host.restart();
-    host.moveAside();
-    nameAll(host);
-  }
-
-  private boolean repairLocations() {
-    var broken = cluster.allLocations().filter(each -> !each.isWritable).toList();
-    for (LifeLocation location : broken) {
-      location.isReadable = true;
-      location.isWritable = true;
-    }
-    return !broken.isEmpty();
-  }
-
-  private boolean replaceOrGiveUp(LifeHost host, List<LifeHost> gone) {
-    if (gone.isEmpty()) {
-      return cluster.leader().isPresent() && change(List.of(host), LifeOperator::nameAll);
-    }
-    if (life.oneIn(2)) {
-      change(gone, each -> each.isGone = false);
-      gone.forEach(LifeOperator::nameAll);
-      return true;
-    }
-    if (addSuffix(false, true)) {
-      return true;
-    }
-    change(waiting(), LifeOperator::nameAll);
-    return !host.restore.isOn() || declareNewest();
-  }
-
-  private boolean addSuffix(boolean acceptsLoss, boolean ignoresSilent) {
-    var hosts =
-        cluster.those(
-            each -> each.member == null && each.directory != null && each.survivor != null);
-    return change(
-        hosts,
-        each -> {
-          life.count(each, acceptsLoss ? "remedy :accept-loss" : "remedy :ignore-silent");
-          var old = each.survivor;
-          each.survivor =
-              new Survivor(
-                  old.name(),
-                  old.clusterId(),
-                  acceptsLoss || old.acceptsLoss(),
-                  ignoresSilent || old.ignoresSilent());
-        });
-  }
-
-  /// The member with the highest revision, among those that have a log if any has.
-  private Optional<LifeHost> newestMember() {
-    return cluster.those(each -> each.directory != null && !each.directory.isRemoved).stream()
-        .max(
-            Comparator.comparingLong((LifeHost each) -> each.directory.revision)
-                .thenComparing(each -> each.directory.isComplete));
-  }
-
-  /// Stops the members of all other clusters and histories, and moves their data aside.
-  private boolean keepOneCluster() {
-    var right = newestMember().map(each -> each.directory).orElse(null);
-    var wrong =
-        cluster.those(
-            each ->
-                right != null
-                    && each.directory != null
-                    && (each.directory.clusterId != right.clusterId
-                        || !right.last.contains(each.directory.last)));
-    if (wrong.isEmpty()) {
-      // The histories differ in entries that are no writes.
-      wrong =
-          cluster.those(each -> each.member != null && each.member.isDivergedFrom(right.member));
-    }
-    if (!wrong.isEmpty()) {
-      remedy(wrong, "for two clusters");
-    }
-    return change(wrong, LifeOperator::startEmpty);
-  }
-
-  private boolean continueFromNewest() {
-    if (keepOneCluster()) {
-      return true;
-    }
-    var survivor =
-        cluster
-            .those(
-                each ->
-                    each.directory != null
-                        && !each.directory.isRemoved
-                        && each.directory.isComplete)
-            .stream()
-            .max(Comparator.comparingLong(each -> each.directory.revision));
-    if (survivor.isEmpty()) {
-      return restoreNewest();
-    }
-    var order = new Survivor(survivor.get().name, survivor.get().directory.clusterId);
-    return change(
-        cluster.those(each -> each.directory != null),
-        each -> {
-          if (each.directory.members.members().size() == 1) {
-            nameAll(each);
+  private void act(List<List<Option>> symptoms) {
+    Collections.shuffle(symptoms, life.random);
+    for (List<Option> options : symptoms) {
+      var asked = shell.machines(options.getFirst().command);
+      for (Option option : options) {
+        boolean isDue =
+            round - pasted.getOrDefault(option.command, -MAX_ROUNDS) > ROUNDS_OF_BACKOFF;
+        if (printedBefore.contains(option.command) && isDue && holds(option.purpose, asked)) {
+          pasted.put(option.command, round);
+          if (follow(option, options.size() > 1 && option == options.getFirst())) {
+            lastRemedy = round;
+            return;
           }
-          each.state = ClusterState.AUTO;
-          each.survivor = order;
-          each.directory.voided = ""; // as by a startup without the flag
-        });
-  }
-
-  /// The operator recognizes the backups of this cluster by their keys.
-  private Optional<LifeLocation.Backup> newestOf(Stream<LifeLocation.Backup> backups) {
-    return backups.max(
-        Comparator.comparing(
-                (LifeLocation.Backup each) ->
-                    each.last().depth > 0
-                        && each.last().sharesHistory(cluster.checker.newest().write()))
-            .thenComparingLong(each -> each.end().revision()));
-  }
-
-  private Stream<LifeLocation.Backup> archived() {
-    return cluster.allLocations().flatMap(each -> each.timelines.stream());
-  }
-
-  static RestoreSettings declaration(LifeLocation.Backup backup) {
-    return new RestoreSettings(true, "", "", Long.toHexString(backup.end().timeline()), "");
-  }
-
-  private boolean declareNewest() {
-    var declared =
-        newestOf(archived()).map(LifeOperator::declaration).orElse(Installation.AUTO_RESTORE);
-    if (cluster.allLocations().anyMatch(each -> each.hasUsed(declared))) {
-      return restoreNewest();
+        }
+      }
     }
-    return change(
-        waiting(),
-        each -> {
-          allowRecovery(each);
-          each.restore = declared;
-        });
   }
 
-  /// Restores the newest store or backup manually, above all revisions that are known.
-  private boolean restoreNewest() {
-    cluster.members().forEach(LifeHost::stop);
-    var stores =
-        cluster.those(each -> each.directory != null).stream()
-            .flatMap(each -> LifeMember.read(each).backup().stream());
-    var newest = newestOf(Stream.concat(stores, archived()));
-    if (newest.isEmpty()) {
-      return change(cluster.members(), LifeOperator::startEmpty);
+  /// @param asked the machines of the first command for the same symptom
+  private boolean holds(String purpose, List<LifeHost> asked) {
+    if (purpose.contains("gone for good") && !purpose.contains("take their place")) {
+      return asked.stream().allMatch(each -> each.isGone);
     }
-    long highest =
-        cluster
-            .allLocations()
-            .mapToLong(each -> each.highestRevision(Long.MAX_VALUE))
-            .reduce(newest.get().end().revision(), Math::max);
-    restore(cluster, newest.get(), highest + LifeStartup.BUMP);
+    return !purpose.contains("have a leader") || cluster.leader().isPresent();
+  }
+
+  /// @param hasAlternative whether the operator may find the repair impossible, and take the next
+  /// @return whether anything was done
+  private boolean follow(Option option, boolean hasAlternative) {
+    var machines = shell.machines(option.command);
+    var gone = machines.stream().filter(each -> each.isGone).toList();
+    boolean repairs = option.command.contains("journalctl") || gone.equals(machines);
+    if ((repairs && !machines.isEmpty() && hasAlternative && life.oneIn(2))
+        || (option.purpose.contains("switch it off")
+            && (cluster.members().size() == 1 || life.oneIn(2)))) {
+      return false;
+    }
+    life.count("operator", "pastes commands");
+    life.note("%s: %s".formatted(option.purpose, option.command));
+    if (option.purpose.startsWith("To start") || option.purpose.equals("member-down")) {
+      gone.forEach(this::replace);
+    }
+    shell.run(option.command);
     return true;
   }
 
-  /// Runs `snapshot restore` with one file on each machine.
-  static void restore(Installation cluster, LifeLocation.Backup file, long revision) {
-    cluster.life.count(file.last(), "manual restores");
-    cluster.checker.overrules(cluster.checker.fromBackup(file.last(), revision));
-    var members =
-        new InitialCluster(
-            cluster.listOfAll(), cluster.token, (file.end().hashCode() + revision) | 1);
-    for (LifeHost host : cluster.members()) {
-      host.restart();
-      host.moveAside();
-      host.directory = LifeDirectory.restored(file, revision, members, host.name);
-    }
+  /// Sets a new machine up at the address of one that is gone.
+  private void replace(LifeHost host) {
+    life.count(host, "machines replaced");
+    host.isGone = false;
+    host.listed = cluster.listOfAll();
+    host.state = ClusterState.AUTO;
+    host.restart();
   }
 }

@@ -1,5 +1,7 @@
 package simulation;
 
+import checkers.Property;
+import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -51,6 +53,10 @@ final class LifeStartup implements Machine {
 
   private boolean atPeerPort;
   private int roundsInVain;
+  private long nextLine;
+
+  /// The addresses from which the network has brought no response in the last round.
+  private Set<String> unheard = Set.of();
 
   LifeStartup(LifeHost host, StartupFlags flags, Disk disk) {
     this.host = host;
@@ -76,7 +82,7 @@ final class LifeStartup implements Machine {
       case Decision.Resume() -> open("Resume", null);
       case Decision.Join(var identity) -> open("Join " + identity.basis(), identity);
       case Decision.Bootstrap(var identity) -> {
-        host.cluster.checker.bootstraps(host, flags);
+        host.cluster.checker.bootstraps(host, flags, unheard);
         open(
             identity.members() == null ? "Bootstrap " + identity.basis() : "BootstrapAlone",
             identity);
@@ -99,6 +105,10 @@ final class LifeStartup implements Machine {
   }
 
   private void advise(String decision, Decision.Wait advice) {
+    if (!advice.equals(host.advice) || life.queue.now() >= nextLine) {
+      nextLine = life.queue.now() + 3 * Life.SECOND;
+      host.printed = LifeShell.SUPERVISOR.lines(startup.remedies(advice.cause(), advice.members()));
+    }
     if (!advice.equals(host.advice)) {
       life.count(host, "decision " + decision + " " + advice.cause());
       life.detail(advice::reason);
@@ -158,6 +168,7 @@ final class LifeStartup implements Machine {
   private void endRound(Map<String, Standing> round) {
     boolean stays = round.values().stream().anyMatch(each -> each.keepsAskerAt(atPeerPort));
     roundsInVain = stays ? 0 : roundsInVain + 1;
+    unheard = Maps.filterValues(round, Standing.Silent.class::isInstance).keySet();
     step(round);
   }
 
@@ -188,6 +199,9 @@ final class LifeStartup implements Machine {
   @Override
   public void requestJoin(String address) {
     life.tally.add("decision RequestJoin");
+    if (host.directory != null && host.directory.isRemoved) {
+      life.fail(Property.REMOVAL_HOLDS, host + " asks to be added after its removal");
+    }
     host.cluster.send(
         host,
         address,
@@ -202,7 +216,10 @@ final class LifeStartup implements Machine {
   public NewCluster stage(Decision.Restore restore) throws Unavailable {
     mayCrash();
     var backup =
-        Optional.ofNullable(host.cluster.files.get(restore.location()))
+        Optional.ofNullable(
+                restore.location().equals(LifeShell.ASIDE)
+                    ? host.aside
+                    : host.cluster.files.get(restore.location()))
             .or(
                 () ->
                     Optional.ofNullable(host.location)

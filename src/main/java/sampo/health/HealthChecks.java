@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sampo.components.MemberComponents;
 import sampo.config.AutoCompaction;
@@ -116,7 +117,11 @@ public final class HealthChecks {
             !(disk instanceof DiskProbe.Synced)),
         new IdentityMetrics(parts).identity(),
         waiting.reasons(id -> parts.leaderHistory().isConnected(new MemberId(id))),
-        machine.get());
+        machine.get(),
+        members.get().stream()
+            .filter(member -> member.getPeerURLsCount() > 0)
+            .collect(
+                Collectors.toMap(member -> hex(member.getID()), member -> member.getPeerURLs(0))));
   }
 
   /// Registers the states that alerts need, and that no other metric has.

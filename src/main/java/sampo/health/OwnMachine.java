@@ -13,7 +13,7 @@ import sampo.tls.CertificateSource;
 import sampo.tls.TlsSettings;
 
 /// Finds out where this process runs, for the commands of its findings.
-final class OwnMachine {
+public final class OwnMachine {
 
   private static final Pattern NAMESPACE = Pattern.compile("\\.([^.]+)\\.svc(?:\\.|$)");
   private static final Pattern UNIT = Pattern.compile("(?m)/([^/\\s]+)\\.service$");
@@ -21,7 +21,7 @@ final class OwnMachine {
 
   private OwnMachine() {}
 
-  static Machine of(Settings settings) {
+  public static Machine of(Settings settings) {
     String host =
         settings.advertiseClientUrls().stream()
             .filter(url -> !isLocal(url) && !url.isWildcard())
@@ -45,7 +45,8 @@ final class OwnMachine {
         file.isEmpty() ? "" : Path.of(file).toAbsolutePath().toString(),
         certificate != null
             && Files.exists(certificate.resolveSibling("client-ca.pem"))
-            && Files.exists(certificate.resolveSibling("variables")));
+            && Files.exists(certificate.resolveSibling("variables")),
+        settings.dataDir().toAbsolutePath().normalize().toString());
   }
 
   /// The chart sets `POD_NAME`, and Docker names the host of a container after its id.

@@ -15,6 +15,7 @@ import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
 import sampo.datadir.DataDirectory;
 import sampo.datadir.IdleDirectory;
+import sampo.health.OwnMachine;
 import sampo.node.tasks.RootUser;
 import sampo.remedy.Remedy;
 import sampo.remedy.Step;
@@ -49,7 +50,7 @@ public final class MemberStartup {
   private MemberStartup(Settings settings) {
     this.settings = settings;
     this.directory = new IdleDirectory(settings.dataDir());
-    this.supervisor = Supervisor.of(settings, System.getenv());
+    this.supervisor = OwnMachine.of(settings).supervisor();
   }
 
   /// The startup of `sampo server`, which also recovers a cluster.
@@ -124,9 +125,8 @@ public final class MemberStartup {
     if (!status.wasRejected() && !status.isSecondCluster() && !status.hasLostLog()) {
       return "";
     }
-    var flags = StartupFlags.of(settings);
-    var remedy = Remedy.rejoin(flags.address(), flags.cluster().members().size() > 1);
-    return Supervisor.of(settings, System.getenv()).lines(List.of(remedy));
+    var remedy = StartupFlags.of(settings).rejoining();
+    return OwnMachine.of(settings).supervisor().lines(List.of(remedy));
   }
 
   private Settings decide(
@@ -171,7 +171,7 @@ public final class MemberStartup {
 
   private Disk readDisk(StartupFlags flags) throws IOException {
     Disk disk = directory.read();
-    if (disk instanceof Disk.Removed && supervisor.kind() == Supervisor.Kind.STATEFUL_SET) {
+    if (disk instanceof Disk.Removed && isPod()) {
       return Disk.Vacant.LEFT;
     }
     Survivor survivor = flags.survivor();
@@ -187,6 +187,13 @@ public final class MemberStartup {
       }
     }
     return disk;
+  }
+
+  /// The replicas of a StatefulSet say which members its operator wants.
+  private boolean isPod() {
+    return settings.service().membership().leaveOnScaleIn()
+        || StatefulSet.ofThisPod()
+            .has(settings.name(), settings.initialAdvertisePeerUrls().getFirst());
   }
 
   private Settings steps(Startup startup, PeerSurvey survey)

@@ -28,6 +28,7 @@ import sampo.components.NodeConfig;
 import sampo.config.HttpUrl;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
+import sampo.health.OwnMachine;
 import sampo.memory.ClientMemory;
 import sampo.monitoring.metrics.Metrics;
 import sampo.remedy.Remedy;
@@ -71,7 +72,7 @@ final class StartupProbes implements AutoCloseable {
   /// @throws InvalidSettings if the member could not listen at its URLs
   StartupProbes(Settings settings, Time time) {
     this.settings = settings;
-    this.supervisor = Supervisor.of(settings, System.getenv());
+    this.supervisor = OwnMachine.of(settings).supervisor();
     this.time = time;
     this.tls = open.add(Certificates.open(settings, new NodeConfig(settings), new Metrics()));
     this.ports = open.add(HttpPorts.inPlaceOfGrpc());

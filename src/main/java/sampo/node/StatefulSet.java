@@ -84,13 +84,20 @@ public final class StatefulSet {
     }
   }
 
+  /// Whether a member with this name and peer URL is a pod of a StatefulSet.
+  boolean has(String pod, HttpUrl url) {
+    return environment.containsKey(HOST)
+        && POD.matcher(pod).matches()
+        && url.host().startsWith(pod + ".");
+  }
+
   /// The peer URLs of all pods, running or not. Empty outside of a StatefulSet.
   ///
   /// @param url the peer URL of this pod, whose host name begins with the name of the pod
   /// @throws IOException if the API server does not tell
   List<HttpUrl> peerUrls(String pod, HttpUrl url) throws IOException, InterruptedException {
     Matcher name = POD.matcher(pod);
-    if (!environment.containsKey(HOST) || !name.matches() || !url.host().startsWith(pod + ".")) {
+    if (!has(pod, url) || !name.matches()) {
       return List.of();
     }
     return ordinals(name.group(1)).stream()

@@ -70,11 +70,10 @@ public record Remedy(String purpose, List<Step> steps) {
 
   /// Lets a member that its peers reject begin without data.
   ///
-  /// @param knowsOthers whether its `--initial-cluster` names another member
-  public static Remedy rejoin(String member, boolean knowsOthers) {
-    var members = List.of(member);
+  /// @param members none if its own `--initial-cluster` names another member
+  public static Remedy rejoin(String member, Setting... members) {
     return of(
         "If the other members have a leader and the right data, to join them",
-        knowsOthers ? Step.empty(members) : Step.empty(members, new Setting.AllMembers()));
+        Step.empty(List.of(member), members));
   }
 }

@@ -1,5 +1,7 @@
 package sampo.remedy;
 
+import java.util.Map;
+import java.util.stream.Collectors;
 import sampo.config.Survivor;
 
 /// A setting that a [Step.Restart] gives its members.
@@ -28,4 +30,18 @@ public sealed interface Setting {
 
   /// `--initial-snapshot-accept-loss`.
   record AcceptLoss() implements Setting {}
+
+  /// The `--initial-cluster` of some members. Those without a name are left out.
+  ///
+  /// @param names by their peer URLs
+  static Setting members(Map<String, String> names) {
+    var named = names.entrySet().stream().filter(each -> !each.getValue().isEmpty()).toList();
+    return named.stream().map(Map.Entry::getValue).distinct().count() < named.size()
+        ? new AllMembers()
+        : new Members(
+            named.stream()
+                .map(each -> each.getValue() + "=" + each.getKey())
+                .sorted()
+                .collect(Collectors.joining(",")));
+  }
 }

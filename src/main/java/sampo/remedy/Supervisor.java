@@ -1,14 +1,8 @@
 package sampo.remedy;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import sampo.config.Settings;
 
 /// The way in which a member is run, which decides the command of a [Remedy]. All members of a
 /// cluster are taken to be run alike.
@@ -16,9 +10,8 @@ import sampo.config.Settings;
 /// Names and addresses come from other processes, and the command is pasted into the shell of root.
 /// So there is no command if any of them has a character that a shell could interpret.
 ///
-/// @param kind null for one of a later release
 /// @param dataDir an absolute path
-public record Supervisor(@Nullable Kind kind, String dataDir) {
+public record Supervisor(Kind kind, String dataDir) {
 
   public enum Kind {
     /// The shipped unit, which reads `/etc/sampo/recovery`.
@@ -32,27 +25,12 @@ public record Supervisor(@Nullable Kind kind, String dataDir) {
   /// @param command empty for none
   public record Explained(String text, String command) {}
 
-  /// The supervisor of this process.
-  public static Supervisor of(Settings settings, Map<String, String> environment) {
-    Kind kind = Kind.OTHER;
-    String host = settings.initialAdvertisePeerUrls().getFirst().host();
-    if (environment.containsKey("KUBERNETES_SERVICE_HOST")
-        && settings.name().matches(".+-\\d+")
-        && host.startsWith(settings.name() + ".")) {
-      kind = Kind.STATEFUL_SET;
-    } else if (environment.containsKey("NOTIFY_SOCKET")
-        && Files.exists(Path.of("/etc/sampo/sampo.yml"))) {
-      kind = Kind.SYSTEMD;
-    }
-    return new Supervisor(kind, settings.dataDir().toAbsolutePath().normalize().toString());
-  }
-
   /// One line for the administrator's shell; empty if there is none.
   public String command(Remedy remedy) {
     try {
       var text = new CommandText(dataDir);
       var parts = new ArrayList<String>();
-      switch (Objects.requireNonNullElse(kind, Kind.OTHER)) {
+      switch (kind) {
         case SYSTEMD -> parts.addAll(text.withSystemd(remedy.steps()));
         case STATEFUL_SET -> remedy.steps().forEach(step -> parts.add(text.inKubernetes(step)));
         case OTHER -> remedy.steps().forEach(step -> parts.add(text.byHand(step)));

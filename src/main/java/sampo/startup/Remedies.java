@@ -56,7 +56,7 @@ final class Remedies {
           case OTHER_CLUSTER -> Stream.of(oneCluster());
           case LOCATION ->
               Stream.concat(Stream.of(showLog(members.getFirst())), despiteLocation(members));
-          case OTHER_INSTALLATION -> lastTimeline(GONE + ", to take their place").stream();
+          case OTHER_INSTALLATION -> otherInstallation(members);
           case AMBIGUOUS -> ambiguous(members.getFirst());
           case RECOVERY_FLAGS -> Stream.of(recoveryFlags(members));
           case LOSS -> loss(members.getFirst());
@@ -89,17 +89,18 @@ final class Remedies {
 
   /// The `--initial-cluster` of some members that wait.
   private Setting list(Collection<String> addresses) {
+    return Setting.members(names(addresses));
+  }
+
+  private Map<String, String> names(Collection<String> addresses) {
     HttpUrl own = flags.cluster().urls(flags.name()).getFirst();
-    var urls = new TreeMap<String, String>();
+    var names = new TreeMap<String, String>();
     reports.stream()
         .filter(each -> addresses.contains(each.address()))
         .forEach(
             each ->
-                urls.put(each.name(), HttpUrl.ofAddress(each.address()).withSchemeOf(own).text()));
-    return urls.size() < addresses.size()
-        ? new Setting.AllMembers()
-        : new Setting.Members(
-            urls.entrySet().stream().map(String::valueOf).collect(Collectors.joining(",")));
+                names.put(HttpUrl.ofAddress(each.address()).withSchemeOf(own).text(), each.name()));
+    return names;
   }
 
   private Remedy add(String purpose) {
@@ -252,7 +253,13 @@ final class Remedies {
     var kept = Collections.max(holders, Comparator.comparingLong(Remedy.Holder::progress));
     var others = new TreeMap<>(running);
     others.values().removeIf(each -> each.clusterId() == kept.clusterId() && !each.isBlank());
-    return Remedy.keepSide(kept.name(), others.keySet(), new Setting.AllMembers());
+    var names = names(waiting());
+    running.forEach(
+        (address, member) ->
+            member
+                .memberAt(address)
+                .ifPresent(each -> names.put(each.getPeerURLs(0), each.getName())));
+    return Remedy.keepSide(kept.name(), others.keySet(), Setting.members(names));
   }
 
   private Stream<Remedy> loss(String address) {
@@ -314,8 +321,24 @@ final class Remedies {
 
   // -- backups
 
+  /// Without those that an operator has given up.
   private Stream<DataState> ends() {
-    return reports.stream().flatMap(each -> each.backups().timelines().stream());
+    return reports.stream()
+        .flatMap(each -> each.backups().timelines().stream())
+        .filter(each -> each.clusterId() != 0);
+  }
+
+  private Stream<Remedy> otherInstallation(List<String> writers) {
+    if (writers.stream().noneMatch(each -> evidence.responses().get(each) instanceof Serving)) {
+      return Stream.concat(
+          lastTimeline(GONE + ", to take their place").stream(), Stream.of(joinStrangers()));
+    }
+    return Stream.of(joinStrangers());
+  }
+
+  private Remedy joinStrangers() {
+    return Remedy.of(
+        "If they belong to this cluster", Step.restart(self(), new Setting.AllMembers()));
   }
 
   private List<String> declaring() {

@@ -9,6 +9,8 @@ import sampo.config.RestoreSettings;
 import sampo.config.Settings;
 import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
+import sampo.remedy.Remedy;
+import sampo.remedy.Setting;
 
 /// The operator's settings that concern a startup.
 ///
@@ -44,6 +46,13 @@ public record StartupFlags(
   /// The [HttpUrl#address] of this member.
   public String address() {
     return cluster.urls(name).getFirst().address();
+  }
+
+  /// The remedy for a member that has stopped, because its data do not fit those of its peers.
+  public Remedy rejoining() {
+    return cluster.members().size() > 1
+        ? Remedy.rejoin(address())
+        : Remedy.rejoin(address(), new Setting.AllMembers());
   }
 
   /// The addresses of `--initial-cluster`, with that of this member.

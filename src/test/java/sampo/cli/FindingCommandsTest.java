@@ -128,7 +128,7 @@ final class FindingCommandsTest {
 
   private static List<Finding> all(Machine.Kind kind, boolean isOfInit) {
     var file = isOfInit ? FILE.toString() : "";
-    var machine = new Machine(kind, "10.0.0.1", "sampo", "", 42, file, isOfInit);
+    var machine = new Machine(kind, "10.0.0.1", "sampo", "", 42, file, isOfInit, "/data");
     return Stream.concat(ofMember(machine).stream(), ofCluster(machine).stream()).toList();
   }
 

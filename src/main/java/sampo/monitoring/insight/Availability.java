@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import sampo.monitoring.insight.Silence.Kind;
+import sampo.remedy.Remedy;
+import sampo.remedy.Supervisor;
 
 /// Finds the members that take no part in the cluster, and what that means for the quorum.
 ///
@@ -67,8 +70,11 @@ final class Availability {
   }
 
   private void add(String id, Finding.Severity severity, String member, String text) {
-    var command = "sampo member list " + (hasLeader ? "" : "--consistency=s ") + "-w table";
-    findings.add(new Finding(id, severity, links.name(member), text, command));
+    findings.add(new Finding(id, severity, links.name(member), text, list()));
+  }
+
+  private String list() {
+    return "sampo member list " + (hasLeader ? "" : "--consistency=s ") + "-w table";
   }
 
   /// The text is quoted, because the process that has sent it is no member yet.
@@ -111,15 +117,31 @@ final class Availability {
         add("member-down", warning, id, text.formatted(one.reason()) + " Look at its log.");
       }
     } else if (isNew(id)) {
-      add("member-not-started", info, id, "It was added, and has not started yet. Start it.");
+      addStopped(
+          "member-not-started", info, id, "It was added, and has not started yet. Start it.");
     } else {
       failing.add(id);
       var advice =
           one.kind() == Kind.NOT_RUNNING
               ? "Start it. If it ends again or waits, its log says why."
               : "Start it. If it runs, look at its log, and at the network between the peer URLs.";
-      add("member-down", warning, id, "It does not answer: " + one.reason() + ". " + advice);
+      addStopped("member-down", warning, id, "It does not answer: " + one.reason() + ". " + advice);
     }
+  }
+
+  /// A removal needs a leader. It names the id, which no later member has.
+  private void addStopped(String id, Finding.Severity severity, String member, String text) {
+    var start =
+        links.address(member).map(at -> links.command(Remedy.start(List.of(at)))).orElse("");
+    var gone =
+        " If it is gone for good, run `sampo member remove %s`.".formatted(Machine.word(member));
+    findings.add(
+        new Finding(
+            id,
+            severity,
+            links.name(member),
+            text + (hasLeader ? gone : ""),
+            start.isEmpty() ? list() : start));
   }
 
   private boolean isNew(String id) {
@@ -265,21 +287,56 @@ final class Availability {
     if (isSplit() || links.silent().values().stream().anyMatch(one -> one.kind() == Kind.WAITS)) {
       return "";
     }
-    var text =
+    var newest =
+        links.members().stream()
+            .max(
+                Comparator.comparing((Health one) -> !one.hasLostData())
+                    .thenComparingLong(Health::commitIndex));
+    if (newest.isEmpty()) {
+      return "";
+    }
+    var manual =
         " If too few can be started with their data, follow \"Most members are lost\" in"
-            + " disasters.md, for the cluster %1$s. Restart those that have data with"
+            + " disasters.md, for the cluster %1$s.";
+    var flags =
+        " Restart those that have data with"
             + " --initial-cluster-state=auto --continue-from=%2$s@%1$s (Helm:"
             + " recovery.continueFrom; with a configuration file: SAMPO_INITIAL_CLUSTER_STATE and"
             + " SAMPO_CONTINUE_FROM), and start the others empty with"
             + " --initial-cluster-state=auto.";
-    return links.members().stream()
-        .max(
-            Comparator.comparing((Health one) -> !one.hasLostData())
-                .thenComparingLong(Health::commitIndex))
-        .map(
-            newest ->
-                text.formatted(newest.cluster(), newest.hasLostData() ? "NAME" : newest.member()))
-        .orElse("");
+    var survivor = newest.get();
+    String command = continuation();
+    boolean isOwnCommand = survivor.place().supervisor().kind() != Supervisor.Kind.OTHER;
+    return (manual + (isOwnCommand && !command.isEmpty() ? "" : flags))
+            .formatted(survivor.cluster(), survivor.hasLostData() ? "NAME" : survivor.member())
+        + (command.isEmpty()
+            ? ""
+            : " To continue from the newest state, run `%s`.".formatted(command));
+  }
+
+  /// The command that lets the members with data continue; empty if the reports do not tell it.
+  private String continuation() {
+    var holders = new ArrayList<Remedy.Holder>();
+    for (Health one : links.members()) {
+      links
+          .address(one.id())
+          .map(
+              address ->
+                  new Remedy.Holder(
+                      one.member(),
+                      address,
+                      Long.parseUnsignedLong(one.cluster(), 16),
+                      one.commitIndex(),
+                      !one.hasLostData()))
+          .ifPresent(holders::add);
+    }
+    var all =
+        Stream.concat(
+                links.members().stream().map(Health::id),
+                links.silent().values().stream().map(Silence::id))
+            .flatMap(id -> links.address(id).stream())
+            .toList();
+    return holders.isEmpty() ? "" : links.command(Remedy.continuation(holders, all));
   }
 
   /// Each text has the id of the finding that it replaces, which scripts search for.

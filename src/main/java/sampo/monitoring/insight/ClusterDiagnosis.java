@@ -142,7 +142,7 @@ public final class ClusterDiagnosis {
               "members-differ",
               warning,
               "",
-              text.formatted(health.member(), endpoint),
+              text.formatted(health.member(), endpoint) + Splits.wayBack(health, links),
               "sampo member list -w table");
         }
       }

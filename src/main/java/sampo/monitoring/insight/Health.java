@@ -2,10 +2,12 @@ package sampo.monitoring.insight;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import sampo.config.HttpUrl;
 
 /// The report of a member at `/dashboard/api/health`: what is wrong with it, and the facts by which
 /// `sampo doctor` compares members. Ids are in hexadecimal.
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param state null in the reports before Sampo 0.4.0
 /// @param data null in the reports up to Sampo 0.4.0
 /// @param waiting why other members do not start, by their ids; null up to Sampo 0.4.0
-/// @param machine null in the reports of releases that do not watch the certificates of clients
+/// @param machine null up to Sampo 0.5.0
+/// @param peerUrls the first one of each member, by their ids; null up to Sampo 0.5.0
 public record Health(
     String member,
     String id,
@@ -43,7 +46,8 @@ public record Health(
     @Nullable State state,
     @Nullable DataIdentity data,
     @Nullable Map<String, String> waiting,
-    @Nullable Machine machine) {
+    @Nullable Machine machine,
+    @Nullable Map<String, String> peerUrls) {
 
   /// The time in which the members that run have connected to one that starts.
   private static final long STARTUP_SECONDS = 10;
@@ -57,6 +61,13 @@ public record Health(
   /// The machine, as far as it is known.
   Machine place() {
     return machine == null ? Machine.UNKNOWN : machine;
+  }
+
+  /// The peer URL of the member with an id, if this report has it.
+  Optional<HttpUrl> peerUrl(String member) {
+    return Optional.ofNullable(peerUrls)
+        .map(urls -> urls.get(member))
+        .flatMap(url -> HttpUrl.firstOf(List.of(url)));
   }
 
   /// One line with a command for the machine of each member.

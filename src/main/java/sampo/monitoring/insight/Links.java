@@ -2,7 +2,10 @@ package sampo.monitoring.insight;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
+import sampo.config.HttpUrl;
+import sampo.remedy.Remedy;
 
 /// The connections between the members, by their reports. A report names only the voters that its
 /// member does not hear.
@@ -19,6 +22,29 @@ record Links(List<Health> members, Map<String, Silence> silent) {
         .filter(name -> !name.isEmpty())
         .findFirst()
         .orElse(id);
+  }
+
+  /// The address of the peer URL of the member with an id, if any report has it.
+  Optional<String> address(String id) {
+    return members.stream()
+        .flatMap(member -> member.peerUrl(id).stream())
+        .map(HttpUrl::address)
+        .findFirst();
+  }
+
+  /// The command of a remedy, for members that are run as those that report; empty for none.
+  String command(Remedy remedy) {
+    return members.stream()
+        .filter(member -> member.machine() != null)
+        .findFirst()
+        .map(member -> member.place().supervisor().command(remedy))
+        .orElse("");
+  }
+
+  /// A sentence to append to a finding, with the command of a remedy; empty without one.
+  String sentence(Remedy remedy) {
+    String command = command(remedy);
+    return command.isEmpty() ? "" : " %s, run `%s`.".formatted(remedy.purpose(), command);
   }
 
   /// Whether a member should hear another one, and does not. Connections take some seconds to open

@@ -3,6 +3,7 @@ package sampo.monitoring.insight;
 import com.google.protobuf.ByteString;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import sampo.remedy.Supervisor;
 import sampo.util.text.Characters;
 
 /// The place where a member runs. It turns a command for that place into one that an administrator
@@ -13,6 +14,7 @@ import sampo.util.text.Characters;
 /// @param namespace that of a pod; otherwise empty
 /// @param settingsFile the `--config-file`; empty if there is none
 /// @param isOfInit whether the member has the files of `sampo init`
+/// @param dataDir an absolute path
 public record Machine(
     Kind kind,
     String host,
@@ -20,7 +22,8 @@ public record Machine(
     String namespace,
     long pid,
     String settingsFile,
-    boolean isOfInit) {
+    boolean isOfInit,
+    String dataDir) {
 
   /// The program that has started a member.
   public enum Kind {
@@ -31,7 +34,7 @@ public record Machine(
   }
 
   /// The machine of a member whose release does not report one.
-  static final Machine UNKNOWN = new Machine(Kind.PROCESS, "", "", "", 0, "", false);
+  static final Machine UNKNOWN = new Machine(Kind.PROCESS, "", "", "", 0, "", false, "");
 
   static final String STATUS = "sampo endpoint status --cluster -w table";
 
@@ -40,6 +43,18 @@ public record Machine(
   /// A later release may report a kind that this one does not know.
   public Machine {
     kind = Objects.requireNonNullElse(kind, Kind.PROCESS);
+  }
+
+  /// The way in which the members of its cluster are restarted with other settings.
+  public Supervisor supervisor() {
+    boolean isShipped = name.equals("sampo") && settingsFile.equals("/etc/sampo/sampo.yml");
+    return new Supervisor(
+        switch (kind) {
+          case SYSTEMD -> isShipped ? Supervisor.Kind.SYSTEMD : Supervisor.Kind.OTHER;
+          case POD -> Supervisor.Kind.STATEFUL_SET;
+          case CONTAINER, PROCESS -> Supervisor.Kind.OTHER;
+        },
+        dataDir);
   }
 
   /// Runs a command that needs the files of the member, and only the programs of a minimal Linux.

@@ -3,15 +3,20 @@ package sampo.monitoring.insight;
 import static sampo.monitoring.insight.Finding.Severity.critical;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sampo.raft.HistoryFence;
+import sampo.remedy.Remedy;
+import sampo.remedy.Setting;
 
 /// Finds two clusters, or two histories with one cluster id, among members and endpoints.
 ///
@@ -30,11 +35,23 @@ record Splits(List<Health> members, List<Contact> contacts) {
 
   private static final String SAVE = "sampo snapshot save --allow-stale --endpoints=ENDPOINT FILE";
 
-  /// A report, and the name or the endpoint by which an operator finds its member.
-  private record Side(String label, Health health) {
+  private static final String SAVE_AT =
+      "ETCDCTL_ENDPOINTS=%s sampo snapshot save --allow-stale other.db";
+
+  /// A report, and the endpoint at which it was given; empty for one that a member has relayed.
+  private record Side(String endpoint, Health health) {
+
+    long revision() {
+      return health.data() == null ? 0 : health.data().revision();
+    }
+
+    Collection<String> peerUrls() {
+      return health.peerUrls() == null ? List.of() : health.peerUrls().values();
+    }
 
     String describe() {
       var data = health.data();
+      var label = health.member() + (endpoint.isEmpty() ? "" : " at " + endpoint);
       return data == null
           ? label
           : "%s (%srevision %d)"
@@ -47,7 +64,70 @@ record Splits(List<Health> members, List<Contact> contacts) {
 
   List<Finding> findings() {
     var sides = sides();
-    return Stream.concat(clusters(sides).stream(), histories(sides).stream()).toList();
+    return Stream.concat(clusters(sides).stream(), histories(sides).stream())
+        .map(finding -> withCommands(finding, sides))
+        .toList();
+  }
+
+  /// The command saves the other side. The one that gives it up stands in the text, because the
+  /// choice is the operator's. It is printed only for members that name each other's addresses: the
+  /// endpoints may be those of two clusters that are both wanted.
+  private Finding withCommands(Finding finding, List<Side> sides) {
+    Side kept = sides.stream().max(Comparator.comparingLong(Side::revision)).orElse(null);
+    var others =
+        sides.stream()
+            .filter(side -> kept != null && isOtherSide(kept.health, side.health))
+            .sorted(Comparator.comparingLong(Side::revision).reversed())
+            .toList();
+    if (kept == null || others.isEmpty()) {
+      return finding;
+    }
+    return new Finding(
+        finding.id(),
+        finding.severity(),
+        finding.member(),
+        finding.text()
+            + new Links(List.of(kept.health), Map.of()).sentence(keepSide(kept, others, sides)),
+        others.stream()
+            .filter(side -> !side.endpoint.isEmpty())
+            .findFirst()
+            .map(side -> SAVE_AT.formatted(Machine.word(side.endpoint)))
+            .orElse(SAVE));
+  }
+
+  private static Remedy keepSide(Side kept, List<Side> others, List<Side> all) {
+    var names = new TreeMap<String, String>();
+    var emptied = new TreeSet<String>();
+    for (Side side : all) {
+      var url = side.health.peerUrl(side.health.id());
+      if (url.isPresent() && !Collections.disjoint(side.peerUrls(), kept.peerUrls())) {
+        names.put(url.get().text(), side.health.member());
+        if (others.contains(side)) {
+          emptied.add(url.get().address());
+        }
+      }
+    }
+    return Remedy.keepSide(kept.health.member(), emptied, Setting.members(names));
+  }
+
+  /// A sentence with the command for a member that has no leader, and that those with one do not
+  /// list; else empty.
+  static String wayBack(Health outsider, Links others) {
+    var url = outsider.peerUrl(outsider.id());
+    if (url.isEmpty()
+        || outsider.leader() != null
+        || others.members().stream().allMatch(member -> member.leader() == null)) {
+      return "";
+    }
+    var names = new TreeMap<>(Map.of(url.get().text(), outsider.member()));
+    for (Health member : others.members()) {
+      member.peerUrl(member.id()).ifPresent(its -> names.put(its.text(), member.member()));
+    }
+    return others.sentence(Remedy.rejoin(url.get().address(), Setting.members(names)));
+  }
+
+  private static boolean isOtherSide(Health one, Health other) {
+    return !one.cluster().equals(other.cluster()) || conflict(one, other);
   }
 
   /// Each process once. Two can have one name and one id, as those with default flags do.
@@ -55,12 +135,12 @@ record Splits(List<Health> members, List<Contact> contacts) {
     var sides = new ArrayList<Side>();
     for (var contact : contacts) {
       if (contact instanceof Contact.Reporting(var endpoint, var health)) {
-        sides.add(new Side(health.member() + " at " + endpoint, health));
+        sides.add(new Side(endpoint, health));
       }
     }
     for (var member : members) {
       if (sides.stream().noneMatch(side -> isSame(side.health, member))) {
-        sides.add(new Side(member.member(), member));
+        sides.add(new Side("", member));
       }
     }
     return sides;

@@ -252,6 +252,7 @@ final class DiagnosisTest {
                 null,
                 null,
                 null,
+                null,
                 null),
             5000);
     assertThat(findings(List.of(member(1), member(2), other), Map.of()))
@@ -388,7 +389,8 @@ final class DiagnosisTest {
             null,
             null,
             null,
-            Machine.UNKNOWN);
+            Machine.UNKNOWN,
+            null);
     return new Answer(health, number);
   }
 }

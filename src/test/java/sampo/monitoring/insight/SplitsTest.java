@@ -51,6 +51,7 @@ final class SplitsTest {
         null,
         DataIdentity.of(lineage, index, List.of(diverged)),
         Map.of(),
+        null,
         null);
   }
 
