@@ -93,6 +93,17 @@ final class SecretTextTest {
   }
 
   @Test
+  void aMemberWithoutDataNamesTheCommentThatKeepsItOut() throws IOException {
+    assumeTrue(Program.SAMPO_0_4_0.missing().isEmpty());
+    var released = start(Program.SAMPO_0_4_0, NEW);
+    var blank = start(Program.SAMPO, NEW);
+    Awaitility.await().until(() -> !blank.logLines("move it to the very first line").isEmpty());
+    write(released.name(), NEW, COMMENT);
+    members.forEach(Member::awaitServing);
+    assertThat(blank.logLines("move it to the very first line")).hasSize(1);
+  }
+
+  @Test
   void aReleasedClusterIsUpgradedAndRotatesItsSecret() throws IOException {
     assumeTrue(Program.SAMPO_0_4_0.missing().isEmpty());
     var first = start(Program.SAMPO_0_4_0, "0f".repeat(32));

@@ -56,6 +56,14 @@ final class SecretFile {
         .toList();
   }
 
+  /// The first line, unless it is in use or too short for a secret of any release.
+  static List<String> skippedFirstLine(byte[] content, List<String> used) {
+    return meant(content).stream()
+        .limit(1)
+        .filter(line -> isLongEnough(line) && !used.contains(line))
+        .toList();
+  }
+
   /// A line without the byte order marks and the zeros that a reading as UTF-8 leaves.
   static String bare(String line) {
     return line.replaceAll("^\uFFFD+|[\0\uFEFF]", "").strip();

@@ -155,7 +155,8 @@ public final class SharedSecret {
         new KeyTrust(
             file,
             members.or(new AcceptedKeys(secrets, PEERS)),
-            new AcceptedKeys(secrets, APPLICATIONS));
+            new AcceptedKeys(secrets, APPLICATIONS),
+            new AcceptedKeys(SecretFile.skippedFirstLine(content, used), PEERS));
     if (SecretFile.changesKeys(content, used)) {
       LOGGER.warn(
           "{} has a byte order mark or is in UTF-16. Secrets of applications must be made from"
