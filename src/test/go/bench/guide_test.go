@@ -44,6 +44,8 @@ func TestMain(m *testing.M) {
 		}
 	case "chown":
 		checked(os.Stat(os.Args[len(os.Args)-1]))
+	case "runuser": // -u USER -- COMMAND
+		check(syscall.Exec(checked(exec.LookPath(os.Args[4])), os.Args[4:], os.Environ()))
 	default:
 		m.Run()
 	}
@@ -80,7 +82,7 @@ func newGuide(t *testing.T, page string) *guide {
 			g.link(address.String()+"/etc/sampo/"+name, g.file(file))
 		}
 	}
-	for _, name := range []string{"ssh", "systemctl", "chown"} {
+	for _, name := range []string{"ssh", "systemctl", "chown", "runuser"} {
 		g.link("bin/"+name, checked(os.Executable()))
 	}
 	g.link("bin/sampo", members.Program(t, "sampo"))
@@ -127,18 +129,31 @@ func (g *guide) block(heading, language string) string {
 
 // run runs commands in the shell of the administrator.
 func (g *guide) run(commands string) {
+	output, err := g.try(commands)
+	require.NoError(g.t, err, "%s\n%s", commands, output)
+}
+
+// try returns the output of commands that may fail.
+func (g *guide) try(commands string) (string, error) {
 	ctx, cancel := context.WithTimeout(g.t.Context(), guideTimeout)
 	defer cancel()
 	shell := exec.CommandContext(ctx, "bash", "-ec", g.local.Replace(commands))
 	shell.Dir, shell.WaitDelay = g.directory, time.Second
 	shell.Env = append(shell.Environ(), "PATH="+g.file("bin")+":"+os.Getenv("PATH"), "SERVICE_MANAGER="+g.manager)
 	output, err := shell.CombinedOutput()
-	require.NoError(g.t, err, "%s\n%s", commands, output)
+	return string(output), err
 }
 
 func (g *guide) systemctl(machine, verb, unit string) error {
 	log := g.file(machine + "/" + unit + ".log")
 	switch verb {
+	case "cat":
+		_, err := os.Stat(g.file(machine + "/etc/sampo/" + unit + ".yml"))
+		return err
+	case "is-active", "is-active --quiet":
+		if _, runs := g.services.Load(log); !runs {
+			return fmt.Errorf("%s is inactive", unit)
+		}
 	case "kill --signal=KILL":
 		g.signal(log, syscall.SIGKILL)
 	case "disable --now":

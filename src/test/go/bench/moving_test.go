@@ -114,6 +114,33 @@ func TestAFencedClusterChangesNothingUntilTheMoveIsAborted(t *testing.T) {
 	abort("sampo", "Back to etcd", "Abort the way back")
 }
 
+// Each fault is on one machine, and would have failed the switch after the fence.
+func TestASwitchThatCannotSucceedStopsBeforeItHarms(t *testing.T) {
+	g, client, prepared := startEtcd(t)
+	ctx, settings, switching := t.Context(), g.block("Prepare", "yaml"), g.block("Switch", "")
+	stops := func(commands, said string) {
+		t.Helper()
+		output, err := g.try(prepared + commands)
+		require.Error(t, err, output)
+		require.Contains(t, output, said)
+	}
+	g.configure(2, "sampo", settings+"initial-cluster-token: other\n")
+	stops(switching, "members and token")
+	g.configure(2, "sampo", strings.Replace(settings, "/var/lib/sampo/data", "/var/lib/sampo/other", 1))
+	stops(switching, "m2: PROBLEM disk")
+	g.configure(2, "sampo", settings)
+	checked(client.Put(ctx, "unfenced", ""))
+
+	stops(strings.Replace(switching, "--fence &&", "--fence && sampo role add late &&", 1), "> AuthRevision")
+	g.run(prepared + g.block("Abort", "") + switching)
+	checked(client.RoleGet(ctx, "late"))
+
+	check(os.Remove(g.file("bin/etcdutl")))
+	g.link("bin/etcdutl", "/bin/false")
+	stops(g.block("Back to etcd", ""), "Snapshot saved")
+	checked(client.Put(ctx, "unfenced", ""))
+}
+
 // witnessObjects starts a kube-apiserver. It would end the watch of the witness if its cache had to list again.
 func (g *guide) witnessObjects() *witness {
 	const path = "/api/v1/namespaces/default/configmaps"

@@ -66,7 +66,7 @@ final class ImportRulesTest {
           """
           cli
           cli.admin cli.diagnose cli.server cli.transfer
-          cli.kv
+          cli.kv cli.move
           cli.syntax
           cli.connect
           cli.output
@@ -391,7 +391,7 @@ final class ImportRulesTest {
   void onlyTheStartupReadsTheMembersOfTheFlags() {
     noClasses()
         .that()
-        .resideOutsideOfPackages("sampo.config..", "sampo.startup")
+        .resideOutsideOfPackages("sampo.config..", "sampo.startup", "sampo.cli.move")
         .and()
         .haveNameNotMatching(
             ".*\\.(DirectoryOwner|RestoredMembers|MovedPeers|SnapshotCommand\\$.*)")

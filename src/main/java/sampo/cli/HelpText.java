@@ -84,6 +84,7 @@ final class HelpText {
           Map.entry("sampo check", "perf"),
           Map.entry("sampo check perf", "--load=m"),
           Map.entry("sampo check datascale", "--load=m"),
+          Map.entry("sampo check move", "--config-file=/etc/sampo/sampo.yml"),
           Map.entry("sampo member", "list -w table"),
           Map.entry("sampo member list", "-w table"),
           Map.entry("sampo member add", "m4 --peer-urls=http://host4:2380"),

@@ -7,6 +7,7 @@
 /// | `admin` | commands for members, users, roles and maintenance |
 /// | `transfer` | `snapshot`, `import`, `make-mirror` |
 /// | `diagnose` | `top`, `doctor`, `verify`, `check`, `bench` |
+/// | `move` | `check move` |
 /// | `syntax`, `connect`, `output`, `process`, `text` | what the commands share |
 @NullMarked
 package sampo.cli;

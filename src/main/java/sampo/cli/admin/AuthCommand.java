@@ -2,6 +2,7 @@ package sampo.cli.admin;
 
 import io.grpc.StatusRuntimeException;
 import picocli.CommandLine.Command;
+import sampo.cli.connect.AuthState;
 import sampo.cli.connect.Request;
 import sampo.cli.output.Answer;
 import sampo.cli.output.Tabular;
@@ -10,7 +11,6 @@ import sampo.etcd.etcdserverpb.AuthDisableRequest;
 import sampo.etcd.etcdserverpb.AuthEnableRequest;
 import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
-import sampo.etcd.etcdserverpb.AuthStatusRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 import sampo.net.GrpcErrors;
 import sampo.tools.client.Connection;
@@ -82,8 +82,7 @@ public final class AuthCommand {
   static final class Status extends Request {
     @Override
     protected Answer send(Connection cluster) {
-      var response =
-          cluster.read(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
+      var response = AuthState.of(cluster, options);
       return Answer.of(response)
           .line("Authentication Status: " + response.getEnabled())
           .line("AuthRevision: " + response.getAuthRevision())

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import sampo.cli.move.MoveCheck;
 import sampo.tools.bench.Load;
 import sampo.tools.bench.Report;
 import sampo.tools.client.Connection;
@@ -12,11 +13,11 @@ import sampo.tools.client.Connection;
 /// `sampo check`.
 @Command(
     name = "check",
-    description = "Checks the throughput or memory use of a cluster.",
+    description = "Checks the throughput or memory use of a cluster, or a move from etcd.",
     exitCodeOnInvalidInput = 128,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {CheckCommand.Perf.class, CheckCommand.Datascale.class})
+    subcommands = {CheckCommand.Perf.class, CheckCommand.Datascale.class, MoveCheck.class})
 public final class CheckCommand {
 
   private static final int MAX_CONNECTIONS = 10;
