@@ -89,7 +89,8 @@ final class Verification {
 
   private void warnOfUnsigned(String directory, String cas) {
     warnings.add(
-        "No CA in %s has signed %s, so the other side rejects it. Run sampo init --renew.",
+        "No CA in %s has signed %s, so the other side rejects it. Append its CA to that file, or"
+            + " run sampo init --renew.",
         files.path(cas), files.path(directory + "/cert.pem"));
   }
 
