@@ -47,7 +47,8 @@ record OwnerCheck(
   private String formerly(@Nullable Membership membership, @Nullable String name) {
     return membership == null || name == null
         ? ""
-        : ". It last ran with --name=%s --initial-advertise-peer-urls=%s; one of the two may change at a time"
+        : (". It last ran with --name=%s --initial-advertise-peer-urls=%s; one of the two may"
+ + " change at a time")
             .formatted(name, String.join(",", membership.urlsOf(settings.memberId())));
   }
 

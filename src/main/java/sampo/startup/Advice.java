@@ -70,7 +70,7 @@ final class Advice {
     return waits(
         Cause.OTHERS,
         members,
-        "asks %s for some seconds before it bootstraps, because its backups are of a cluster with them"
+        "asks %s for some seconds before it bootstraps, because its backups record them"
             .formatted(members));
   }
 
