@@ -169,14 +169,13 @@ final class LifeChecker {
     return new Beginning(directory.last, true, firstRevision, life.nextNumber());
   }
 
-  /// @param unheard the addresses that it has asked in vain
-  void bootstraps(LifeHost host, StartupFlags flags, Set<String> unheard) {
+  /// @param hasAskedInVain whether it has asked, and a member was silent or none has listed it
+  void bootstraps(LifeHost host, StartupFlags flags, boolean hasAskedInVain) {
     var beginning = fromBackup(LifeWrite.NONE, 0);
     countsBackups =
         cluster.members().stream().allMatch(each -> each.restore.automatic())
             && flags.restore().isOn();
-    if (flags.state() == ClusterState.NEW
-        && (recorded(host, flags).isEmpty() || !unheard.isEmpty())) {
+    if (flags.state() == ClusterState.NEW && (recorded(host, flags).isEmpty() || hasAskedInVain)) {
       toldNew.add(host);
       if (2 * toldNew.size() > flags.cluster().members().size()) {
         excuses.grant(Excuse.TOLD_NEW, beginning);

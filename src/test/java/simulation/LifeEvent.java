@@ -31,6 +31,8 @@ enum LifeEvent {
   SECOND_INSTALLATION,
   /// Another cluster runs with the same bucket, addresses and token.
   TWIN,
+  /// A rehearsal leaves a rival timeline, which `snapshot now --make-current` gives up.
+  REHEARSAL,
   /// `--continue-from` names any member, whether the cluster needs that or not.
   CONTINUE,
   FORCE_NEW_CLUSTER,

@@ -76,6 +76,7 @@ final class LifeEvents {
                   ? cluster.another("b", cluster.token)
                   : cluster.another(cluster.domain, "other"));
       case TWIN -> runBeside(cluster.another(cluster.domain, cluster.token));
+      case REHEARSAL -> rehearse();
       case CONTINUE -> continueFrom(any());
       case FORCE_NEW_CLUSTER -> force(any());
       case DECLARED_RESTORE -> declare();
@@ -248,6 +249,21 @@ final class LifeEvents {
       life.runFor(7 * Life.SECOND);
       other.members().forEach(LifeHost::destroy);
     }
+  }
+
+  private void rehearse() {
+    runBeside(cluster.another(cluster.domain, cluster.token));
+    var location = cluster.bucket;
+    cluster
+        .leader()
+        .filter(leader -> leader.directory.last.contains(cluster.checker.newest().write()))
+        .flatMap(LifeMember::backup)
+        .filter(_ -> cluster.locations == Installation.Locations.SHARED && location.isWritable)
+        .ifPresent(
+            state -> {
+              life.count(state.last(), "timelines made current");
+              location.makeCurrent(state);
+            });
   }
 
   private void continueFrom(LifeHost host) {

@@ -2,6 +2,7 @@ package simulation;
 
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,10 @@ final class LifeLocation {
   final List<Backup> timelines = new ArrayList<>();
   final List<MemberRecord> records = new ArrayList<>();
   private final List<Declared> declared = new ArrayList<>();
+
+  /// The ends that an operator has given up. A timeline that is extended counts again.
+  private final Set<Backup> givenUp = new HashSet<>();
+
   private final boolean isBucket;
   boolean isReadable = true;
   boolean isWritable = true;
@@ -99,6 +104,25 @@ final class LifeLocation {
             next.clusterId(), next.token(), next.addresses(), revision, next.millis()));
   }
 
+  /// Saves a state, and gives all other timelines up.
+  void makeCurrent(Backup state) {
+    add(state);
+    long epoch = state.lineage.epochs().getLast().id();
+    timelines.stream()
+        .filter(
+            each ->
+                each.end.clusterId() != state.end.clusterId()
+                    || !each.lineage.contains(epoch, state.end.index()))
+        .forEach(givenUp::add);
+  }
+
+  /// As `BackupLocation` reports it.
+  private DataState end(Backup timeline) {
+    return givenUp.contains(timeline)
+        ? new DataState(0, timeline.end.timeline(), 0, 0, 0, timeline.end.revision(), 0, 0)
+        : timeline.end;
+  }
+
   void noteDeclared(RestoreSettings restore, long clusterId, long millis) {
     declared.add(new Declared(restore.declaration(), clusterId, millis));
   }
@@ -140,7 +164,7 @@ final class LifeLocation {
         name,
         isBucket,
         newest == 0 && !timelines.isEmpty() ? "the newest state is ambiguous" : "",
-        timelines.stream().map(Backup::end).toList(),
+        timelines.stream().map(this::end).toList(),
         newest,
         records,
         Set.of(),
@@ -154,18 +178,19 @@ final class LifeLocation {
       long id = Long.parseUnsignedLong(timeline, 16);
       return timelines.stream().filter(each -> each.end.timeline() == id).findFirst();
     }
+    var kept = timelines.stream().filter(each -> !givenUp.contains(each)).toList();
     long since =
-        timelines.stream()
+        kept.stream()
             .filter(
                 each -> declared.stream().anyMatch(note -> note.clusterId == each.end.clusterId()))
             .mapToLong(each -> each.end.fromMillis())
             .reduce(0, Math::max);
-    var left = new ArrayList<>(timelines);
+    var left = new ArrayList<>(kept);
     left.removeIf(each -> each.end.toMillis() < since);
     if (left.stream().anyMatch(each -> each.end.revision() != 1)) {
       left.removeIf(each -> each.end.revision() == 1);
     }
-    left.removeIf(old -> timelines.stream().anyMatch(each -> each.replaces(old)));
+    left.removeIf(old -> kept.stream().anyMatch(each -> each.replaces(old)));
     return left.size() == 1 ? Optional.of(left.getFirst()) : Optional.empty();
   }
 

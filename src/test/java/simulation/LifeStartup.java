@@ -1,7 +1,6 @@
 package simulation;
 
 import checkers.Property;
-import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -55,8 +54,8 @@ final class LifeStartup implements Machine {
   private int roundsInVain;
   private long nextLine;
 
-  /// The addresses from which the network has brought no response in the last round.
-  private Set<String> unheard = Set.of();
+  /// Whether the last round of questions has left open that a cluster expects this member.
+  private boolean hasAskedInVain;
 
   LifeStartup(LifeHost host, StartupFlags flags, Disk disk) {
     this.host = host;
@@ -82,7 +81,7 @@ final class LifeStartup implements Machine {
       case Decision.Resume() -> open("Resume", null);
       case Decision.Join(var identity) -> open("Join " + identity.basis(), identity);
       case Decision.Bootstrap(var identity) -> {
-        host.cluster.checker.bootstraps(host, flags, unheard);
+        host.cluster.checker.bootstraps(host, flags, hasAskedInVain);
         open(
             identity.members() == null ? "Bootstrap " + identity.basis() : "BootstrapAlone",
             identity);
@@ -168,8 +167,16 @@ final class LifeStartup implements Machine {
   private void endRound(Map<String, Standing> round) {
     boolean stays = round.values().stream().anyMatch(each -> each.keepsAskerAt(atPeerPort));
     roundsInVain = stays ? 0 : roundsInVain + 1;
-    unheard = Maps.filterValues(round, Standing.Silent.class::isInstance).keySet();
+    hasAskedInVain =
+        round.values().stream().anyMatch(Standing.Silent.class::isInstance)
+            || round.values().stream().noneMatch(this::listsThis);
     step(round);
+  }
+
+  private boolean listsThis(Standing peer) {
+    return peer instanceof Standing.Serving(var list)
+        && list.getMembersList().stream()
+            .anyMatch(each -> each.getPeerURLsList().contains(host.url.text()));
   }
 
   // -- the machine

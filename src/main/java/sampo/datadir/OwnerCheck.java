@@ -48,7 +48,7 @@ record OwnerCheck(
     return membership == null || name == null
         ? ""
         : (". It last ran with --name=%s --initial-advertise-peer-urls=%s; one of the two may"
- + " change at a time")
+                + " change at a time")
             .formatted(name, String.join(",", membership.urlsOf(settings.memberId())));
   }
 

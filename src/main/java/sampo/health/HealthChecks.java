@@ -248,6 +248,9 @@ public final class HealthChecks {
     growth(found);
     process(found);
     certificates(new FileDiagnosis(found));
+    if (status.leader() != null) {
+      OwnMachine.harmfulRecoveryFile().ifPresent(new FileDiagnosis(found)::recoverySettings);
+    }
     parts.instruments().checks().forEach(check -> check.accept(found));
     var slowest = hub.slowest();
     found.watcher(slowest.client(), slowest.revisions());

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.config.HttpUrl;
 import sampo.config.Settings;
@@ -59,6 +61,16 @@ public final class OwnMachine {
     return environment.getOrDefault("HOSTNAME", "").matches("[0-9a-f]{12}")
         ? Machine.Kind.CONTAINER
         : Machine.Kind.PROCESS;
+  }
+
+  /// The unit's file for a recovery, if it still exists and has given this process a variable that
+  /// counts again at the next loss.
+  static Optional<Path> harmfulRecoveryFile() {
+    boolean isHarmful =
+        Stream.of("SAMPO_INITIAL_CLUSTER", "SAMPO_INITIAL_SNAPSHOT_ACCEPT_LOSS")
+            .anyMatch(System.getenv()::containsKey);
+    return Optional.of(Path.of("/etc/sampo/recovery"))
+        .filter(file -> isHarmful && Files.exists(file));
   }
 
   private static String controlGroups() {

@@ -63,8 +63,9 @@ public final class MemberStartup {
     PortCheck.requireFree(given);
     RootUser.requireUsable(given.security().auth());
     Settings settings = StoredSettings.resolve(given);
-    var flags = StartupFlags.of(settings);
-    Settings decided = new MemberStartup(settings).decide(flags, false, program);
+    var startup = new MemberStartup(settings);
+    var flags = StartupFlags.of(settings).at(startup.time.instant());
+    Settings decided = startup.decide(flags, false, program);
     // A later decision in this process restores nothing, and must not begin empty instead.
     return flags.restore().isOn() && flags.state() == ClusterState.AUTO
         ? decided.in(ClusterState.JOINING)

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +24,9 @@ final class CommandText {
 
   /// Text that needs no quotes in a shell or in a file of variables, except for its brackets.
   private static final Pattern PLAIN = Pattern.compile("(?!-)[\\w.:@=,/+\\[\\]-]*");
+
+  private static final Set<String> OWN_MACHINE =
+      Set.of("localhost", "127.0.0.1", "::1", "0.0.0.0", "::");
 
   private static final String NOW = "$(date -u +%FT%TZ)";
 
@@ -94,7 +98,8 @@ final class CommandText {
           Stream.concat(
               Stream.of("AUTO_RESTORE=true"), declaration("", word(timeline), word(to), NOW));
       case Setting.RestoreOwnStore() -> declaration(aside(), "", "", NOW);
-      case Setting.AcceptLoss() -> Stream.of("INITIAL_SNAPSHOT_ACCEPT_LOSS=true");
+      case Setting.AcceptLoss() ->
+          Stream.of("INITIAL_SNAPSHOT_ACCEPT_LOSS=true", "INITIAL_SNAPSHOT_DECLARED_AT=" + NOW);
     };
   }
 
@@ -140,7 +145,11 @@ final class CommandText {
     };
   }
 
+  /// An address such as that of the package's first member would name the administrator's machine.
   private static String ssh(List<String> members, String command) {
+    if (members.stream().map(CommandText::host).anyMatch(OWN_MACHINE::contains)) {
+      throw new NoCommand();
+    }
     return members.size() == 1
         ? "ssh root@%s %s".formatted(hosts(members), command)
         : "for host in %s; do ssh root@$host %s; done".formatted(hosts(members), command);
@@ -176,7 +185,8 @@ final class CommandText {
       case Setting.RestoreTimeline(var timeline, var to) ->
           Stream.of("timeline=" + word(timeline), "restoreTo=" + word(to), "declaredAt=" + NOW)
               .map("--set-string recovery."::concat);
-      case Setting.AcceptLoss() -> Stream.of("--set recovery.acceptLoss=true");
+      case Setting.AcceptLoss() ->
+          Stream.of("--set recovery.acceptLoss=true", "--set-string recovery.declaredAt=" + NOW);
     };
   }
 
@@ -204,7 +214,7 @@ final class CommandText {
         var lines = new ArrayList<>(preparation(restart));
         lines.add("export " + variables(restart));
         restart.members().forEach(CommandText::word);
-        yield "%s # for the members at %s, between their stop and their start"
+        yield "%s # then restart the members at %s with these in place of the flags of the same names"
             .formatted(String.join(" && ", lines), String.join(" and ", restart.members()));
       }
     };

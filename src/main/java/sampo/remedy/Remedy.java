@@ -53,7 +53,8 @@ public record Remedy(String purpose, List<Step> steps) {
         Comparator.comparing(
             address -> holders.stream().noneMatch(each -> each.address.equals(address))));
     return of(
-        "If too few members have their data, to continue from the newest that is left",
+        "If too few members have their data, to continue from the newest that is left"
+            + (foreign.isEmpty() ? "" : " and give up the other cluster at " + foreign),
         Step.empty(foreign),
         Step.restart(own, new Setting.ContinueFrom(new Survivor(named.name, cluster))));
   }
@@ -63,7 +64,8 @@ public record Remedy(String purpose, List<Step> steps) {
   /// @param others the members of all other sides
   public static Remedy keepSide(String kept, Collection<String> others, Setting members) {
     return of(
-        "To keep the side of %s, which has the highest revision, and give up the other's writes"
+        ("If they should be one cluster, to keep the side of %s, which has the highest revision,"
+                + " and give up the other's writes")
             .formatted(kept),
         Step.empty(others, members));
   }

@@ -28,7 +28,7 @@ public sealed interface Setting {
   /// Declares the store that the same step has moved aside, as of now.
   record RestoreOwnStore() implements Setting {}
 
-  /// `--initial-snapshot-accept-loss`.
+  /// `--initial-snapshot-accept-loss`, as of now.
   record AcceptLoss() implements Setting {}
 
   /// The `--initial-cluster` of some members. Those without a name are left out.

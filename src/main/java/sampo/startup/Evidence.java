@@ -98,6 +98,10 @@ public final class Evidence {
 
   private Set<String> findMembers() {
     var members = named();
+    if (disk instanceof Disk.Removed removed) {
+      // A founder's flags name nobody who could add it again.
+      members.addAll(removed.members());
+    }
     var recorded = new ArrayList<>(backups.records());
     var heard = new HashSet<String>();
     for (int size = 0; size != members.size(); ) {

@@ -260,11 +260,22 @@ final class RecoveryRules {
     return declares(reports, member);
   }
 
+  /// Whether the declared state is anywhere but in a location that cannot be read.
+  static boolean hasSource(Evidence evidence) {
+    RestoreSettings declared = evidence.flags().restore();
+    return !declared.snapshot().isEmpty()
+        || !ends(evidence.reports(), timeline(declared)).isEmpty();
+  }
+
+  private static long timeline(RestoreSettings declared) {
+    return declared.timeline().isEmpty() ? 0 : Long.parseUnsignedLong(declared.timeline(), 16);
+  }
+
   private Decision restore() {
     var declaring = reports.stream().filter(this::declares).toList();
     boolean isDeclaredHere = declaring.stream().anyMatch(this::isThis);
     // By a timeline, the operator says that the members which only the backups name are gone.
-    boolean acceptsLoss = isDeclaredHere && flags.restore().acceptsLoss();
+    boolean acceptsLoss = isDeclaredHere && flags.restore().acceptsLoss() && hasSource(evidence);
     boolean areGone =
         (acceptsLoss || (isDeclaredHere && !flags.restore().timeline().isEmpty()))
             && evidence.isSilenceLong();
@@ -319,8 +330,7 @@ final class RecoveryRules {
   private Decision restoreDeclared(List<StartupReport> declaring) {
     RestoreSettings declared = flags.restore();
     boolean isFile = !declared.snapshot().isEmpty();
-    long timeline =
-        declared.timeline().isEmpty() ? 0 : Long.parseUnsignedLong(declared.timeline(), 16);
+    long timeline = timeline(declared);
     var best =
         ends(declared.to().isEmpty() ? reports : declaring, timeline).stream()
             .filter(_ -> !isFile)

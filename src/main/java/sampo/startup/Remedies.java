@@ -52,8 +52,8 @@ final class Remedies {
                       : add("To add it"));
           case INITIAL_CLUSTER -> Stream.of(sameMembers());
           case SILENT -> members.isEmpty() ? Stream.of(showLog(flags.address())) : silent(members);
-          case NO_LEADER, SURVIVOR -> lostQuorum(cause);
-          case OTHER_CLUSTER -> Stream.of(oneCluster());
+          case NO_LEADER, SURVIVOR -> lostQuorum(cause).filter(_ -> canCompare());
+          case OTHER_CLUSTER -> Stream.of(oneCluster()).filter(_ -> canCompare());
           case LOCATION ->
               Stream.concat(Stream.of(showLog(members.getFirst())), despiteLocation(members));
           case OTHER_INSTALLATION -> otherInstallation(members);
@@ -114,7 +114,9 @@ final class Remedies {
         running.values().stream().anyMatch(each -> each.memberAt(flags.address()).isPresent());
     return Stream.of(
         Remedy.of("To switch it off", new Step.Retire(flags.address())),
-        isListed || running.isEmpty() ? Remedy.of(purpose, Step.empty(self())) : add(purpose));
+        isListed || running.isEmpty()
+            ? new Remedy(purpose, flags.rejoining().steps())
+            : add(purpose));
   }
 
   private static Remedy showLog(String member) {
@@ -154,19 +156,17 @@ final class Remedies {
   private List<Remedy.Holder> holders() {
     var holders = new ArrayList<Remedy.Holder>();
     running.forEach(
-        (address, member) ->
-            member
-                .memberAt(address)
-                .filter(listed -> !listed.getName().isEmpty())
-                .map(
-                    listed ->
-                        new Remedy.Holder(
-                            listed.getName(),
-                            address,
-                            member.clusterId(),
-                            member.revision(),
-                            false))
-                .ifPresent(holders::add));
+        (address, member) -> {
+          if (!member.isBlank()) {
+            holders.add(
+                new Remedy.Holder(
+                    nameAt(address, member),
+                    address,
+                    member.clusterId(),
+                    member.revision(),
+                    false));
+          }
+        });
     for (StartupReport each : reports) {
       if (each.givesWay() instanceof StartupReport.GivesWay(_, var state, boolean isComplete)
           && state != null) {
@@ -176,6 +176,25 @@ final class Remedies {
       }
     }
     return holders;
+  }
+
+  /// A restored member lists no name before its first leader. After a wrong guess the members wait,
+  /// and their reports have the right one.
+  private String nameAt(String address, Serving member) {
+    var flagged =
+        flags.cluster().members().entrySet().stream()
+            .filter(each -> each.getValue().getFirst().address().equals(address))
+            .map(Map.Entry::getKey);
+    return Stream.concat(member.memberAt(address).map(each -> each.getName()).stream(), flagged)
+        .filter(name -> !name.isEmpty())
+        .findFirst()
+        .orElse("unknown");
+  }
+
+  /// Members up to 0.4.0 tell no revision, so no side can be chosen by it.
+  private boolean canCompare() {
+    return holders().stream().map(Remedy.Holder::clusterId).distinct().count() < 2
+        || running.values().stream().noneMatch(Serving::isOlderRelease);
   }
 
   private Stream<Remedy> lostQuorum(Decision.Cause cause) {
@@ -304,7 +323,8 @@ final class Remedies {
     }
     Setting list = list(waiting());
     if (evidence.ownRecord().isEmpty() && silent.stream().allMatch(evidence::isNamed)) {
-      return Optional.of(Remedy.of(GONE, Step.restart(waiting(), list)));
+      return Optional.of(
+          Remedy.of(GONE + ", to begin without their data", Step.restart(waiting(), list)));
     }
     var declaring = declaring();
     if (declaring.isEmpty()) {
@@ -388,8 +408,18 @@ final class Remedies {
     if (order.isPresent()) {
       return Stream.of(withSuffix(purpose, order.get(), true, false));
     }
-    if (!declaring().isEmpty()) {
-      return Stream.of(Remedy.of(purpose, Step.restart(declaring(), new Setting.AcceptLoss())));
+    var declaring = declaring();
+    if (declaring.contains(flags.address())
+        && !RecoveryRules.hasSource(evidence)
+        && reports.stream().allMatch(each -> each.backups().status() == Backups.Status.READ)) {
+      return Stream.of(
+          Remedy.of(
+              "No location has the declared state. For the newest one, if there is any",
+              Step.restart(declaring, new Setting.RestoreNewest())));
+    }
+    if (!declaring.isEmpty()) {
+      return Stream.of(Remedy.of(purpose, Step.restart(declaring, new Setting.AcceptLoss())))
+          .filter(_ -> declaring.contains(flags.address()) && RecoveryRules.hasSource(evidence));
     }
     return reportAt(members.getFirst())
         .map(each -> each.backups().newest())

@@ -1,5 +1,7 @@
 package sampo.startup;
 
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,6 +43,24 @@ public record StartupFlags(
   public StartupFlags withoutRecovery() {
     return new StartupFlags(
         name, state, cluster, new RestoreSettings(false, "", "", "", ""), null, false);
+  }
+
+  /// These flags at a time. `--initial-snapshot-accept-loss` ends a day after its declaration: one
+  /// that was forgotten must not bring old data back when a location fails for a moment.
+  public StartupFlags at(Instant now) {
+    if (restore.declaredAt().isEmpty()
+        || OffsetDateTime.parse(restore.declaredAt()).plusDays(1).toInstant().isAfter(now)) {
+      return this;
+    }
+    var careful =
+        new RestoreSettings(
+            restore.automatic(),
+            restore.snapshot(),
+            restore.to(),
+            restore.timeline(),
+            restore.identity(),
+            restore.declaredAt());
+    return new StartupFlags(name, state, cluster, careful, survivor, canRestore);
   }
 
   /// The [HttpUrl#address] of this member.

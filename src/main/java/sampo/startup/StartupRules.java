@@ -106,7 +106,9 @@ public final class StartupRules {
   /// A backup location must not keep a cluster from starting. So a member that it records counts
   /// only if it responds.
   private Decision unlessExpected() {
-    if (!serving(this::expectsJoin).isEmpty() || RecoveryRules.isWanted(evidence)) {
+    var running = serving(_ -> true);
+    if (running.entrySet().stream().anyMatch(each -> expectsJoin(each.getKey(), each.getValue()))
+        || RecoveryRules.isWanted(evidence)) {
       return byPeers();
     }
     if (hasUnasked()) {
@@ -118,19 +120,18 @@ public final class StartupRules {
   }
 
   /// A member that has never run may be the one that its cluster needs for a quorum.
-  private boolean expectsJoin(Serving peer) {
+  private boolean expectsJoin(String address, Serving peer) {
     var listed = peer.memberAt(flags.address());
-    boolean isSameCluster = peer.clusterId() == flags.cluster().clusterId();
     boolean isLate =
-        isSameCluster
+        peer.clusterId() == flags.cluster().clusterId()
             && !peer.hasLeader()
             && listed
                 .filter(each -> each.getID() == flags.cluster().memberId(flags.name()).value())
                 .filter(each -> each.getName().isEmpty())
                 .isPresent();
-    boolean isRecorded =
-        evidence.ownRecord().filter(each -> each.clusterId() == peer.clusterId()).isPresent();
-    return !peer.isBlank() && !isLate && (listed.isPresent() || isSameCluster || isRecorded);
+    return !peer.isBlank()
+        && !isLate
+        && (listed.isPresent() || flags.addresses().contains(address));
   }
 
   private Decision bootstrap(Basis basis) {

@@ -93,6 +93,7 @@ final class FindingCommandsTest {
     files.secrets(FILE, List.of(1), 2, DAYS);
     files.secrets(FILE, List.of(), 2, DAYS);
     files.rootPassword(FILE);
+    files.recoverySettings(FILE);
     files.lostRecord("");
     files.deleted(DAYS, true);
     return found.findings();

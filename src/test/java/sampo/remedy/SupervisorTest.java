@@ -106,6 +106,8 @@ final class SupervisorTest {
     var rejoin = Remedy.rejoin("sampo-1.sampo-headless.shop.svc:2380");
     assertThat(new Supervisor(Kind.OTHER, "/data").command(rejoin)).isEmpty();
     assertThat(new Supervisor(Kind.STATEFUL_SET, "/data").command(rejoin)).isEmpty();
+    assertThat(new Supervisor(Kind.SYSTEMD, "/data").command(Remedy.rejoin("127.0.0.1:2380")))
+        .isEmpty();
   }
 
   @Test

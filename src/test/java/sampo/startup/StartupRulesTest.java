@@ -2,6 +2,7 @@ package sampo.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -160,6 +161,9 @@ final class StartupRulesTest {
     waits("a", Cause.NO_LEADER, "c:1");
     runs("c", 'c', 5);
     assertThat(of("a")).isInstanceOf(Decision.Join.class);
+    var list = ((Standing.Serving) others.get("c:1")).list().toBuilder().removeMembers(0);
+    others.put("c:1", new Standing.Serving(list.build()));
+    assertThat(of("a")).as("beside a cluster without it").isInstanceOf(Decision.Bootstrap.class);
   }
 
   @Test
@@ -217,6 +221,17 @@ final class StartupRulesTest {
     waits("a", Cause.LOCATION, accept);
     empty("a", down, AUTO_RESTORE, "--initial-snapshot=/backups", accept);
     restores("a", BUMP);
+
+    empty(
+        "a",
+        down,
+        AUTO_RESTORE,
+        "--initial-snapshot=/backups",
+        accept,
+        "--initial-snapshot-declared-at=2030-01-01T00:00:00Z");
+    var flags = waiting.get("a:1").flags();
+    assertThat(flags.at(Instant.parse("2030-01-01T23:59:00Z")).restore().acceptsLoss()).isTrue();
+    assertThat(flags.at(Instant.parse("2030-01-02T00:01:00Z")).restore().acceptsLoss()).isFalse();
   }
 
   /// The list of a member of the flags' cluster before its first entry.

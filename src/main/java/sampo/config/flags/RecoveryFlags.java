@@ -54,7 +54,8 @@ final class RecoveryFlags {
       defaultValue = "false",
       description =
           "Restore the declared state although --backup-dir cannot be read or written, or records"
-              + " members that do not respond. Newer writes there are given up.")
+              + " members that do not respond. Newer writes there are given up. It ends a day after"
+              + " --initial-snapshot-declared-at.")
   private boolean acceptsLoss;
 
   @Option(

@@ -151,6 +151,17 @@ public record FileDiagnosis(Diagnosis found) {
     return new Finding(one.id(), one.severity(), one.member(), one.text(), command);
   }
 
+  /// A recovery is over, and its file has settings that would do harm in the next one.
+  public void recoverySettings(Path file) {
+    found.add(
+        "recovery-settings",
+        warning,
+        ("%s remains from a recovery. After the next loss, it could make the member overlook other"
+                + " members or newer backups. Remove it; the member needs no restart.")
+            .formatted(file),
+        found.machine().run("rm " + Machine.word(file.toString())));
+  }
+
   /// @param fault why the next startup would reject the data directory
   public void lostRecord(String fault) {
     found.add(

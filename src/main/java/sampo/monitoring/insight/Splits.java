@@ -3,8 +3,6 @@ package sampo.monitoring.insight;
 import static sampo.monitoring.insight.Finding.Severity.critical;
 
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -45,10 +43,6 @@ record Splits(List<Health> members, List<Contact> contacts) {
       return health.data() == null ? 0 : health.data().revision();
     }
 
-    Collection<String> peerUrls() {
-      return health.peerUrls() == null ? List.of() : health.peerUrls().values();
-    }
-
     String describe() {
       var data = health.data();
       var label = health.member() + (endpoint.isEmpty() ? "" : " at " + endpoint);
@@ -70,8 +64,7 @@ record Splits(List<Health> members, List<Contact> contacts) {
   }
 
   /// The command saves the other side. The one that gives it up stands in the text, because the
-  /// choice is the operator's. It is printed only for members that name each other's addresses: the
-  /// endpoints may be those of two clusters that are both wanted.
+  /// choice is the operator's.
   private Finding withCommands(Finding finding, List<Side> sides) {
     Side kept = sides.stream().max(Comparator.comparingLong(Side::revision)).orElse(null);
     var others =
@@ -100,7 +93,8 @@ record Splits(List<Health> members, List<Contact> contacts) {
     var emptied = new TreeSet<String>();
     for (Side side : all) {
       var url = side.health.peerUrl(side.health.id());
-      if (url.isPresent() && !Collections.disjoint(side.peerUrls(), kept.peerUrls())) {
+      if (url.isPresent()
+          && (side.equals(kept) || !url.equals(kept.health.peerUrl(kept.health.id())))) {
         names.put(url.get().text(), side.health.member());
         if (others.contains(side)) {
           emptied.add(url.get().address());
