@@ -190,8 +190,10 @@ final class GatewayCertificateTest {
         });
         const form = () => new Promise((done) => {
           document.body.innerHTML = `<iframe name=f></iframe>
-            <form method=post enctype=text/plain target=f action="${base}/v3/kv/put"><input></form>`;
-          Object.assign(document.querySelector("input"), {name: put.slice(0, -1) + ',"x":"', value: '"}'});
+            <form method=post enctype=text/plain target=f action="${base}/v3/kv/put">
+            <input></form>`;
+          const field = {name: put.slice(0, -1) + ',"x":"', value: '"}'};
+          Object.assign(document.querySelector("input"), field);
           document.querySelector("iframe").onload = done;
           document.querySelector("form").submit();
         });

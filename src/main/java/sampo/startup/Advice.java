@@ -368,7 +368,7 @@ final class Advice {
   private static String despiteLocation(StartupFlags flags) {
     return flags.restore().isDeclared() && !flags.restore().acceptsLoss()
         ? ". To restore the declared state without it, give --initial-snapshot-accept-loss, and no"
-              + " older --initial-snapshot-declared-at than a day"
+            + " older --initial-snapshot-declared-at than a day"
         : "";
   }
 

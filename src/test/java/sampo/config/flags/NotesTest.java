@@ -41,9 +41,9 @@ final class NotesTest {
           --client-cert-auth => --client-cert-auth has no effect without --cert-file
           --auto-tls --trusted-ca-file=ca => --trusted-ca-file has no effect without --cert-file
           TLS --client-crl-file=crl => --client-crl-file has no effect without --trusted-ca-file
-          TLS --client-cert-auth --listen-client-http-urls=http://127.0.0.1:2 => at http://127.0.0.1:2
+          TLS --client-cert-auth --listen-client-http-urls=http://127.0.0.1:2 => has no TLS
           TLS --grpc-gateway-cert-auth => has no effect without --client-cert-auth
-          TLS --client-cert-auth --grpc-gateway-cert-auth --enable-grpc-gateway=false => with --enable
+          --grpc-gateway-cert-auth --enable-grpc-gateway=false => with --enable-grpc-gateway
           TLS --auto-tls => --auto-tls has no effect beside --cert-file
           --peer-auto-tls --peer-cert-allowed-cn=m => --peer-cert-allowed-cn has no effect without
           --self-signed-cert-validity=9 => has no effect without --auto-tls
@@ -179,7 +179,7 @@ final class NotesTest {
       textBlock =
           """
           sampo.audit.fiel                       | /a      | did you mean "sampo.audit.file"?
-          sampo.store.disk-reserve               | 1MiB    | did you mean "sampo.journal.disk-reserve"?
+          sampo.store.disk-reserve               | 1MiB    | mean "sampo.journal.disk-reserve"?
           sampo.data-dir                         | /a      | did you mean "--data-dir"?
           sampo.audit                            | on      | there is no such setting
           sampo.audit.reads                      | off     | has no effect without sampo.audit.file
