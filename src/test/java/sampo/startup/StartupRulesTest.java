@@ -14,6 +14,9 @@ import sampo.config.Identity;
 import sampo.config.flags.Configuration;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListResponse;
+import sampo.remedy.Remedy;
+import sampo.remedy.Setting;
+import sampo.remedy.Step;
 import sampo.startup.Decision.Cause;
 
 /// The rows of docs/reference/startup.md, and the cases that the simulator's lives lack: older
@@ -425,5 +428,39 @@ final class StartupRulesTest {
   void aSurvivorWithoutDataIsRejected() {
     start("c", new Disk.Inspected(null, false, Set.of()), Backups.NONE, CONTINUE);
     assertThat(((Decision.Reject) of("c")).reason()).contains("has lost its data");
+  }
+
+  /// No life loses the journals of all members.
+  @Test
+  void withoutAnyJournalTheRemedyRestoresTheNewestStoreOrBackup() {
+    start("a", new Disk.Inspected(at(5), false, Set.of()), Backups.NONE, CONTINUE);
+    start("b", new Disk.Inspected(at(6), false, Set.of()), Backups.NONE, CONTINUE);
+    empty("c", backups(4));
+    assertThat(remedyOf("a").purpose()).isEqualTo("To restore the store of b");
+    assertThat(remedyOf("a").steps().getFirst())
+        .isEqualTo(
+            Step.empty(
+                List.of("b:1"),
+                new Setting.Members("b=http://b:1"),
+                new Setting.RestoreOwnStore()));
+    empty("c", backups(6));
+    assertThat(remedyOf("a").purpose()).isEqualTo("To restore the newest backups");
+  }
+
+  @Test
+  void noRemedyEmptiesAMemberWhoseRevisionIsUnknown() {
+    empty("a", Backups.NONE);
+    runs("b", 'b', 0);
+    runs("c", 'c', 1);
+    var list = ((Standing.Serving) others.get("c:1")).list().toBuilder();
+    list.getHeaderBuilder().setClusterId(8);
+    others.put("c:1", new Standing.Serving(list.build()));
+    waits("a", Cause.OTHER_CLUSTER, "several run");
+    assertThat(new Remedies(waiting.get("a:1")).of(Cause.OTHER_CLUSTER, List.of())).isEmpty();
+  }
+
+  private Remedy remedyOf(String name) {
+    var wait = (Decision.Wait) of(name);
+    return new Remedies(waiting.get(name + ":1")).of(wait.cause(), wait.members()).getFirst();
   }
 }

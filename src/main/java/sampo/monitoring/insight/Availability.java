@@ -160,6 +160,24 @@ final class Availability {
             one.id().equals(NO_LEADER) && one.member().equals(member.member())
                 ? withoutLeader(member, one)
                 : one);
+    if (awaitsRemovedPeer(member)) {
+      var wayBack = links.address(member.id()).map(Remedy::rejoin).map(links::sentence).orElse("");
+      findings.replaceAll(
+          one ->
+              one.id().equals("lost-data") && one.member().equals(member.member())
+                  ? one.with(
+                      one.severity(),
+                      one.text() + " It waits for a member that was removed since." + wayBack)
+                  : one);
+    }
+  }
+
+  /// A member without data waits for all those that the cluster had when it joined.
+  private boolean awaitsRemovedPeer(Health member) {
+    return member.hasLostData()
+        && links.members().stream()
+            .filter(other -> other.id().equals(other.leader()))
+            .anyMatch(leader -> !leader.members().keySet().containsAll(member.members().keySet()));
   }
 
   /// The finding of a member has the ids of others, and speaks for the whole cluster.

@@ -12,6 +12,8 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -294,6 +296,24 @@ final class RecoveryTest {
     restoreAutomatically("--initial-snapshot=" + away, "--initial-snapshot-accept-loss");
     start("a");
     allHave("in the file");
+  }
+
+  /// These are the steps of the command for members that have all lost their journals.
+  @Test
+  void aStoreThatWasMovedAsideIsRestoredAsADeclaredState() throws Exception {
+    cluster("a");
+    restoreAutomatically();
+    start("a");
+    archive("in the store");
+    stop("a");
+    Path aside = Files.move(directory.resolve("a/member"), directory.resolve("a/member.before"));
+    Files.move(aside.resolve("journal"), directory.resolve("lost-journal"));
+    Files.move(backups(), directory.resolve("lost-backups"));
+    restoreAutomatically(
+        "--initial-snapshot=" + aside,
+        "--initial-snapshot-declared-at=" + OffsetDateTime.now(ZoneOffset.UTC));
+    start("a");
+    allHave("in the store");
   }
 
   @Test
