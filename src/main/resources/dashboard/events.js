@@ -73,7 +73,7 @@ export function reach(members, found) {
   const ofElections = Math.min(...members.flatMap(({ report }) => !report ? []
     : report.elections.length < KEPT_ELECTIONS ? report.time - 1000 * report.uptimeSeconds : report.elections[0].time));
   const ofChanges = Math.min(...found.flatMap((one) => one.data.since ?? []));
-  if (ofChanges < Infinity) return `known since ${clock(Math.max(ofElections, ofChanges))}; of earlier events, some are missing`;
+  if (ofChanges < Infinity) return `known since ${clock(Math.max(ofElections, ofChanges))}; earlier ones may be missing`;
   return (ofElections < Infinity ? `elections since ${clock(ofElections)}; ` : "") + "changes of members and alarms are unknown";
 }
 

@@ -114,9 +114,11 @@ export function reason(election, members) {
   const isAgain = former.id === election.to;
   const cause = CAUSES[former.report?.resigned[before?.term]
     ?? (isAgain ? undefined : members.find((m) => m.id === election.to)?.report?.stood[election.term])];
-  // That a member is silent now explains only the last election, and not its own.
+  // That a member is silent now explains nothing if it has led since, or has handed over.
+  const maySpeak = former.report
+    || ((!cause || cause === CAUSES.TIMEOUT) && !all.some((one) => one.term > election.term && one.to === former.id));
   const sentences = [cause, isAgain ? "led before, and was elected again"
-    : (former.report || election.term === all[0].term) && fate(former.report, election)].filter(Boolean);
+    : maySpeak && fate(former.report, election)].filter(Boolean);
   return sentences.map((text) => `${former.name} ${text}.`).join(" ") || "No running member has recorded the reason.";
 }
 

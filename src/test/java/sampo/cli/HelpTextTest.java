@@ -99,6 +99,11 @@ final class HelpTextTest {
         .containsSubsequence("Server commands:\n  server ", "Key-value commands:\n  get ");
   }
 
+  @Test
+  void theHelpOfTheProgramSaysWhereTheManualIs() {
+    assertThat(program().getUsageMessage()).contains("/usr/share/doc/sampo/README.md");
+  }
+
   /// groff is the checker of the syntax.
   @Test
   @Tag("process")

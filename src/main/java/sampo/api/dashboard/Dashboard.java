@@ -5,7 +5,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,10 +36,6 @@ public final class Dashboard {
   private static final String PAGE = "/dashboard";
   private static final String FILES = "/dashboard/";
   private static final String API = "/dashboard/api/";
-
-  /// The headers that reverse proxies add.
-  private static final List<String> OF_PROXIES =
-      List.of("forwarded", "x-forwarded-for", "x-real-ip", "via");
 
   /// The operations that, like the reports, need only a certificate. The others show or change
   /// data. For them it counts only by a setting, because a proxy with one may send none of its
@@ -189,9 +184,6 @@ public final class Dashboard {
   /// its clients, and one that names no user leads to the login form.
   private @Nullable String certificateUser(Request request) {
     var name = request.certificateUser();
-    boolean isForwarded = OF_PROXIES.stream().anyMatch(request.headers()::contains);
-    return name == null || isForwarded || !member.permissions().state().users().containsKey(name)
-        ? null
-        : name;
+    return name == null || !member.permissions().state().users().containsKey(name) ? null : name;
   }
 }

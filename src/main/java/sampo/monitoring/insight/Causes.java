@@ -65,6 +65,7 @@ final class Causes {
           new Rule("runaway-prefix", critical, false, Set.of("space")),
           new Rule("no-leader", info, true, Set.of("backup-missing", "backup-unverified")),
           new Rule("backup-missing", warning, true, Set.of("backup-unverified", "auto-restore")),
+          new Rule("backup-unknown", warning, true, Set.of("backup-unverified")),
           new Rule("archive-gap", warning, true, Set.of("old-backup", "backup-unverified")),
           new Rule("archive-lag", warning, true, Set.of("old-backup", "backup-unverified")),
           new Rule("behind", info, true, Set.of("lag", "archive-lag")));

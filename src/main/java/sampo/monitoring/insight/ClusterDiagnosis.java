@@ -123,7 +123,8 @@ public final class ClusterDiagnosis {
   }
 
   private void findingsOf(Health member) {
-    for (var one : member.findings()) {
+    for (var own : member.findings()) {
+      var one = BackupDiagnosis.updated(own);
       boolean isExpected = member.hasJustStarted() && OF_STARTUP.contains(one.id());
       findings.add(
           isExpected ? one.with(info, one.text()) : FileDiagnosis.withInstalls(one, members()));

@@ -132,7 +132,12 @@ final class SetupDiagnosis {
                   + " Helm chart: backups.url.",
               "sampo snapshot save backup.db"));
     }
-    setups.values().stream().map(Setup::findings).filter(Objects::nonNull).forEach(found::addAll);
+    setups.values().stream()
+        .map(Setup::findings)
+        .filter(Objects::nonNull)
+        .flatMap(List::stream)
+        .map(BackupDiagnosis::updated)
+        .forEach(found::add);
     found.addAll(unknown());
     return found;
   }

@@ -296,6 +296,17 @@ final class DiagnosisTest {
   }
 
   @Test
+  void anOlderMemberThatFindsNoBackupMayOnlyBeUnableToRead() {
+    var json = new Gson().toJsonTree(member(1).health());
+    var old = new Finding("backup-missing", Severity.warning, "m1", "", "sampo snapshot now");
+    json.getAsJsonObject().add("findings", new Gson().toJsonTree(List.of(old)));
+    var first = new Answer(new Gson().fromJson(json, Health.class), 0);
+    assertThat(findings(List.of(first, member(2), member(3)), Map.of()))
+        .extracting(Finding::command)
+        .containsExactly("sampo snapshot location");
+  }
+
+  @Test
   void noFindingSpeaksForAMemberThatHasNotReported() {
     var setup = new Health.Setup(true, true, true, true, false, List.of("a", "b"), List.of());
     var silent = Map.of("m3", new Silence("3", Silence.Kind.NO_RESPONSE, "timeout"));

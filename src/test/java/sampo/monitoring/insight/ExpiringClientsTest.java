@@ -57,6 +57,7 @@ final class ExpiringClientsTest {
   @Test
   void aConnectionOfYearsIsNamedWhenItsTimeComes() {
     var _ = open(RENEWED, "a");
+    open(RENEWED, "a").run();
     assertThat(named()).isEmpty();
     time.advance(Duration.ofDays(671));
     assertThat(named()).containsExactly("shop a");
@@ -65,6 +66,7 @@ final class ExpiringClientsTest {
   @Test
   void aRenewalHidesNoOpenConnectionAndEndsTheFindingWithIt() {
     var close = open(OLD, "a");
+    open(OLD, "a").run();
     var _ = open(RENEWED, "a");
     time.advance(Duration.ofDays(2));
     assertThat(named()).containsExactly("shop a");
