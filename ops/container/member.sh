@@ -9,7 +9,7 @@ read_member() {
     [[ -r $file ]] || continue
     while IFS= read -r line; do
       name=${line%%=*}
-      if [[ $name =~ ^(ETCD_[A-Z_]+|SAMPO_HEALTH_URL|SAMPO_ROOT_PASSWORD_FILE)$ && -z ${!name:-} ]]; then
+      if [[ $name =~ ^(ETCD_[A-Z_]+|SAMPO_HEALTH_(URL|PID|STARTED)|SAMPO_ROOT_PASSWORD_FILE)$ && -z ${!name:-} ]]; then
         printf -v "$name" %s "${line#*=}"
       fi
     done <"$file"

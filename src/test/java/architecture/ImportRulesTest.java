@@ -394,7 +394,7 @@ final class ImportRulesTest {
         .resideOutsideOfPackages("sampo.config..", "sampo.startup", "sampo.cli.move")
         .and()
         .haveNameNotMatching(
-            ".*\\.(DirectoryOwner|RestoredMembers|MovedPeers|SnapshotCommand\\$.*)")
+            ".*\\.(ContainerNotice|DirectoryOwner|RestoredMembers|MovedPeers|SnapshotCommand\\$.*)")
         .should()
         .accessTargetWhere(
             target(fullNameMatching(".*\\.InitialCluster\\.(members|namesById|urls)\\(.*")))

@@ -188,12 +188,21 @@ public record Settings(
   /// These settings for a member that listens at any free port, where no peer finds it.
   public Settings withoutPeerPort() {
     var url = HttpUrl.parse(listenPeerUrls.getFirst().text().replaceFirst("\\d+$", "0"));
+    return at(dataDir, List.of(url));
+  }
+
+  /// These settings with another data directory.
+  public Settings storedIn(Path directory) {
+    return at(directory, listenPeerUrls);
+  }
+
+  private Settings at(Path directory, List<HttpUrl> peerUrls) {
     return new Settings(
         name,
-        dataDir,
+        directory,
         listenClientUrls,
         advertiseClientUrls,
-        List.of(url),
+        peerUrls,
         initialAdvertisePeerUrls,
         initialCluster,
         initialClusterState,

@@ -12,6 +12,7 @@ import org.slf4j.Logger;
 import sampo.config.ApplicationConf;
 import sampo.config.HttpUrl;
 import sampo.config.Settings;
+import sampo.datadir.StoredMembers;
 import sampo.node.PortCheck;
 import sampo.storage.Directories;
 import sampo.tls.CertificateSource;
@@ -23,16 +24,35 @@ import sampo.tls.CertificateSource;
 /// PID namespace, because containers may share the directory.
 final class ContainerNotice {
 
-  private ContainerNotice() {}
+  private final List<String> lines;
+  private final Logger logger;
 
-  static void write(Settings settings, Logger logger) {
+  private ContainerNotice(List<String> lines, Logger logger) {
+    this.lines = lines;
+    this.logger = logger;
+  }
+
+  /// Writes the notice of a member that has not started yet.
+  static ContainerNotice write(Settings settings, Logger logger) {
     // A second member that cannot start must not replace the file of the running one.
     PortCheck.requireFree(settings);
+    var notice = new ContainerNotice(lines(settings), logger);
+    notice.publish();
+    return notice;
+  }
+
+  /// From now on, the member responds at its URLs.
+  void started() {
+    lines.add("SAMPO_HEALTH_STARTED=true");
+    publish();
+  }
+
+  private void publish() {
     try {
       String namespace = Files.readSymbolicLink(Path.of("/proc/self/ns/pid")).toString();
       Path directory = Path.of(Files.isWritable(Path.of("/tmp")) ? "/tmp" : "/dev/shm");
       Directories.rename(
-          Files.write(Files.createTempFile(directory, "sampo-member", ".part"), lines(settings)),
+          Files.write(Files.createTempFile(directory, "sampo-member", ".part"), lines),
           directory.resolve("sampo-member-" + namespace.replaceAll("\\D", "")));
     } catch (IOException failed) {
       logger.warn(
@@ -52,6 +72,9 @@ final class ContainerNotice {
             .orElse(settings.advertiseClientUrls().getFirst());
     var lines = new ArrayList<String>();
     lines.add("SAMPO_HEALTH_URL=" + probed.orElse(withHttp.getFirst()));
+    if (hasPeers(settings)) {
+      lines.add("SAMPO_HEALTH_PID=" + ProcessHandle.current().pid());
+    }
     lines.add("ETCD_ADVERTISE_CLIENT_URLS=" + endpoint);
     var source = settings.security().clients().source();
     if (endpoint.secure() && source instanceof CertificateSource.Files files) {
@@ -68,6 +91,12 @@ final class ContainerNotice {
       lines.add("SAMPO_ROOT_PASSWORD_FILE=" + Path.of(password).toAbsolutePath());
     }
     return lines;
+  }
+
+  /// A member with peers need only live to be healthy. Its data outrank its flags.
+  private static boolean hasPeers(Settings settings) {
+    var stored = StoredMembers.find(settings);
+    return stored == null ? settings.initialCluster().members().size() > 1 : stored.hasPeers();
   }
 
   /// The first URL with a known TCP port, if possible without TLS, as the container reaches it.

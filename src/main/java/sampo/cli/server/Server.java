@@ -3,6 +3,7 @@ package sampo.cli.server;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -92,12 +93,11 @@ public final class Server implements Callable<Integer> {
     Logging.configure(configuration.settings().log());
     var etcd = new EtcdLines(configuration);
     configuration.notes(ApplicationConf.load()).forEach(LOGGER::warn);
-    if (environment.isInImage()) {
-      ContainerNotice.write(configuration.settings(), LOGGER);
-    }
+    var notice = noticeInImage(configuration.settings());
     MemoryLimit.check(LOGGER);
     CertificateParser.useInHandshakes();
     SampoNode member = startMember(configuration.settings());
+    notice.ifPresent(ContainerNotice::started);
     Logging.writeInBackground();
     HeapReturn.start();
     SystemdNotice systemd = SystemdNotice.of(System.getenv());
@@ -117,6 +117,14 @@ public final class Server implements Callable<Integer> {
     etcd.closed();
     Logging.flush();
     return exitCode;
+  }
+
+  private Optional<ContainerNotice> noticeInImage(Settings settings) {
+    if (!environment.isInImage()) {
+      return Optional.empty();
+    }
+    ContainerVolume.ofThisProcess().requireWritable(settings);
+    return Optional.of(ContainerNotice.write(settings, LOGGER));
   }
 
   private SampoNode startMember(Settings settings) throws Exception {
@@ -151,7 +159,8 @@ public final class Server implements Callable<Integer> {
 
   private Configuration configuration() {
     try {
-      return Configuration.of(flags, spec.commandLine().getParseResult(), environment);
+      var given = Configuration.of(flags, spec.commandLine().getParseResult(), environment);
+      return environment.isInImage() ? ContainerVolume.ofThisProcess().select(given) : given;
     } catch (InvalidSettings wrong) {
       throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
     }

@@ -34,7 +34,7 @@ final class OwnVariables {
   private static final Pattern OF_OTHERS =
       Pattern.compile(
           "SAMPO_(AOT_OUTPUT|BACKUPS|BACKUP_IDENTITY|BENCH_\\w+|BOM|CALLED|CALLER_\\d*|CLIENTS"
-              + "|CLIENT_CA_FILE|DATA|FLAGS|HEALTHY_WITHIN|HEALTH_URL|IMAGE|IMAGE_HOST|MAVEN_URL"
+              + "|CLIENT_CA_FILE|DATA|FLAGS|HEALTHY_WITHIN|HEALTH_\\w*|IMAGE|IMAGE_HOST|MAVEN_URL"
               + "|PEER_SECRET|SETUP|TLS|VERDICTS"
               + "|(\\w+_)?(PORT(_\\d+_(TCP|UDP|SCTP)\\w*)?|SERVICE_HOST|SERVICE_PORT\\w*))");
 

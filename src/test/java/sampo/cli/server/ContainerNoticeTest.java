@@ -2,6 +2,7 @@ package sampo.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sampo.config.flags.Configuration;
@@ -25,5 +26,15 @@ final class ContainerNoticeTest {
         "--auto-tls --advertise-client-urls=https://box:9 --listen-client-urls=" + listened;
     assertThat(ContainerNotice.lines(Configuration.parse(flags.split(" ")).settings()))
         .contains("SAMPO_HEALTH_URL=" + health, "ETCD_ADVERTISE_CLIENT_URLS=" + endpoint);
+  }
+
+  @Test
+  void onlyAMemberWithPeersIsHealthyWithoutServing() {
+    String lives = "SAMPO_HEALTH_PID=" + ProcessHandle.current().pid();
+    String cluster = "--initial-cluster=default=http://localhost:2380";
+    assertThat(ContainerNotice.lines(Configuration.parse(cluster).settings()))
+        .doesNotContain(lives);
+    assertThat(ContainerNotice.lines(Configuration.parse(cluster + ",b=http://b:1").settings()))
+        .contains(lives);
   }
 }
