@@ -174,7 +174,9 @@ record NewMember(Settings settings, String user, Findings findings) {
   ///
   /// @param test an operator of `test`
   private boolean may(String test, Path file) throws InterruptedException {
-    var command = new ArrayList<>(List.of("test", test, file.toString()));
+    // The shell's own test, because the PATH may have another program of that name.
+    var command =
+        new ArrayList<>(List.of("/bin/sh", "-c", "test $0 \"$1\"", test, file.toString()));
     if (!user.equals(System.getProperty("user.name"))) {
       command.addAll(0, List.of("runuser", "-u", user, "--"));
     }
