@@ -123,20 +123,6 @@ final class DashboardPageTest {
             "0|0.2|0.4|0.6|0.8");
   }
 
-  @Test
-  void aMemberThatIsSilentNowIsNotTheReasonForItsOwnElection() {
-    open(cluster.awaitLeader(), "");
-    var script =
-        """
-        const url = document.querySelector("[type=module]").src.replace("app.js", "members.js");
-        const { reason } = await import(url);
-        const elections = [{term: 1, to: "2"}, {term: 2, from: "2", to: "2"}];
-        const members = [{id: "1", report: {elections, stood: {}}}, {id: "2", name: "m2"}];
-        return reason(elections[1], members)
-        """;
-    assertThat(browser.run(script)).isEqualTo("m2 led before, and was elected again.");
-  }
-
   /// Each view is loaded after the failure, so that only the members can remember the history.
   @Test
   @Tag("long")

@@ -91,6 +91,20 @@ final class FalseAlarmsTest {
   }
 
   @Test
+  void aMemberThatIsSilentNowIsNotTheReasonForItsOwnElection() {
+    browser.open(first.flags().clientUrl());
+    var script =
+        """
+        const url = document.querySelector("[type=module]").src.replace("app.js", "members.js");
+        const { reason } = await import(url);
+        const elections = [{term: 1, to: "2"}, {term: 2, from: "2", to: "2"}];
+        const members = [{id: "1", report: {elections, stood: {}}}, {id: "2", name: "m2"}];
+        return reason(elections[1], members)
+        """;
+    assertThat(browser.run(script)).isEqualTo("m2 led before, and was elected again.");
+  }
+
+  @Test
   void theFirstViewNamesTheClusterAndHasOneBannerForALostQuorum() {
     cluster.member(1).kill();
     cluster.member(2).kill();

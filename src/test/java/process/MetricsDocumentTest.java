@@ -47,6 +47,7 @@ final class MetricsDocumentTest {
           "sampo_recovery_revision",
           "sampo_client_certificate_expiry_seconds",
           "sampo_peer_certificate_expiry_seconds",
+          "sampo_expiring_client_seconds",
           "sampo_snapshot_transfer_received_bytes",
           "sampo_snapshot_transfer_size_bytes",
           "sampo_snapshot_transfer_remaining_seconds",
