@@ -76,18 +76,13 @@ public final class MemberBackups implements AutoCloseable {
     var owner = new Owner(parts.settings().name(), cluster.id());
     var config = parts.config();
     var time = parts.time();
+    long reserve = config.journal().diskReserve();
     this.settings = parts.settings().service().backups();
     this.destination = settings.open();
     this.directory =
         new BackupDirectory(
-            settings,
-            destination,
-            owner,
-            config.memberDir(),
-            config.journal().diskReserve(),
-            time::nanoTime);
-    var merger =
-        new Merger(destination, owner, config.memberDir(), 2 * config.journal().diskReserve());
+            settings, destination, owner, config.memberDir(), reserve, time::nanoTime);
+    var merger = new Merger(destination, owner, config.memberDir(), 2 * reserve);
     var target =
         new Archiver.Target(destination, owner, settings.encryption().fingerprint(), merger);
     this.archive =

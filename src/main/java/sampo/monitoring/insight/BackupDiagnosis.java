@@ -72,7 +72,7 @@ record BackupDiagnosis(
     if (found.findings().size() == before) {
       found.add(
           "backup-unknown",
-          isPending ? info : warning,
+          isPending && !fails() ? info : warning,
           cause(BackupState::failure)
               + "It is unknown which backups its --backup-dir has, because "
               + (isPending ? "it has not been read yet." : "it cannot be read."),
