@@ -394,7 +394,8 @@ final class ImportRulesTest {
         .resideOutsideOfPackages("sampo.config..", "sampo.startup", "sampo.cli.move")
         .and()
         .haveNameNotMatching(
-            ".*\\.(ContainerNotice|DirectoryOwner|RestoredMembers|MovedPeers|SnapshotCommand\\$.*)")
+            ".*\\.(ContainerNotice|DirectoryOwner|LostAdmin|RestoredMembers|MovedPeers"
+                + "|SnapshotCommand\\$.*)")
         .should()
         .accessTargetWhere(
             target(fullNameMatching(".*\\.InitialCluster\\.(members|namesById|urls)\\(.*")))

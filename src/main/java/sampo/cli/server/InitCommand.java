@@ -52,7 +52,7 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "The directory of the cluster's files (default: cluster).")
+      description = "The directory of the files (default: cluster).")
   private Path directory = Path.of("cluster");
 
   @Option(
@@ -79,7 +79,7 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--client",
       paramLabel = "USER",
-      description = "Issue a certificate that logs this user in; may be repeated.")
+      description = "Issue a certificate that logs USER in; repeatable.")
   private List<String> users = new ArrayList<>();
 
   @Option(
@@ -114,17 +114,16 @@ public final class InitCommand implements Callable<Integer> {
 
   @Option(
       names = "--change-ca",
-      paramLabel = "trust|switch|drop",
+      paramLabel = "STEP",
       description =
-          "A step of a change of the CA: trust a new one too; replace all keys and certificates;"
-              + " drop all other CAs. Install the files after each.")
+          "Change the CA in three runs: trust (a new one too), switch (all keys), drop (all other"
+              + " CAs).")
   private @Nullable String caStep;
 
   @Option(
       names = "--root-password-file",
       paramLabel = "FILE",
-      description =
-          "Put this password of root into the files of the administrator and all machines.")
+      description = "Put this password of root into all directories.")
   private @Nullable Path rootPassword;
 
   @Option(names = "--quiet", description = "Print only errors.")
