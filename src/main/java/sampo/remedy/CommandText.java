@@ -214,7 +214,7 @@ final class CommandText {
         var lines = new ArrayList<>(preparation(restart));
         lines.add("export " + variables(restart));
         restart.members().forEach(CommandText::word);
-        yield "%s # then restart the members at %s with these in place of the flags of the same names"
+        yield "%s # then restart the members at %s, without any flag of these names"
             .formatted(String.join(" && ", lines), String.join(" and ", restart.members()));
       }
     };

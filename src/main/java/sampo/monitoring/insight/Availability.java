@@ -278,7 +278,9 @@ final class Availability {
       all.set(all.indexOf(one), one.with(hasLeader ? one.severity() : critical, text));
     }
     if (reasons.isEmpty() && hasLeader && !effect.isEmpty()) {
-      all.add(new Finding("no-spare-member", warning, "", effect, "sampo member add NAME URL"));
+      boolean isJoining = links.silent().values().stream().anyMatch(one -> isNew(one.id()));
+      var command = isJoining ? list() : "sampo member add NAME URL";
+      all.add(new Finding("no-spare-member", warning, "", effect, command));
     }
     return Causes.among(all);
   }
