@@ -1,6 +1,8 @@
 package sampo.autobackup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.Gson;
 import java.nio.file.Files;
@@ -18,8 +20,8 @@ import sampo.cli.Commands;
 import sampo.monitoring.insight.ClusterDiagnosis;
 import sampo.monitoring.insight.Finding;
 
-/// The commands that `doctor` prints about backups, pasted at a running member. Only this class
-/// finds a member with data that its backup location keeps from serving.
+/// The commands that `doctor` prints about backups, pasted at members with a directory each. Only
+/// this class finds a command that misses a member, or leaves its finding.
 @Tag("process")
 @Tag("slow")
 final class BackupCommandsTest {
@@ -36,11 +38,18 @@ final class BackupCommandsTest {
     return folder.resolve("saved-" + member);
   }
 
-  private void create(List<String> names, String... more) {
-    var flags = names.stream().map(name -> MemberFlags.alone(folder, name)).toList();
-    for (var each : MemberFlags.together(flags)) {
+  private static List<MemberFlags> together(List<String> names, Path folder) {
+    return MemberFlags.together(names.stream().map(n -> MemberFlags.alone(folder, n)).toList());
+  }
+
+  /// Starts the members in place of those that run.
+  private void startWith(List<MemberFlags> flags, String... more) {
+    stop();
+    members.clear();
+    for (var each : flags) {
       members.add(new Member(each.with(more).with("--backup-dir=" + saved(each.name()))));
     }
+    start(members);
   }
 
   private void start(List<Member> some) {
@@ -63,9 +72,49 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void aMemberWithDataServesBesideAnUnreadableLocationAndSaysUnknown() throws Exception {
-    create(List.of("m1"), "--backup-continuous=true");
+  void oneCommandMakesTheTimelineCurrentAtEachMemberOrSaysWhoRemains() throws Exception {
+    var names = List.of("m1", "m2", "m3");
+    var flags = together(names, folder);
+    startWith(flags);
+    paste("sampo put k real");
+    // The trial has got furthest at m3, so the locations conflict with each other too.
+    var source = new SharedLocation(folder.resolve("source"));
+    source.now = source.now.minusSeconds(60);
+    Path seed = source.save(source.found(5));
+    for (String name : names) {
+      var location = new SharedLocation(saved(name));
+      location.restore(6, seed, name.equals("m3") ? 5000 : 0);
+      assertThat(location.reader().read().newest()).isNotZero();
+    }
+    startWith(flags, "--auto-restore", "--initial-cluster-state=auto");
+    assertThat(paste("sampo snapshot now --cluster")).hasLineCount(3);
+    String command =
+        await().until(() -> findings("auto-restore"), all -> !all.isEmpty()).getFirst().command();
+    assertThat(paste("sampo snapshot location")).contains("saved-m1", "of cluster 0000");
+
+    members.getLast().kill();
+    members.getFirst().awaitServing();
+    assertThatThrownBy(() -> paste(command))
+        .hasMessageContainingAll("m2 has saved revision 2", "m3 remains", "run: " + command);
+    start(List.of(members.getLast()));
+    assertThat(paste(command)).hasLineCount(3);
+    assertThat(findings("auto-restore")).isEmpty();
+
+    members.forEach(Member::kill);
+    for (var each : flags) {
+      Files.move(each.dataDir(), folder.resolve("lost-" + each.name()));
+    }
     start(members);
+    assertThat(
+            Commands.output(members.getFirst().endpoint(), List.of("get", "k", "-w", "fields"))
+                .out())
+        .contains("\"Value\" : \"real\"")
+        .containsPattern("\"Revision\" : 1000005\\d{3}");
+  }
+
+  @Test
+  void aMemberWithDataServesBesideAnUnreadableLocationAndSaysUnknown() throws Exception {
+    startWith(together(List.of("m1"), folder), "--backup-continuous");
     paste("sampo snapshot now");
     members.getFirst().kill();
     Files.move(saved("m1"), folder.resolve("moved"));
