@@ -24,7 +24,7 @@ enum Stage {
   SCRIPTS(Tier.ALL, "ops/cluster, the setup, and the commands of the manual"),
   SAMPLES(Tier.ALL, "the samples, and applications with other versions of libraries"),
   PACKAGES(Tier.RELEASE, "the archive, the Debian package and the image"),
-  KUBERNETES(Tier.ALL, "the chart on a Kubernetes node");
+  KUBERNETES(Tier.ALL, "the chart and kubeadm on Kubernetes nodes");
 
   /// Each tier includes those before it. A stage of `NONE` runs only when a run needs it.
   enum Tier {
