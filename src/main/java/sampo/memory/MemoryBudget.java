@@ -210,7 +210,10 @@ public final class MemoryBudget {
       account.countWaiting(1);
       claim.since = nanoTime.getAsLong();
       account.waiting.add(claim);
-      queueNext(account);
+      // Only a release grants turns, so a later claim that fits would block the other accounts.
+      if (account.waiting.size() == 1) {
+        queueNext(account);
+      }
     }
     return claim;
   }
@@ -337,7 +340,7 @@ public final class MemoryBudget {
     return (long) (limit() * TIGHT);
   }
 
-  /// Whether a claim waits for the memory of other connections, and not only for its own share.
+  /// Whether a claim waits for memory that other connections hold, even those of its own client.
   synchronized boolean isContended() {
     return !turns.isEmpty() || waitingOfClients > 0;
   }

@@ -103,6 +103,18 @@ final class MemoryBudgetTest {
     assertThat(budget.backlog().delays()).singleElement().matches(one -> one.items() == 45);
   }
 
+  @Test
+  void aClientThatWaitsForItsOwnShareDelaysNobodyElse() {
+    var budget = new MemoryBudget(() -> LIMIT);
+    var first = budget.claimForClient(30, Flow.LOCAL, () -> {});
+    budget.claimForClient(30, Flow.LOCAL, () -> {});
+    first.release();
+    // Now the newest claim of the client is next, and the second of these fits into its share.
+    budget.claimForClient(30, Flow.LOCAL, () -> {});
+    budget.claimForClient(10, Flow.LOCAL, () -> {});
+    assertThat(budget.claim(10, OTHER, () -> {}).isGranted()).isTrue();
+  }
+
   /// The calls that wait behind a claim hold memory too.
   @Test
   void takenMemoryCannotKeepAllClaimsWaiting() {
