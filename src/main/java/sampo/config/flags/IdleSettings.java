@@ -78,11 +78,13 @@ final class IdleSettings {
       // A system property names an item of a list by its index.
       if (!known.contains(name.replaceFirst("\\.\"?\\d+\"?$", ""))
           && !OTHERS.matcher(name).matches()) {
+        // With another separator than "=", the value is part of the name.
+        String shown = name.replace("\"", "").replaceFirst("(?s)([^\\w.-]).+", "$1...");
         String flag = name.substring("sampo.".length());
         String instead = isFlag.test(flag) ? "--" + flag : meant(name, known);
         notes.add(
             "%s has no effect: there is no such setting%s"
-                .formatted(name, Typos.question(instead)));
+                .formatted(shown, Typos.question(instead)));
       }
     }
   }

@@ -206,6 +206,16 @@ final class NotesTest {
     assertThat(notesOfProperty(name, value)).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {":hunter2", " hunter2", ":hun.ter2"})
+  void aValueAfterAWrongSeparatorIsNotLogged(String rest) {
+    assertThat(notesOfProperty("sampo.auth.root-password" + rest, ""))
+        .singleElement()
+        .asString()
+        .contains("sampo.auth.root-password", "has no effect")
+        .doesNotContain("hun", "ter2");
+  }
+
   @Test
   void theCopiesOfReleasedDefaultsAreNotReported() {
     for (int release = 1; release <= 5; release++) {
