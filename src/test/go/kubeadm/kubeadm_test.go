@@ -60,7 +60,7 @@ func TestSampoOutlastsMistakes(t *testing.T) {
 	s.step("upgrade to an image that cannot start", sampo, func() {
 		s.run("m1", s.prepared(`configure '"imageRepository": "registry.example/sampo", "imageTag": "100.8.0"' &&
 			ctr --namespace k8s.io images tag localhost/pause:test registry.example/sampo/etcd:100.8.0 &&
-			echo '{apiVersion: kubeadm.k8s.io/v1beta4, kind: UpgradeConfiguration, timeouts: {upgradeManifests: 30s}}' >upgrade.yaml`))
+			printf '%s\n' 'apiVersion: kubeadm.k8s.io/v1beta4' 'kind: UpgradeConfiguration' 'timeouts: {upgradeManifests: 30s}' >upgrade.yaml`))
 		said, err := s.try("m1", "kubeadm upgrade node phase control-plane --config upgrade.yaml")
 		require.Error(t, err, said)
 		require.Contains(t, said, "Etcd was rolled back and is now available")
