@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static sampo.autobackup.SharedLocation.timeline;
 import static sampo.backup.archive.Timelines.BUMP;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import process.fixture.AgeKey;
 import sampo.backup.archive.Archive;
+import sampo.backup.archive.Timelines;
 import sampo.cli.Commands;
 import sampo.history.Moment;
 import sampo.history.wire.SaveBackupResponse;
@@ -130,6 +132,31 @@ final class CurrentTimelineTest {
         .contains(new DataState(0, timeline(trial), 0, 0, 0, highest, 0, 0));
     assertThat(Commands.run(remove)).contains("given up", "removed");
     assertThat(saved.reader().read().records()).map(MemberRecord::revision).containsOnly(highest);
+  }
+
+  /// Why the oldest timeline cannot be removed now; empty if it can.
+  private String obstacle() throws IOException {
+    var records = MemberRecords.list(saved.open());
+    var oldest = Timelines.list(saved.open(), false).removals().getFirst();
+    return oldest.obstacle(records::areOneInstallation, saved.now).orElse("");
+  }
+
+  @Test
+  void aTrialInTheSamePlaceCanBeRemovedAsSoonAsItIsGivenUp() throws Exception {
+    saved.save(saved.found(7));
+    var member = saved.found(7);
+    assertThat(obstacle()).contains("highest revision");
+    makeCurrent(member);
+    assertThat(obstacle()).isEmpty();
+  }
+
+  @Test
+  void aTrialElsewhereCanBeRemovedOnceItIsGivenUpAndSilent() throws Exception {
+    saved.save(saved.found(6));
+    makeCurrent(saved.found(7));
+    assertThat(obstacle()).contains("may still run");
+    saved.now = saved.now.plus(Duration.ofDays(3));
+    assertThat(obstacle()).isEmpty();
   }
 
   /// The member cannot read its files, and its clock is rolled back with its disk.

@@ -17,9 +17,9 @@ import sampo.raft.Lineage;
 /// Decides whether a timeline may be removed, and which files are only its own. It stays unless:
 ///
 /// 1. a related timeline has later files and a higher revision, so that neither the newest state
-///    nor the highest revision is lost. The revision of one that was given up is reserved;
-/// 2. it has ended: a recovery of the same installation has replaced it, or its next file is
-///    overdue;
+///    nor the highest revision is lost. If it was given up, its revision is reserved, and any
+///    timeline with later files is enough;
+/// 2. it has ended: the same installation has replaced it, or its next file is overdue;
 /// 3. a restore chooses the same timeline without it.
 public final class TimelineRemoval {
 
@@ -46,28 +46,30 @@ public final class TimelineRemoval {
   /// Whether an operator can give it up for a running timeline with later files.
   public boolean canBeGivenUp() {
     return !timeline.isGivenUp()
+        && !isUnread()
         && others.stream().anyMatch(each -> each.lastMillis() > timeline.lastMillis());
+  }
+
+  private boolean isUnread() {
+    return !timeline.lineages().isEmpty() && timeline.lineage().recorded() == 0;
   }
 
   /// Why the timeline must stay; empty if it may be removed.
   ///
   /// @param areOneInstallation whether two cluster ids are known to have had the same members
   public Optional<String> obstacle(BiPredicate<Long, Long> areOneInstallation, Instant now) {
-    if (!timeline.lineages().isEmpty() && timeline.lineage().recorded() == 0) {
+    if (isUnread()) {
       return Optional.of("its files cannot be read, and may be those of several forks");
     }
     Predicate<TimelineFiles> isInPlace =
         each -> areOneInstallation.test(each.clusterId(), timeline.clusterId());
-    var newer =
-        others.stream().filter(isInPlace.or(this::isRelated)).filter(this::isNewer).toList();
+    var related = isInPlace.or(this::isRelated).or(this::isGivenUpFor);
+    var newer = others.stream().filter(related).filter(this::isNewer).toList();
     if (newer.isEmpty()) {
       return Optional.of("it has the newest state or the highest revision of its cluster");
     }
     Instant overdue = Instant.ofEpochMilli(timeline.lastMillis()).plus(longestSilence());
-    if (now.isBefore(overdue)
-        && newer.stream()
-            .filter(isInPlace)
-            .noneMatch(next -> Timelines.supersedes(next, timeline, Set.of()))) {
+    if (now.isBefore(overdue) && newer.stream().filter(isInPlace).noneMatch(this::isReplacedBy)) {
       return Optional.of(
           "it may still run, unless it writes nothing until " + Times.format(overdue));
     }
@@ -75,6 +77,15 @@ public final class TimelineRemoval {
             && keepsChoice(Timelines.current(all, Set.of()), Timelines.current(others, Set.of()))
         ? Optional.empty()
         : Optional.of("a restore needs it to choose the newest state: remove older ones first");
+  }
+
+  private boolean isGivenUpFor(TimelineFiles other) {
+    return timeline.isGivenUp() && !other.isGivenUp();
+  }
+
+  private boolean isReplacedBy(TimelineFiles next) {
+    return Timelines.supersedes(next, timeline, Set.of())
+        || (isGivenUpFor(next) && timeline.lastMillis() <= next.firstMillis());
   }
 
   private boolean isRelated(TimelineFiles other) {
@@ -93,7 +104,7 @@ public final class TimelineRemoval {
 
   /// Backups without labels tell no revision, so only a descendant is known to be newer.
   private boolean isNewer(TimelineFiles other) {
-    long end = timeline.isGivenUp() && !other.isGivenUp() ? 0 : timeline.end().revision();
+    long end = isGivenUpFor(other) ? 0 : timeline.end().revision();
     return (timeline.isGivenUp() || !other.isGivenUp())
         && other.backups().stream().anyMatch(SavedBackup::isWhole)
         && other.lastMillis() > timeline.lastMillis()

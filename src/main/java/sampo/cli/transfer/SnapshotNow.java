@@ -93,37 +93,61 @@ final class SnapshotNow implements Callable<Integer> {
 
   /// The endpoints come first, because the URL of a member may be unreachable from here.
   private void saveAtAll(Connection cluster) throws IOException, InterruptedException {
-    var members = members(cluster).getMembersList();
+    var list = members(cluster);
+    Predicate<String> isForeign = endpoint -> makesCurrent && isForeign(cluster, endpoint, list);
+    if (cluster.endpoints().stream().anyMatch(isForeign)) {
+      throw new IOException(
+          "the endpoints belong to different clusters: give only those of the one that has the"
+              + " right data");
+    }
     var responses = new LinkedHashMap<String, SaveBackupResponse>();
     for (String endpoint : new LinkedHashSet<>(cluster.endpoints())) {
       responses.put(endpoint, save(cluster, endpoint));
     }
     var remaining = new ArrayList<String>();
-    for (Member member : members) {
+    for (Member member : list.getMembersList()) {
       String name =
           member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
-      SaveBackupResponse result = responseOf(member, cluster, responses);
+      SaveBackupResponse result = responseOf(member, cluster, responses, isForeign);
       if (result.hasFailure()) {
         remaining.add(name);
-        spec.commandLine()
-            .getErr()
-            .println(Characters.visible(name + " has failed: " + result.getFailure()));
-      } else if (result.hasFile()) {
-        spec.commandLine()
-            .getOut()
-            .printf(
-                "%s has saved revision %d as %s%s%n",
-                Characters.visible(name),
-                result.getRevision(),
-                result.getFile(),
-                makesCurrent ? ", and its timeline is the current one there" : "");
       }
+      print(name, result);
     }
     if (!remaining.isEmpty()) {
       throw new IOException(advice(remaining));
     }
     if (responses.values().stream().noneMatch(SaveBackupResponse::hasFile)) {
       throw new IOException(NO_LOCATION);
+    }
+  }
+
+  private void print(String name, SaveBackupResponse result) {
+    if (result.hasFailure()) {
+      spec.commandLine()
+          .getErr()
+          .println(Characters.visible(name + " has failed: " + result.getFailure()));
+    } else if (result.hasFile()) {
+      spec.commandLine()
+          .getOut()
+          .printf(
+              "%s has saved revision %d as %s%s%n",
+              Characters.visible(name),
+              result.getRevision(),
+              result.getFile(),
+              makesCurrent ? ", and its timeline is the current one there" : "");
+    }
+  }
+
+  /// Whether another cluster responds at an endpoint. It would give this one's timeline up.
+  private static boolean isForeign(Connection cluster, String endpoint, MemberListResponse own) {
+    try {
+      var request = MemberListRequest.getDefaultInstance();
+      var found = cluster.at(endpoint, ClusterGrpc.getMemberListMethod(), request);
+      return found.getHeader().getClusterId() != own.getHeader().getClusterId();
+    } catch (StatusRuntimeException _) {
+      // The request for the backup reports the failure.
+      return false;
     }
   }
 
@@ -141,7 +165,10 @@ final class SnapshotNow implements Callable<Integer> {
 
   /// @param responses those so far, by their endpoints; this method adds to them
   private SaveBackupResponse responseOf(
-      Member member, Connection cluster, Map<String, SaveBackupResponse> responses)
+      Member member,
+      Connection cluster,
+      Map<String, SaveBackupResponse> responses,
+      Predicate<String> isForeign)
       throws InterruptedException {
     Predicate<SaveBackupResponse> isOwn = each -> each.getHeader().getMemberId() == member.getID();
     var known = responses.values().stream().filter(isOwn).findFirst();
@@ -152,6 +179,10 @@ final class SnapshotNow implements Callable<Integer> {
       return failure("it has not started yet");
     }
     String endpoint = options.endpoint(member.getClientURLs(0));
+    if (!responses.containsKey(endpoint) && isForeign.test(endpoint)) {
+      return failure(
+          "its client URL leads to another cluster, so add its address to the endpoints");
+    }
     SaveBackupResponse found =
         responses.containsKey(endpoint) ? responses.get(endpoint) : save(cluster, endpoint);
     responses.put(endpoint, found);

@@ -102,6 +102,11 @@ record BackupDiagnosis(
     return fails() ? SHOW : SAVE;
   }
 
+  /// Then the other timeline probably has the right data, so no command to paste may give it up.
+  private boolean isEmptied() {
+    return value("sampo_backup_stranded_keys") > 0;
+  }
+
   private boolean fails() {
     return state != null && !state.failure().isEmpty();
   }
@@ -150,7 +155,7 @@ record BackupDiagnosis(
     if (state == null) {
       return;
     }
-    boolean hasRivals = state.rivals() != null && !state.rivals().isEmpty();
+    boolean offersChoice = state.rivals() != null && !state.rivals().isEmpty() && !isEmptied();
     switch (state.autoRestore()) {
       case OFF, UNKNOWN, READY -> {}
       case FAILS ->
@@ -159,11 +164,11 @@ record BackupDiagnosis(
               warning,
               cause(BackupState::restoreFailure)
                   + "After a loss of all data, --auto-restore would not bring this cluster back."
-                  + (hasRivals
+                  + (offersChoice
                       ? " If this cluster has the right data, make its timeline the current one."
                           + " That deletes no backup."
                       : ""),
-              hasRivals ? MAKE_CURRENT : SHOW);
+              offersChoice ? MAKE_CURRENT : SHOW);
       case NEEDS_KEY ->
           found.add(
               "auto-restore-key",
@@ -216,7 +221,7 @@ record BackupDiagnosis(
               + " cluster id, such as a copy of the cluster. Give that one another --backup-dir. If"
               + " it has stopped, and this cluster has the right data, make its timeline the"
               + " current one.",
-          MAKE_CURRENT);
+          isEmptied() ? SHOW : MAKE_CURRENT);
     }
     if (value("sampo_backup_deletion_failing") > 0) {
       found.add(

@@ -40,7 +40,7 @@ final class BackupDiagnosisTest {
         failure,
         true,
         access,
-        List.of());
+        failure.isEmpty() ? List.of("one timeline", "another one") : List.of());
   }
 
   @Test
@@ -58,6 +58,17 @@ final class BackupDiagnosisTest {
         .allMatch(
             text -> text.startsWith("Cause: 403: allow it (cannot write the backup location). "));
     assertThat(found.findings()).map(Finding::command).containsOnly(BackupState.SHOW);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, " + BackupState.MAKE_CURRENT, "500, " + BackupState.SHOW})
+  void noCommandGivesUpTheDataBesideWhichAClusterHasStartedEmpty(long stranded, String command) {
+    var metrics = Map.of("sampo_backup_stranded_keys", stranded, "sampo_backup_second_writer", 1L);
+    var found = new Diagnosis("m1");
+    found.backups(
+        name -> metrics.getOrDefault(name, -1L), state(Problem.NONE, AutoRestore.FAILS, ""));
+    assertThat(found.findings()).map(Finding::id).contains("auto-restore", "second-writer");
+    assertThat(found.findings()).map(Finding::command).containsOnly(command);
   }
 
   /// The metrics of a member that has restored nothing for some seconds.
