@@ -153,7 +153,7 @@ final class RootPasswordTest {
   }
 
   @Test
-  void aPasswordThatIsTooLongStopsTheMemberOnlyWhileAuthenticationIsOff() throws IOException {
+  void aPasswordThatIsTooLongIsAnErrorInTheLog() throws IOException {
     Path file = Files.writeString(directory.resolve("password"), "right\n");
     var member = alone("--auth-root-password-file=" + file);
     member.kill();
@@ -164,8 +164,9 @@ final class RootPasswordTest {
     assertThat(run(member, "auth disable", "--user=root:right")).contains("Disabled");
     member.kill();
     member.start();
-    assertThat(member.awaitExit()).isEqualTo(1);
-    assertThat(member.logLines("stops: the password of root in")).isNotEmpty();
+    Awaitility.await()
+        .until(() -> !member.logLines("retries after: the password of root in").isEmpty());
+    member.kill();
 
     Files.writeString(file, "a".repeat(72));
     member.start();

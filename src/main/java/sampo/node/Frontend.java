@@ -207,8 +207,7 @@ public final class Frontend {
             parts.settings().security().auth(),
             parts.config().file(),
             services.auth(),
-            member.permissions(),
-            core::end);
+            member.permissions());
     if (root != null) {
       timeouts.with("enabling authentication", root::tick);
     }

@@ -112,6 +112,15 @@ final class InitMaintenanceTest extends InitFixture {
   }
 
   @Test
+  void aMemberThatGetsACertificateOfTheNewCaEarlyIsNamed() {
+    init(NEW + " --name " + "n".repeat(57));
+    sh("rm -r m2 admin/ca-key.pem");
+    assertThat(init("--change-ca trust"))
+        .containsOnlyOnce("already has")
+        .contains("m2 already has");
+  }
+
+  @Test
   void withTheKeyOfTheCaALostDirectoryChangesNoMachine() {
     init(NEW);
     sh("mv admin/ca-key.pem ..; rm -r admin");

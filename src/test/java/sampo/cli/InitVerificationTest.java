@@ -79,17 +79,37 @@ final class InitVerificationTest extends InitFixture {
     sh("cp -a clients/shop ..; cd admin; cp ../../own.key ca-key.pem");
     sh("cp ../own.pem admin/ca.pem; cp ../own.pem admin/client-ca.pem");
     assertRejected("--days 9", "would lock all clients out");
-    assertThat(init("--renew --days 9")).doesNotContain("Warning");
+    assertThat(init("--renew --days 9")).contains("reject all clients of CN=sampo-");
     sh("cp ../shop/* clients/shop");
     assertThat(init("--days 9")).contains("has signed", "clients/shop/cert.pem");
+  }
+
+  @Test
+  void aReplacedCaIsNotRejectedIfTheMembersHaveOtherCertificates() {
+    init(ONE);
+    ca("own", "ed25519", CA + USAGE);
+    sh("cp ../own.pem admin/ca.pem; cp ../own.pem admin/client-ca.pem");
+    sh("sed -i 's,/etc/sampo/cert.pem,/etc/pki/cert.pem,' admin/cluster.yml");
+    assertThat(init("--days 9")).contains("has signed", "admin/cert.pem");
+  }
+
+  @Test
+  void anExpiredApplicationHidesNoOtherWarning() {
+    init(ONE + " --client shop");
+    sh(
+        "openssl req -new -key clients/shop/key.pem -subj /CN=shop | openssl x509 -req -days 0"
+            + " -CA admin/ca.pem -CAkey admin/ca-key.pem -out clients/shop/cert.pem");
+    sh("echo 'client-cert-allowed-hostname: other.test' >>admin/cluster.yml");
+    assertThat(init("--days 9")).contains("has expired", "cannot connect to m1");
   }
 
   @Test
   void secretsWithWhichNoMemberServesAreReported() {
     init(ONE);
     sh("printf %073d 0 >admin/root-password; rm m1/root-password");
-    assertRejected("--days 9", "has 73 bytes");
-    sh("printf '%072d\\n' 0 >admin/root-password; echo short | tee */peer-secret");
+    // Once authentication is on, a member serves with this file.
+    assertThat(init("--days 9")).contains("Warning", "has 73 bytes");
+    sh("printf '%072d\\n' 0 | tee */root-password; echo short | tee */peer-secret");
     assertThat(init("--days 9")).contains("m1 will not start").doesNotContain("bytes, and");
   }
 

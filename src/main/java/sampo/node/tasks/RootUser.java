@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +43,7 @@ import sampo.util.threads.Failures;
 ///    login with it fails.
 /// 2. Otherwise the user `root` gets the password and the role `root`. A user that was added
 ///    without a password cannot get one, so it is deleted and added again, with its roles.
-/// 3. Authentication is enabled. A password that is too long for that stops the member, which would
-///    otherwise look alive and serve nobody.
+/// 3. Authentication is enabled.
 ///
 /// Several members may run these steps at once, and a failure repeats them.
 public final class RootUser {
@@ -61,7 +59,6 @@ public final class RootUser {
   private final Auth auth;
   private final Permissions permissions;
   private final String password;
-  private final Consumer<Throwable> stop;
 
   /// The origin of the password; empty if that is no file.
   private final String file;
@@ -73,13 +70,7 @@ public final class RootUser {
   private volatile String lastFailure = "";
 
   private RootUser(
-      Auth auth,
-      Permissions permissions,
-      String password,
-      String file,
-      boolean resets,
-      Consumer<Throwable> stop) {
-    this.stop = stop;
+      Auth auth, Permissions permissions, String password, String file, boolean resets) {
     this.file = file;
     this.resets = resets;
     this.auth = auth;
@@ -89,15 +80,10 @@ public final class RootUser {
 
   /// Keeps clients out if there is a root password. Call this before any port is open.
   ///
-  /// @param stop ends the member, for the reason in its argument
   /// @return null without a root password
   /// @throws InvalidSettings if the file with the password is unreadable or empty
   public static @Nullable RootUser of(
-      AuthSettings settings,
-      Config config,
-      Auth auth,
-      Permissions permissions,
-      Consumer<Throwable> stop) {
+      AuthSettings settings, Config config, Auth auth, Permissions permissions) {
     String file = settings.effectivePasswordFile(config);
     String password = password(file, config);
     if (password.isEmpty()) {
@@ -107,7 +93,7 @@ public final class RootUser {
       LOGGER.warn("all lines of {} together are the password of root, also comments", file);
     }
     permissions.serveNobodyUntilEnforced();
-    return new RootUser(auth, permissions, password, file, config.getBoolean(RESET), stop);
+    return new RootUser(auth, permissions, password, file, config.getBoolean(RESET));
   }
 
   /// Rejects what [#of] would, before the member creates data, joins a cluster or wins an election.
@@ -197,10 +183,10 @@ public final class RootUser {
 
   private CompletableFuture<Boolean> enable() {
     requireNoComment();
-    var impossible = tooLong(file, password).map(InvalidSettings::new);
+    // The member keeps running: it serves once another one has enabled authentication.
+    var impossible = tooLong(file, password);
     if (impossible.isPresent()) {
-      stop.accept(impossible.get());
-      return CompletableFuture.failedFuture(impossible.get());
+      throw new InvalidSettings(impossible.get() + ", and restart");
     }
     warnIfSwitchedOff();
     var user = AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(password).build();

@@ -233,7 +233,7 @@ public final class ClusterDirectory {
       throws IOException, GeneralSecurityException {
     String name = machine.name();
     issuer.issue(name, new Subject(name, "", machine.hosts()));
-    files.put(name + "/client-ca.pem", files.bytes(Issuer.CA));
+    issuer.copyTo(machine);
     files.put(
         name + "/variables",
         "# sampo init writes this file from admin/variables.\n" + lines(variables, "", _ -> true));

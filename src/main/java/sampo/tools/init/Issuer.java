@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import sampo.config.InvalidSettings;
+import sampo.tls.CertificateBundle;
 import sampo.tls.CertifiedKey;
 import sampo.tls.InvalidTls;
 
@@ -106,7 +107,7 @@ final class Issuer {
       throw otherCa();
     }
     if (request.renew()
-        && ca().isRoot(token)
+        && (ca().isRoot(token) || ca().isRoot(stem(token)))
         && ca().expiry().isBefore(now.plus(request.validity()))) {
       ca = CertifiedKey.root(token, ca(), now, now.plus(CA_VALIDITY));
     } else if (request.caCertificate() == null) {
@@ -136,7 +137,7 @@ final class Issuer {
     }
     if (!files.has(NEXT)) {
       // With another name, no client takes one CA for the other.
-      next = givenOrNew(token + " " + Secrets.random(2), NEXT_KEY);
+      next = givenOrNew(stem(token) + " " + Secrets.random(2), NEXT_KEY);
       if (!files.certificates(CA).first().lacks(next.path().first())) {
         throw new InvalidSettings("--ca-cert is the CA that signs already: give another one");
       }
@@ -147,6 +148,11 @@ final class Issuer {
     var added = files.certificates(NEXT);
     files.put(CAS, files.certificates(CAS).plus(added).pem());
     files.put(CA, files.certificates(CA).plus(added.first()).pem());
+  }
+
+  /// As much of the token as leaves room for a suffix: a common name has at most 64 characters.
+  private static String stem(String token) {
+    return token.substring(0, Math.min(token.length(), 59));
   }
 
   private void switchOver() throws IOException {
@@ -188,12 +194,28 @@ final class Issuer {
               .formatted(files.path(NEXT)));
     }
     var trusted = files.certificates(CA);
-    var dropped = trusted.without(trusted.first());
+    warnOfDropped(trusted.without(trusted.first()));
+    files.put(CAS, trusted.first().plus(files.certificates(CAS)).path().pem());
+    files.put(CA, trusted.first().pem());
+  }
+
+  /// Plans the CAs by which a machine verifies clients.
+  void copyTo(Machine machine) throws IOException {
+    String copy = machine.name() + "/client-ca.pem";
+    if (files.has(copy)) {
+      try {
+        warnOfDropped(files.certificates(copy).without(files.certificates(CA)));
+      } catch (InvalidTls damaged) {
+        // The copy is replaced, and Verification reports a damaged original.
+      }
+    }
+    files.put(copy, files.bytes(CA));
+  }
+
+  private void warnOfDropped(CertificateBundle dropped) {
     if (!dropped.isEmpty()) {
       warnings.add("With these files, the members reject all clients of %s.", dropped.names());
     }
-    files.put(CAS, trusted.first().plus(files.certificates(CAS)).path().pem());
-    files.put(CA, trusted.first().pem());
   }
 
   private CertifiedKey read(String certificates, Path key) throws IOException {
@@ -289,6 +311,12 @@ final class Issuer {
       warnings.add(
           "The certificates expire early, with their CA. Renew the CA with its key, and then run"
               + " sampo init --renew, for an existing CA with --ca-cert and --ca-key.");
+    }
+    if (signer.equals(next) && !subject.hosts().isEmpty()) {
+      warnings.add(
+          "%s already has a certificate of the new CA, because the key of the old one is missing."
+              + " Install it only when all applications have the new ca.pem.",
+          files.path(subject.unit()));
     }
     CertifiedKey signed;
     try {

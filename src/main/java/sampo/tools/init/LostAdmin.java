@@ -53,7 +53,6 @@ final class LostAdmin {
             "%s had other shared settings or variables, and now has those of %s.", other, source);
       }
     }
-    files.put(MemberFiles.SHARED, shared(source));
     var machines = new StringBuilder(ClusterDirectory.MACHINES_HEADING);
     for (var member : cluster.members().entrySet()) {
       machines.append(machine(member.getKey(), member.getValue().getFirst().host())).append('\n');
@@ -68,6 +67,8 @@ final class LostAdmin {
         Stream.concat(Secrets.NAMES.stream(), Stream.of("ca.pem", "client-ca.pem")).toList()) {
       files.putKey("admin/" + name, files.text(source + "/" + name));
     }
+    // Until this file exists, the next run rebuilds what an interrupted one has left out.
+    files.put(MemberFiles.SHARED, shared(source));
   }
 
   private String shared(String directory) throws IOException {

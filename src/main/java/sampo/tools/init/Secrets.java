@@ -62,7 +62,10 @@ final class Secrets {
     } catch (IOException unreadable) {
       throw new InvalidSettings("--root-password-file: " + IoFailure.explain(file, unreadable));
     }
-    requirePassword(file, text);
+    var flaw = flaw(text);
+    if (flaw.isPresent()) {
+      throw new InvalidSettings(file + " " + flaw.get());
+    }
     String line = password(text) + "\n";
     files.replace("admin/" + PASSWORD, line);
     for (var machine : machines) {
@@ -75,26 +78,18 @@ final class Secrets {
     return text.replaceFirst("[\r\n]+\\z", "");
   }
 
-  private static void requirePassword(Path file, String text) {
-    var flaw = impossible(text).or(() -> doubtful(text));
-    if (flaw.isPresent()) {
-      throw new InvalidSettings(file + " " + flaw.get());
-    }
-  }
-
-  /// Why nobody can ever log in with the password of a file.
-  private static Optional<String> impossible(String text) {
-    int bytes = password(text).getBytes(UTF_8).length;
+  /// Why nobody can log in with the password of a file, or hardly with the intended one.
+  private static Optional<String> flaw(String text) {
+    String password = password(text);
+    int bytes = password.getBytes(UTF_8).length;
     if (bytes > Passwords.MAX_BYTES) {
       return Optional.of(
           "has %d bytes, and a password at most %d: choose a shorter one"
               .formatted(bytes, Passwords.MAX_BYTES));
     }
-    return bytes == 0 ? Optional.of("is empty: write the password into it") : Optional.empty();
-  }
-
-  private static Optional<String> doubtful(String text) {
-    String password = password(text);
+    if (bytes == 0) {
+      return Optional.of("is empty: write the password into it");
+    }
     return password.lines().count() > 1
             || !password.equals(password.strip())
             || SecretLines.isOnlyComments(password)
@@ -119,10 +114,7 @@ final class Secrets {
       }
     }
     String copy = machine.name() + "/" + PASSWORD;
-    String text = files.text(copy);
-    impossible(text)
-        .or(() -> doubtful(text))
-        .ifPresent(flaw -> warnings.add("%s %s.", files.path(copy), flaw));
+    flaw(files.text(copy)).ifPresent(flaw -> warnings.add("%s %s.", files.path(copy), flaw));
   }
 
   private void copy(String original, String copy) throws IOException {
@@ -131,12 +123,7 @@ final class Secrets {
           "%s is missing or empty: copy it from /etc/sampo of a member"
               .formatted(files.path(original)));
     }
-    String text = files.text(original);
-    var flaw = impossible(text).filter(_ -> original.endsWith(PASSWORD));
-    if (flaw.isPresent()) {
-      throw new InvalidSettings(files.path(original) + " " + flaw.get());
-    }
-    files.putKey(copy, text);
+    files.putKey(copy, files.text(original));
   }
 
   void warnOfMissing() {

@@ -53,7 +53,9 @@ final class Verification {
     var servers = members.stream().map(one -> one.machine().name()).toList();
     var strangers = unsigned(servers, Issuer.CAS);
     var unknown = unsigned(clients, Issuer.CA);
-    if (strangers.equals(servers) && unknown.contains("admin")) {
+    if (strangers.equals(servers)
+        && unknown.contains("admin")
+        && members.stream().allMatch(Verification::presentsItsCertificate)) {
       throw new InvalidSettings(
           ("the CA in %s has not signed the certificates, so these files would lock all clients"
                   + " out. Bring the former CA back, and change it with --change-ca. For a cluster"
@@ -62,19 +64,28 @@ final class Verification {
     }
     strangers.forEach(one -> warnOfUnsigned(one, Issuer.CAS));
     unknown.forEach(one -> warnOfUnsigned(one, Issuer.CA));
-    boolean isAdminValid = areValid(clients) && !unknown.contains("admin");
+    for (String client : clients) {
+      var _ = isValid(client);
+    }
+    boolean isAdminValid = isValid("admin") && !unknown.contains("admin");
     for (var member : members) {
       String name = member.machine().name();
       settings(member);
       peerSecret(name);
       backupKey(member.read().settings(), name);
-      if (areValid(List.of(name)) && !strangers.contains(name)) {
+      if (isValid(name) && !strangers.contains(name)) {
         strictClients(name);
         if (isAdminValid) {
           handshakes(member);
         }
       }
     }
+  }
+
+  private static boolean presentsItsCertificate(MemberFiles.Planned member) {
+    return member.read().settings().security().clients().source()
+            instanceof CertificateSource.Files own
+        && own.certificate().equals(INSTALLED.resolve("cert.pem"));
   }
 
   private List<String> unsigned(List<String> directories, String cas) throws IOException {
@@ -94,20 +105,15 @@ final class Verification {
         files.path(cas), files.path(directory + "/cert.pem"));
   }
 
-  /// Whether neither the certificates nor their CAs have expired.
-  private boolean areValid(List<String> directories) throws IOException {
-    boolean areValid = true;
-    for (String directory : directories) {
-      String file = directory + "/cert.pem";
-      Instant expiry =
-          files.certificates(file).plus(files.certificates(Issuer.CAS)).path().expiry();
-      if (expiry.isBefore(now)) {
-        warnings.add(
-            "%s or its CA has expired at %s. Run sampo init --renew.", files.path(file), expiry);
-        areValid = false;
-      }
+  /// Warns if the certificate of a directory or its CA has expired.
+  private boolean isValid(String directory) throws IOException {
+    String file = directory + "/cert.pem";
+    Instant expiry = files.certificates(file).plus(files.certificates(Issuer.CAS)).path().expiry();
+    if (expiry.isBefore(now)) {
+      warnings.add(
+          "%s or its CA has expired at %s. Run sampo init --renew.", files.path(file), expiry);
     }
-    return areValid;
+    return !expiry.isBefore(now);
   }
 
   private void strictClients(String name) throws IOException {
