@@ -27,7 +27,7 @@ jobs:
           go-version-file: src/test/go/go.mod
           cache: false # root has a cache of its own
       # Only root gets the programs that tests use installed. A test without its program is skipped, and so are
-      # those of Kubernetes and S3 here: they need micromamba, and Kubernetes also cgroup v1.
+      # those of Kubernetes, S3 and the manual here: they need micromamba, and Kubernetes also cgroup v1.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ops/test --all
       - if: failure()
         uses: actions/upload-artifact@v6

@@ -21,9 +21,10 @@ enum Stage {
   TORTURE(Tier.ALL, "members under load and faults, and power cuts"),
   AOT(Tier.NONE, "trains the JVM for the members that scripts start"),
   GO(Tier.ALL, "etcd's Go client and robustness tests, the alerts and the chart"),
-  SCRIPTS(Tier.ALL, "ops/cluster, the setup, and the commands of the manual"),
+  SCRIPTS(Tier.ALL, "ops/cluster, the setup, and the move from etcd"),
   SAMPLES(Tier.ALL, "the samples, and applications with other versions of libraries"),
   PACKAGES(Tier.RELEASE, "the archive, the Debian package and the image"),
+  MANUAL(Tier.ALL, "one cluster from the package, through the procedures of the manual"),
   KUBERNETES(Tier.ALL, "the chart and kubeadm on Kubernetes nodes");
 
   /// Each tier includes those before it. A stage of `NONE` runs only when a run needs it.
@@ -44,7 +45,7 @@ enum Stage {
           new Phase(List.of(SMOKE), List.of(LINT)),
           new Phase(List.of(NAMED, SLOW, SEEDS, PROCESSES, TORTURE, AOT), List.of()),
           new Phase(List.of(GO, SAMPLES), List.of(SCRIPTS)),
-          new Phase(List.of(PACKAGES, KUBERNETES), List.of()));
+          new Phase(List.of(PACKAGES, MANUAL, KUBERNETES), List.of()));
 
   final Tier tier;
   final String description;
@@ -64,7 +65,17 @@ enum Stage {
   List<Stage> prerequisites() {
     return switch (this) {
       case SETUP, BUILD, CHECKS, TOOLS -> List.of();
-      case UNITS, SIMULATOR, LINT, SMOKE, NAMED, SEEDS, AOT, SAMPLES, PACKAGES, KUBERNETES ->
+      case UNITS,
+          SIMULATOR,
+          LINT,
+          SMOKE,
+          NAMED,
+          SEEDS,
+          AOT,
+          SAMPLES,
+          PACKAGES,
+          MANUAL,
+          KUBERNETES ->
           List.of(SETUP, BUILD);
       case SLOW, PROCESSES, TORTURE -> List.of(SETUP, BUILD, TOOLS);
       case GO, SCRIPTS -> List.of(SETUP, BUILD, TOOLS, AOT);

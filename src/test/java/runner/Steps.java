@@ -61,7 +61,7 @@ record Steps(Options options) {
       case TOOLS -> TOOLS.stream().map(Steps::buildTool).toList();
       case SLOW -> List.of(junit(stage, 2, "(slow|long)&!(seeds|process|torture)"));
       case SEEDS -> List.of(junit(stage, 1, "seeds"), replay());
-      case PROCESSES -> List.of(junit(stage, 2, "process&!(torture|lint)"));
+      case PROCESSES -> List.of(junit(stage, 2, "process&!(torture|lint|manual)"));
       case TORTURE -> List.of(junit(stage, 2, "torture"));
       case AOT -> List.of(prepare("ops/dev/aot", "--quick"));
       case GO -> goTests();
@@ -75,6 +75,7 @@ record Steps(Options options) {
               script("moving", hasGo() ? ETCD.path() : "etcd"));
       case SAMPLES -> List.of(script("samples", options.isRelease() ? "--release" : "--all"));
       case PACKAGES -> List.of(script("package"));
+      case MANUAL -> List.of(prepare("src/test/sh/machines", "package"), junit(stage, 1, "manual"));
       case KUBERNETES -> List.of(script("kubernetes", "-test.short=" + !options.isRelease()));
     };
   }

@@ -1,0 +1,65 @@
+package manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// The pages and the procedures of [LifeTest] fit together. That test checks that a procedure runs
+/// the blocks that it names.
+final class CoverageTest {
+
+  @Test
+  void eachBlockForMachinesHasAProcedureAndEachProcedureItsBlocks() {
+    var used =
+        Stream.concat(Stream.of(Installation.FIRST_DAY), Procedures.ALL.stream())
+            .flatMap(procedure -> procedure.blocks().stream())
+            .toList();
+    var blocks =
+        Stream.of("production", "init", "maintenance", "members", "standby", "disasters")
+            .flatMap(name -> new Page(name).blocks().stream());
+    assertThat(blocks.filter(block -> !used.contains(block)))
+        .as("blocks that no procedure in src/test/java/manual runs")
+        .isEmpty();
+  }
+
+  @Test
+  void aBlockOrASectionThatIsGoneIsFound() {
+    assertThatThrownBy(Disasters.PAGE.section("Gone")::blocks).hasMessageContaining("Gone");
+    assertThatThrownBy(Maintenance.PASSWORD.only(9)::blocks).hasMessageContaining("root password");
+  }
+
+  @Test
+  void theTextBeforeABlockNamesItsMachines() {
+    String page =
+        """
+        ## Title
+        1. Stop them. On machines
+           2 and 3:
+
+           ```
+           stop
+           ```
+        ```
+        here
+        ```
+        ```
+        kubectl get pods
+        ```
+        ```text
+        output
+        ```
+        Then, on each machine:
+        ```
+        start
+        ```
+        """;
+    var blocks = new Page("page").blocksOf(page.lines().toList());
+    assertThat(blocks).map(Block::text).containsExactly("stop\n", "here\n", "start\n");
+    assertThat(blocks)
+        .map(Block::machines)
+        .containsExactly(List.of(2, 3), List.of(), List.of(1, 2, 3));
+  }
+}
