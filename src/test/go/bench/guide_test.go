@@ -191,9 +191,7 @@ func (g *guide) start(machine, unit, log string) error {
 	}
 	server.Args = append(server.Args, "--config-file=etc/sampo/"+unit+".yml")
 	server.Dir, server.Stdout, server.Stderr = g.file(machine), output, output
-	recovery, _ := os.ReadFile(g.file(machine + "/etc/sampo/recovery")) // optional, as in the unit
-	server.Env = append(server.Environ(), strings.Fields(string(recovery))...)
-	server.Env = append(server.Env, "NOTIFY_SOCKET="+notices.LocalAddr().String(), "SAMPO_LOCAL_MEMBERS=4")
+	server.Env = append(server.Environ(), "NOTIFY_SOCKET="+notices.LocalAddr().String(), "SAMPO_LOCAL_MEMBERS=4")
 	server.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	check(server.Start())
 	s := &service{server.Process, make(chan struct{})}

@@ -18,8 +18,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// The log of a cluster that began with a backup does not contain the content of the backup. A
-/// member that has lost it takes the store of another member. `src/test/sh/disasters` has the
-/// restores without later losses.
+/// member that has lost it takes the store of another member. `manual.LifeTest` has the restores
+/// without later losses.
 @Tag("process")
 @Tag("long")
 final class RestoredClusterTest {

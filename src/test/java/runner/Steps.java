@@ -71,7 +71,6 @@ record Steps(Options options) {
               script("cluster"),
               script("portable"),
               script("etcd"),
-              script("disasters", options.isRelease() ? "--release" : "--all"),
               script("moving", hasGo() ? ETCD.path() : "etcd"));
       case SAMPLES -> List.of(script("samples", options.isRelease() ? "--release" : "--all"));
       case PACKAGES -> List.of(script("package"));

@@ -19,8 +19,8 @@ import sampo.tools.init.ClusterDirectory;
 import sampo.tools.init.InitRequest;
 import sampo.tools.init.Machine;
 
-/// The files of `sampo init`, as OpenSSL, a shell and a member read them. `src/test/sh/production`
-/// and `disasters` run clusters with them.
+/// The files of `sampo init`, as OpenSSL, a shell and a member read them. `manual.LifeTest` runs
+/// clusters with them.
 final class InitCommandTest extends InitFixture {
 
   @Test
