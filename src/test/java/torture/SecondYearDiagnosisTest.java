@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.grpc.ManagedChannelBuilder;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -29,6 +30,9 @@ import process.fixture.Ports;
 import process.fixture.Program;
 import sampo.SampoNode;
 import sampo.cli.RunInJvm;
+import sampo.etcd.etcdserverpb.AlarmRequest;
+import sampo.etcd.etcdserverpb.AlarmType;
+import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.fixture.Nodes;
 import sampo.tls.TestCa;
 
@@ -116,10 +120,13 @@ final class SecondYearDiagnosisTest {
     var valid = issue("prometheus", 700);
     var rules = new AlertRules(directory);
     assertThat(metrics(valid, httpOnly)).doesNotContain("sampo_expiring_client_seconds{");
+    putWith(issue("daily", 1), secure.getFirst());
+    awaitDoctor("", "INFO  m1: .* \"daily\" at 127.0.0.1");
+    assertThat(metrics(valid, httpOnly)).doesNotContain("sampo_expiring_client_seconds{");
     putWith(issue("shop", 2), secure.getFirst());
-    metrics(issue("<i>scraper", 20), httpOnly);
+    metrics(issue("<i>scraper", 6), httpOnly);
     awaitDoctor("", "CRITICAL  m1: .* \"shop\" at 127.0.0.1 ends in 47 hours.*client-certificate");
-    awaitDoctor("", "WARNING  m1: .* \"<i>scraper\" at 127.0.0.1 ends in 19 days");
+    awaitDoctor("", "WARNING  m1: .* \"<i>scraper\" at 127.0.0.1 ends in 5 days");
     var text = metrics(valid, httpOnly);
     assertThat(text).doesNotContain("shop", "scraper");
     var now = rules.series("m1", text);
@@ -154,6 +161,24 @@ final class SecondYearDiagnosisTest {
         .containsOnlyOnce("was added")
         .containsOnlyOnce("was removed")
         .containsOnlyOnce("was raised");
+  }
+
+  @Test
+  void anAlarmOfAnAlmostEmptyStoreCostsNoHistory() throws Exception {
+    start(1);
+    for (int i = 0; i < 10; i++) {
+      run("put k " + "v".repeat(1000));
+    }
+    var channel =
+        ManagedChannelBuilder.forTarget(members.getFirst().endpoint()).usePlaintext().build();
+    try {
+      var raise = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE);
+      var _ =
+          MaintenanceGrpc.newBlockingStub(channel).alarm(raise.setAlarm(AlarmType.NOSPACE).build());
+    } finally {
+      channel.shutdownNow();
+    }
+    assertThat(run("doctor")).contains("(no-space)").doesNotContain("sampo compaction");
   }
 
   @Test

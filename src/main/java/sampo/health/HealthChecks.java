@@ -280,13 +280,13 @@ public final class HealthChecks {
   }
 
   /// The revision of a compaction that brings a resource well below its limit, and keeps the newer
-  /// history if it can. It is 0 if the current keys are the cause, so that history would be lost in
-  /// vain.
+  /// history if it can. It is 0 if there is room, or the current keys are the cause, so that
+  /// history would be lost in vain.
   private long compactionFor(Resource resource, long limit) {
     var view = parts.state().store().view();
     long used = resource == Resource.INDEX ? view.indexBytes() : view.liveBytes();
     long old = used - view.current().bytes(resource);
-    if (old <= used / 10) {
+    if (used <= limit / 2 || old <= used / 10) {
       return 0;
     }
     double share = (used - limit / 2.0) / old;

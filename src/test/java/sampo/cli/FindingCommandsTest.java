@@ -56,8 +56,8 @@ final class FindingCommandsTest {
 
   private static final Pattern ID =
       Pattern.compile(
-          "(?:add\\(|lack\\(|new (?:Finding|Limit)\\(|Setup::\\w+,|String (?:TEXT|SECOND_SECRET) =)"
-              + "\\s*\"([a-z-]+)\"");
+          "(?:add\\w*\\(|lack\\(|new (?:Finding|Limit)\\(|Setup::\\w+,|String"
+              + " (?:TEXT|SECOND_SECRET) =)\\s*\"([a-z-]+)\"");
 
   private static List<Finding> ofMember(Machine machine) {
     var found = new Diagnosis("m1", machine);
@@ -87,7 +87,7 @@ final class FindingCommandsTest {
     var files = new FileDiagnosis(found);
     files.certificate("client", DAYS, FILE);
     files.certificate("peer", DAYS, null);
-    var client = new ExpiringClients.Client("", "", Instant.EPOCH, "", machine.isOfInit());
+    var client = new ExpiringClients.Client("", "", Instant.EPOCH, "", machine.isOfInit(), false);
     files.clients(List.of(client), Instant.EPOCH);
     files.unusable("");
     files.secrets(FILE, List.of(1), 2, DAYS);
@@ -168,6 +168,28 @@ final class FindingCommandsTest {
       var line = words.toArray(String[]::new);
       Main.commandLine(Map.of(), line).parseArgs(line);
     }
+  }
+
+  @Test
+  void aCommandThatGivesSomethingUpSaysSo() {
+    assertThat(all(Machine.Kind.SYSTEMD, true))
+        .filteredOn(one -> one.command().startsWith("sampo compaction"))
+        .hasSize(2)
+        .allMatch(one -> one.text().contains("deletes the history before revision 7"));
+    assertThat(all(Machine.Kind.SYSTEMD, true))
+        .filteredOn(one -> one.command().contains("user passwd"))
+        .isNotEmpty()
+        .allMatch(one -> one.text().contains("the present one can no longer log in"));
+  }
+
+  /// A plain process may be in a container that does not show, where its id is not that of the
+  /// host.
+  @ParameterizedTest
+  @EnumSource
+  void onlyTheProcessOfAUnitIsChangedByItsId(Machine.Kind kind) {
+    assertThat(ofMember(new Machine(kind, "host", "sampo", "", 1, "", false, "")))
+        .filteredOn(one -> (one.command() + one.text()).matches(".*(prlimit|command raises).*"))
+        .hasSize(kind == Machine.Kind.SYSTEMD ? 1 : 0);
   }
 
   /// The words of each call of `sampo`. No program runs: bash finds none, and only reads the

@@ -3,7 +3,6 @@ package sampo.cli.diagnose;
 import com.google.gson.GsonBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -180,30 +179,26 @@ public final class Doctor implements Callable<Integer>, Tabular {
             .formatted(result.members(), findings.isEmpty() ? "none" : findings.size()));
   }
 
-  /// Members that say the same share a line, which is followed by the commands for all of them.
+  /// Each finding has a line, which scripts look for. Neighbours of one kind share a command, so
+  /// that nobody runs it twice.
   static List<String> lines(List<Finding> findings) {
-    var causes = new LinkedHashMap<List<?>, List<Finding>>();
-    for (var one : findings) {
-      var cause = List.of(one.id(), one.severity(), one.text());
-      causes.computeIfAbsent(cause, _ -> new ArrayList<>()).add(one);
-    }
     var lines = new ArrayList<String>();
-    for (var same : causes.values()) {
-      var first = same.getFirst();
-      var members = same.stream().map(one -> one.member().isEmpty() ? "the cluster" : one.member());
+    for (int i = 0; i < findings.size(); i++) {
+      var one = findings.get(i);
       lines.add(
           Characters.visible(
               "%s  %s: %s (%s)"
                   .formatted(
-                      first.severity().name().toUpperCase(Locale.ROOT),
-                      String.join(", ", members.toList()),
-                      first.text(),
-                      first.id())));
-      same.stream()
-          .map(Finding::command)
-          .filter(command -> !command.isEmpty())
-          .distinct()
-          .forEach(command -> lines.add("    " + command));
+                      one.severity().name().toUpperCase(Locale.ROOT),
+                      one.member().isEmpty() ? "the cluster" : one.member(),
+                      one.text(),
+                      one.id())));
+      var next = i + 1 < findings.size() ? findings.get(i + 1) : null;
+      boolean isShared =
+          next != null && next.id().equals(one.id()) && next.command().equals(one.command());
+      if (!isShared && !one.command().isEmpty()) {
+        lines.add("    " + one.command());
+      }
     }
     return lines;
   }

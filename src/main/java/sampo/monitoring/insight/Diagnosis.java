@@ -143,13 +143,13 @@ public final class Diagnosis {
                   + " only if no other cluster has taken over.",
               "sampo alarm disarm");
       case "NOSPACE" ->
-          add(
+          addWithCompaction(
               "no-space",
               critical,
               "The NOSPACE alarm is on: writes that add data are refused. Compact the history and"
                   + " remove unused keys, or raise --quota-backend-bytes; the alarm then ends by"
                   + " itself.",
-              compaction(room));
+              room.getAsLong());
       case "CORRUPT" ->
           add(
               "corrupt",
@@ -223,19 +223,24 @@ public final class Diagnosis {
   public void space(long used, long quota, double perSecond, LongSupplier room) {
     var fill = new Fill(used, quota, perSecond);
     if (fill.isHigh()) {
-      add(
+      addWithCompaction(
           "space",
           fill.severity(),
           "The store has %s. Writes are refused when it is full. Compact the history and remove"
                   .formatted(fill.describe())
               + " unused keys, or raise --quota-backend-bytes.",
-          compaction(room));
+          room.getAsLong());
     }
   }
 
-  private static String compaction(LongSupplier room) {
-    long revision = room.getAsLong();
-    return revision > 0 ? "sampo compaction " + revision : Machine.STATUS;
+  /// @param revision 0 if no compaction helps
+  private void addWithCompaction(String id, Finding.Severity severity, String text, long revision) {
+    if (revision > 0) {
+      var loss = " The command deletes the history before revision " + revision + " for good.";
+      add(id, severity, text + loss, "sampo compaction " + revision);
+    } else {
+      add(id, severity, text, Machine.STATUS);
+    }
   }
 
   /// @param used the memory of the index of keys
@@ -247,7 +252,7 @@ public final class Diagnosis {
     var fill = new Fill(used, limit, perSecond);
     if (fill.isHigh()) {
       long wanted = used >= limit ? used : 2 * limit;
-      add(
+      addWithCompaction(
           "index-memory",
           fill.severity(),
           String.format(
@@ -257,7 +262,7 @@ public final class Diagnosis {
               fill.describe(),
               wanted >> 20,
               need.apply(wanted)),
-          compaction(room));
+          room.getAsLong());
     }
   }
 
@@ -348,17 +353,22 @@ public final class Diagnosis {
 
   public void files(long open, long max) {
     if (open > max * ALMOST || max < FEW_FILES) {
+      // Any other process may be in a container, whose ids mean other processes at the host.
+      boolean isUnit = machine.kind() == Machine.Kind.SYSTEMD;
       add(
           "open-files",
           open > max * ALMOST ? critical : warning,
           String.format(
               Locale.ROOT,
-              "%,d of %,d files are open. Raise the limit of open files to 65536. The command"
-                  + " raises it until the next restart.",
+              "%,d of %,d files are open. Raise the limit of open files to 65536.%s",
               open,
-              max),
-          machine.onHost(
-              "prlimit --pid %s --nofile=%s".formatted(machine.pid(), Math.max(65_536, 2 * max))));
+              max,
+              isUnit ? " The command raises it until the next restart." : ""),
+          isUnit
+              ? machine.onHost(
+                  "prlimit --pid %s --nofile=%s"
+                      .formatted(machine.pid(), Math.max(65_536, 2 * max)))
+              : machine.run("grep files /proc/" + machine.pid() + "/limits"));
     }
   }
 

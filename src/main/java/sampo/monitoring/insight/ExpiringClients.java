@@ -36,14 +36,25 @@ public final class ExpiringClients {
   /// The time for which other members learn of a connection.
   private static final Duration RECENT = Duration.ofMinutes(1);
 
+  /// Nobody renews such a certificate by hand. Issuers date its beginning back a little.
+  private static final Duration DAILY = Duration.ofHours(26);
+
+  private static final Duration WEEK = Duration.ofDays(7);
+
   private static final int MOST_RECENT = 200;
   private static final int NAME_CHARACTERS = 100;
 
   /// A client whose certificate ends soon.
   ///
   /// @param endingCa the subject of a CA that ends before the certificate; empty if none does
+  /// @param isRoutine whether the certificate is short-lived, and its renewal not yet overdue
   public record Client(
-      String name, String host, Instant expiry, String endingCa, boolean isOfInit) {}
+      String name,
+      String host,
+      Instant expiry,
+      String endingCa,
+      boolean isOfInit,
+      boolean isRoutine) {}
 
   /// A connection, as members tell each other: a client may return to any of them.
   ///
@@ -128,6 +139,7 @@ public final class ExpiringClients {
   private void forgetOne() {
     var leastUrgent =
         Comparator.comparing((Use use) -> !counts(use))
+            .thenComparing(use -> isDaily(use.chain))
             .thenComparing(use -> use.expiry)
             .thenComparing(use -> use.connections == 0);
     uses.values().stream().max(leastUrgent).ifPresent(uses.values()::remove);
@@ -175,6 +187,23 @@ public final class ExpiringClients {
     return use.connections > 0 || since(use.closedNanos).compareTo(remembered) < 0;
   }
 
+  private static boolean isDaily(ClientChain chain) {
+    return !chain.isOfInit() && chain.lifetime().compareTo(DAILY) <= 0;
+  }
+
+  /// Automatic issuers renew a certificate after half or two thirds of its life. A connection
+  /// outlives many certificates for a day, so only the time at which it was opened tells of those.
+  private boolean isRoutine(Use use) {
+    if (use.chain.isOfInit() || !use.chain.endingCa().isEmpty()) {
+      return false;
+    }
+    var lifetime = use.chain.lifetime();
+    var left = Duration.between(time.instant(), use.expiry);
+    return isDaily(use.chain)
+        ? left.plus(since(use.openedNanos)).compareTo(lifetime.dividedBy(10)) > 0
+        : left.compareTo(WEEK) > 0 && left.compareTo(lifetime.dividedBy(4)) > 0;
+  }
+
   /// The clients whose certificates end soon or have ended, the most urgent first.
   public synchronized List<Client> due() {
     uses.values().forEach(use -> use.expiry = use.chain.expiry());
@@ -188,10 +217,12 @@ public final class ExpiringClients {
                     use.host,
                     use.expiry,
                     shortened(use.chain.endingCa()),
-                    use.chain.isOfInit()))
+                    use.chain.isOfInit(),
+                    isRoutine(use)))
         .distinct()
         .sorted(
-            Comparator.comparing(Client::expiry)
+            Comparator.comparing(Client::isRoutine)
+                .thenComparing(Client::expiry)
                 .thenComparing(Client::name)
                 .thenComparing(Client::host))
         .toList();

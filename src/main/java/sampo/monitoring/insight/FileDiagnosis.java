@@ -71,19 +71,25 @@ public record FileDiagnosis(Diagnosis found) {
       int more = i == NAMED_CLIENTS - 1 ? due.size() - NAMED_CLIENTS : 0;
       found.add(
           "client-certificate",
-          severity(left),
-          ("The certificate of the client \"%s\" at %s %s (%s)%s. From then on it cannot connect."
-                  + " Renew %s, and let the client connect again.%s")
+          one.isRoutine() ? info : severity(left),
+          "The certificate of the client \"%s\" at %s %s (%s)%s. %s%s"
               .formatted(
                   one.name(),
                   one.host(),
                   end(left),
                   Times.format(one.expiry(), ZoneOffset.UTC),
                   one.endingCa().isEmpty() ? "" : " with its CA \"" + one.endingCa() + "\"",
-                  one.endingCa().isEmpty() ? "it" : "that CA",
+                  advice(one),
                   more == 0 ? "" : " Further clients whose certificates end soon: " + more + "."),
           one.isOfInit() ? RENEW : "sampo top");
     }
+  }
+
+  private static String advice(ExpiringClients.Client one) {
+    return one.isRoutine()
+        ? "It is short-lived. Renew it, unless that happens automatically."
+        : "From then on it cannot connect. Renew %s, and let the client connect again."
+            .formatted(one.endingCa().isEmpty() ? "it" : "that CA");
   }
 
   /// @param reason why the member cannot use its current certificate, key or secret
@@ -131,8 +137,9 @@ public record FileDiagnosis(Diagnosis found) {
             + " does not have the current password of root, so a recovery that logs in with it"
             + " fails. "
             + (machine.isOfInit()
-                ? "The command gives root and all members a new one, from"
-                    + " cluster/admin/root-password."
+                ? "The command gives root and all members a new, random one, which you find in"
+                    + " cluster/admin/root-password. Clients with the present one can no longer log"
+                    + " in."
                 : "Write the current one into it."),
         machine.isOfInit() ? NEW_PASSWORD : machine.run("ls -l " + word(file.toString())));
   }

@@ -75,7 +75,7 @@ public final class ClientCertificates implements ConnectionLimit.Handshakes {
   private void series(Metrics.Family set) {
     boolean names = parts.settings().service().http().metrics() == HttpSettings.Metrics.EXTENSIVE;
     Map<List<String>, Long> left = new HashMap<>();
-    for (var one : clients.due().stream().limit(MOST).toList()) {
+    for (var one : clients.due().stream().filter(due -> !due.isRoutine()).limit(MOST).toList()) {
       left.putIfAbsent(
           names ? List.of(one.name(), one.host()) : List.of("", ""),
           Duration.between(parts.time().instant(), one.expiry()).toSeconds());

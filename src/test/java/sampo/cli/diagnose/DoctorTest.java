@@ -11,18 +11,21 @@ import sampo.monitoring.insight.Finding;
 final class DoctorTest {
 
   @Test
-  void oneCauseIsOneLineWithTheCommandsOfItsMembers() {
+  void eachFindingHasItsLineAndNeighboursShareACommand() {
     var findings =
         List.of(
             new Finding("id", warning, "m1", "Same.", "first"),
-            new Finding("id", warning, "m2", "Other.", ""),
-            new Finding("id", warning, "m3", "Same.", "first"),
-            new Finding("id", warning, "m4", "Same.", "second"));
+            new Finding("id", warning, "m2", "Same.", "first"),
+            new Finding("id", warning, "m3", "Same.", "second"),
+            new Finding("other", warning, "", "Other.", "second"));
     assertThat(Doctor.lines(findings))
         .containsExactly(
-            "WARNING  m1, m3, m4: Same. (id)",
+            "WARNING  m1: Same. (id)",
+            "WARNING  m2: Same. (id)",
             "    first",
+            "WARNING  m3: Same. (id)",
             "    second",
-            "WARNING  m2: Other. (id)");
+            "WARNING  the cluster: Other. (other)",
+            "    second");
   }
 }

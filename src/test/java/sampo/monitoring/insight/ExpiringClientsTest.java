@@ -109,6 +109,41 @@ final class ExpiringClientsTest {
     assertThat(named()).isEmpty();
   }
 
+  private List<Finding.Severity> severities() {
+    var found = new Diagnosis("m1");
+    new FileDiagnosis(found).clients(clients.due(), time.instant());
+    return found.findings().stream().map(Finding::severity).toList();
+  }
+
+  @Test
+  void aCertificateForAMonthNeedsNoActionBeforeItsUsualRenewal() {
+    var _ = open(chain("pod", 30), "a");
+    time.advance(Duration.ofDays(21));
+    assertThat(severities()).containsExactly(Finding.Severity.info);
+    time.advance(Duration.ofDays(2));
+    assertThat(severities()).containsExactly(Finding.Severity.warning);
+  }
+
+  @Test
+  void aCertificateForADayNeedsActionOnlyIfItIsStillShownNearItsEnd() {
+    var daily = chain("pod", 1);
+    var _ = open(daily, "a");
+    time.advance(Duration.ofHours(23));
+    assertThat(severities()).containsExactly(Finding.Severity.info);
+    open(daily, "a").run();
+    assertThat(severities()).containsExactly(Finding.Severity.critical);
+  }
+
+  @Test
+  void certificatesForADayDisplaceNoOther() {
+    var daily = chain("pod", 1);
+    open(chain("shop", 5), "a").run();
+    for (int i = 0; i < ExpiringClients.MOST + 5; i++) {
+      var _ = open(daily, "host" + i);
+    }
+    assertThat(named()).startsWith("shop a");
+  }
+
   @Test
   void manyClientsDisplaceThoseThatEndLast() {
     var later = chain("pod", 20);

@@ -2,6 +2,7 @@ package sampo.tls;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -54,6 +55,11 @@ public final class ClientChain {
   /// Whether `sampo init` has issued the certificate, and so can renew it.
   public boolean isOfInit() {
     return own.getSubjectX500Principal().getName().endsWith(",O=Sampo");
+  }
+
+  /// The time for which the client's own certificate was issued.
+  public Duration lifetime() {
+    return Duration.between(own.getNotBefore().toInstant(), own.getNotAfter().toInstant());
   }
 
   /// The time from which no path to a CA is valid.
