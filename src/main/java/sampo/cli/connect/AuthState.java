@@ -43,7 +43,8 @@ public final class AuthState {
       if (GrpcErrors.is(EtcdError.AUTH_NOT_ENABLED, failed.getStatus())) {
         return LoginResult.AUTHENTICATION_OFF;
       }
-      if (GrpcErrors.is(EtcdError.AUTH_FAILED, failed.getStatus())) {
+      if (GrpcErrors.is(EtcdError.AUTH_FAILED, failed.getStatus())
+          || GrpcErrors.is(EtcdError.NO_PASSWORD_USER, failed.getStatus())) {
         return LoginResult.REJECTED;
       }
       throw failed;

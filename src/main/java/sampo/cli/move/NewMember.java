@@ -1,5 +1,7 @@
 package sampo.cli.move;
 
+import static sampo.tools.init.Variables.quoted;
+
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
@@ -108,7 +110,7 @@ record NewMember(Settings settings, String user, Findings findings) {
           Subject.disk,
           data + " is no empty directory",
           "If no member uses it, move it aside: mv -T --backup=numbered %s %s"
-              .formatted(quoted(data), quoted(data + ".before")));
+              .formatted(quoted(data.toString()), quoted(data + ".before")));
     }
     if (!may("-e", Path.of("/"))) {
       findings.unknown(
@@ -135,7 +137,8 @@ record NewMember(Settings settings, String user, Findings findings) {
       findings.problem(
           Subject.files,
           "the user %s cannot read %s".formatted(user, file),
-          "Let it enter the directory, and run: chown %s %s".formatted(quoted(user), quoted(file)));
+          "Let it enter the directory, and run: chown %s %s"
+              .formatted(quoted(user), quoted(file.toString())));
     } else if (user.equals(SERVICE_USER) && HIDDEN.stream().anyMatch(file::startsWith)) {
       findings.problem(Subject.files, "the service cannot see " + file, "Move it to /etc/sampo.");
     }
@@ -199,11 +202,6 @@ record NewMember(Settings settings, String user, Findings findings) {
   private static Path existing(Path path) {
     Path parent = path.getParent();
     return parent == null || Files.exists(path) ? path : existing(parent);
-  }
-
-  private static String quoted(Object word) {
-    String text = word.toString();
-    return text.matches("[\\w/.+@-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /// @param storeBytes the bytes in use in etcd's store

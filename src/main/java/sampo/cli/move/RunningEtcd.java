@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.cli.connect.ExitCodes;
@@ -23,6 +25,8 @@ record RunningEtcd(
     @Nullable Settings settings,
     List<Listener> listeners,
     List<Port> ports) {
+
+  private static final Pattern FLAG = Pattern.compile("(?<![^\\s'])--[a-z][a-z0-9-]*");
 
   /// @param given further addresses at which etcd may listen
   /// @return empty if nothing listens
@@ -68,11 +72,21 @@ record RunningEtcd(
       findings.unknown(
           Subject.limits,
           "the settings of etcd (process %d) cannot be read: %s"
-              .formatted(process.id(), ExitCodes.reason(unusable)),
+              .formatted(process.id(), withoutValues(unusable)),
           "Compare them with the new ones yourself, above all max-request-bytes, max-txn-ops,"
               + " auto-compaction-retention, auth-token and client-cert-auth.");
       return null;
     }
+  }
+
+  /// The parser quotes the values that it rejects, and those of another process may be secrets.
+  private static String withoutValues(Exception failure) {
+    if (failure instanceof IOException) {
+      return ExitCodes.reason(failure);
+    }
+    var flags = FLAG.matcher(String.valueOf(failure.getMessage())).results();
+    return "a member would reject "
+        + flags.findFirst().map(MatchResult::group).orElse("one of them");
   }
 
   private static List<Port> probe(List<Listener> listeners, Duration timeout, Findings findings) {

@@ -232,6 +232,16 @@ final class MoveCheckTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ETCD", "NEWEST_ETCD"})
+  void aRootWithoutAPasswordIsNoUnknownAuthentication(Program etcd) throws Exception {
+    start(etcd, Map.of());
+    for (String command : List.of("user add root --no-password", "auth enable")) {
+      assertThat(asRoot(command).exit()).isZero();
+    }
+    finds("PROBLEM password", "auth-root-password-file=" + write("password", "secret"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ETCD", "NEWEST_ETCD"})
   void aMemberThatCouldNotStartIsFound(Program etcd) throws Exception {
     endpoint = "http://127.0.0.1:" + port;
     set(flags, "listen-client-urls=" + endpoint, "advertise-client-urls=" + endpoint);
