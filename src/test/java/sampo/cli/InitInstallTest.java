@@ -20,7 +20,8 @@ final class InitInstallTest extends InitFixture {
         """
         { echo 'id() { echo 0; }; systemctl() { false; }'
           sed -e '/^if ! has_sampo/,$d' -e 's/^has_sampo() .*/has_sampo() { false; }/' \\
-            -e 's,/etc/sampo,../etc,g; s,/var/lib/sampo,../lib,g; s,/run/systemd/system,.,' m1/install
+            -e 's,/etc/sampo,../etc,g; s,/var/lib/sampo,../lib,g' \\
+            -e 's,/run/systemd/system,.,' m1/install
         } >m1/first-part
         touch sampo.deb
         sh m1/first-part sampo.deb %s 2>&1 || echo rejected
