@@ -117,22 +117,24 @@ final class Checks {
   /// prints, each once, and only if its findings have stayed the same for a while.
   void doctor() {
     var pasted = new HashSet<String>();
+    List<String> before = List.of();
     for (int round = 1; round < DOCTOR_ROUNDS; round++) {
       var result = shell.attempt("sampo doctor --production --wait 20s");
       if (result.succeeded()) {
         return;
       }
-      // It prints such a line for each change of its findings.
-      if (result.output().lines().filter(line -> line.startsWith("Waiting: ")).count() > 1) {
-        continue;
+      var advice = ADVICE.matcher(result.output()).results().map(one -> one.group(1)).toList();
+      // It prints such a line for each change of its findings, but only while a member reports.
+      long changes = result.output().lines().filter(line -> line.startsWith("Waiting: ")).count();
+      if (changes == 1 && (result.code() == 1 || advice.equals(before))) {
+        // A further question to doctor mends nothing, and its exit code is a diagnosis.
+        advice.stream()
+            .filter(command -> !command.contains("sampo doctor"))
+            .filter(pasted::add)
+            .findFirst()
+            .ifPresent(shell::run);
       }
-      ADVICE
-          .matcher(result.output())
-          .results()
-          .map(advice -> advice.group(1))
-          .filter(pasted::add)
-          .findFirst()
-          .ifPresent(shell::run);
+      before = advice;
     }
     shell.run("sampo doctor --production --wait 20s");
   }
