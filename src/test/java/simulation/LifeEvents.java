@@ -270,8 +270,12 @@ final class LifeEvents {
     if (host.directory != null) {
       int variant = life.random.nextInt(5);
       var order = new Survivor(host.name, host.directory.clusterId, variant == 0, false);
-      if (variant == 1) {
+      if (variant == 1 || variant == 2) {
         leaveBehind(host);
+      }
+      if (variant == 2) {
+        // Only its data name the others.
+        host.listed = Map.of();
       }
       for (LifeHost each : life.oneIn(4) ? some() : cluster.members()) {
         each.state = ClusterState.AUTO;
