@@ -27,7 +27,7 @@ const (
   volumePermissions: {enabled: true, image: {repository: shell}}, service: {port: 2379, nodePorts: {clientPort: 30100, peerPort: ""}}}`
 )
 
-// What such parents derive from the values and the templates of their subchart.
+// The addresses and secrets that such parents derive from their subchart's values and templates.
 const expectations = `# YAML
 {apiVersion: v1, kind: ConfigMap, metadata: {name: parent, namespace: space}, data: {
   service: "{{ .Release.Name }}-etcd:{{ .Values.etcd.service.port }}",

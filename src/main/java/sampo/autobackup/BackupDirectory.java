@@ -130,8 +130,8 @@ final class BackupDirectory {
 
   /// Null for a bucket.
   @Nullable BackupDisk disk() {
-    Path folder = settings.folder();
-    return folder == null ? null : new BackupDisk(folder, dataDir);
+    Path directory = settings.folder();
+    return directory == null ? null : new BackupDisk(directory, dataDir);
   }
 
   /// Removes the remains of interrupted backups, and adopts those of an older release.

@@ -20,13 +20,13 @@ final class BackupDisk {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
-  private final Path folder;
+  private final Path directory;
   private final Path dataDir;
   private final Path file;
   private volatile String failure = "";
 
-  BackupDisk(Path folder, Path dataDir) {
-    this.folder = folder.toAbsolutePath();
+  BackupDisk(Path directory, Path dataDir) {
+    this.directory = directory.toAbsolutePath();
     this.dataDir = dataDir.toAbsolutePath();
     this.file = dataDir.resolve("backup-disk");
   }
@@ -43,12 +43,12 @@ final class BackupDisk {
 
   /// @param backups those of the member in a listing
   void check(List<SavedBackup> backups) throws IOException {
-    Path point = Mount.of(folder).point();
+    Path point = Mount.of(directory).point();
     var seconds = backups.stream().map(b -> b.at().getEpochSecond()).toList();
     List<String> noted = read();
     boolean isMissing =
         !noted.isEmpty()
-            && noted.get(0).equals(folder.toString())
+            && noted.get(0).equals(directory.toString())
             && !point.startsWith(noted.get(1))
             && !seconds.contains(Long.parseLong(noted.get(2)));
     if (isMissing) {
@@ -58,7 +58,9 @@ final class BackupDisk {
     failure = "";
     var now =
         List.of(
-            folder.toString(), point.toString(), seconds.stream().reduce(0L, Math::max).toString());
+            directory.toString(),
+            point.toString(),
+            seconds.stream().reduce(0L, Math::max).toString());
     if (point.equals(Mount.of(dataDir).point())) {
       forget();
     } else if (!backups.isEmpty() && !now.equals(noted)) {
@@ -69,7 +71,7 @@ final class BackupDisk {
   private void report(String point) {
     String text =
         "the disk at %s, which has the earlier backups of %s, is not mounted: mount it again"
-            .formatted(point, folder);
+            .formatted(point, directory);
     if (failure.isEmpty()) {
       LOGGER.warn("{}. Until then, new backups go to the disk below it", text);
     }

@@ -25,7 +25,7 @@ public record InitRequest(
     @Nullable CaStep caStep,
     @Nullable Path rootPassword) {
 
-  /// A request that changes neither the CA nor the root password.
+  /// A request that changes neither the CA nor the root password. The tests of 0.5.0 call this.
   public InitRequest(
       Path directory,
       List<Machine> machines,
