@@ -203,19 +203,17 @@ final class CommandText {
 
   // -- any other supervisor
 
-  /// The command cannot choose its machine. So it must not move data, which would be those of the
-  /// machine on which it is pasted.
+  /// The command cannot choose its machine, and the members may have different directories. So it
+  /// touches no file.
   String byHand(Step step) {
     return switch (step) {
       case Step.Start _, Step.Retire _, Step.ShowLog _ -> throw new NoCommand();
       case Step.Add add -> add(add);
       case Step.Restart restart when restart.empties() -> throw new NoCommand();
       case Step.Restart restart -> {
-        var lines = new ArrayList<>(preparation(restart));
-        lines.add("export " + variables(restart));
         restart.members().forEach(CommandText::word);
-        yield "%s # then restart the members at %s, without any flag of these names"
-            .formatted(String.join(" && ", lines), String.join(" and ", restart.members()));
+        yield "export %s # then restart the members at %s, without any flag of these names"
+            .formatted(variables(restart), String.join(" and ", restart.members()));
       }
     };
   }
