@@ -1,6 +1,6 @@
 // The frame of the page: navigation, login, and the state of the cluster in one word.
 
-import { api, clock, login, tags, useEffect, useRef, useState, view } from "./lib.js";
+import { api, clock, Command, login, tags, useEffect, useRef, useState, view } from "./lib.js";
 import { summary, useMembers } from "./members.js";
 import { Cluster } from "./cluster.js";
 import { Load } from "./load.js";
@@ -72,6 +72,12 @@ function State({ polled }) {
   return span({ class: "tag " + tone, role: "status" }, word);
 }
 
+// Why the member does not respond, with the command that ends its wait.
+function Problem({ error, since }) {
+  return div({ class: "problem", role: "alert" },
+    p(error.message, since && ` What follows is from ${clock(since)}.`), view(Command, { text: error.command }));
+}
+
 function Page({ session, onLogout }) {
   const [name, place] = useHash();
   // A link to another branch opens the tree anew. Choosing a key leaves it as it is.
@@ -94,8 +100,7 @@ function Page({ session, onLogout }) {
         a({ key, href: "#" + key, "aria-current": key === name ? "page" : undefined },
           short ? [short, span({ class: "rest" }, title.slice(short.length))] : title)))),
     main(
-      polled.error && p({ class: "problem", role: "alert" }, polled.error.message,
-        polled.data && ` What follows is from ${clock(polled.at)}.`),
+      polled.error && view(Problem, { error: polled.error, since: polled.data && polled.at }),
       session.stale && p({ class: "news", role: "status" }, "This member has no leader, so it has checked your password"
         + " alone. What it shows may be stale, and keys cannot be read until it has a leader and you log in again."),
       offers(session, name) ? view(VIEWS[name][1], { key: name + branch.current, polled, session, ...place })
@@ -117,13 +122,13 @@ function App() {
       setSession(await describe());
       setLocked(false);
     } catch (failure) {
-      if (failure.status !== 401) { setProblem(failure.message); setTimeout(start, 2000); }
+      if (failure.status !== 401) { setProblem(failure); setTimeout(start, 2000); }
     }
   };
   useEffect(() => { login.needed = () => setLocked(true); start(); }, []);
   if (locked) return view(Login, { onDone: start });
   if (session) return view(Page, { session, onLogout: () => { login.end(); setSession(undefined); setLocked(true); } });
-  return main(problem ? p({ class: "problem", role: "alert" }, problem) : p({ class: "loading" }, "Loading …"));
+  return main(problem ? view(Problem, { error: problem }) : p({ class: "loading" }, "Loading …"));
 }
 
 const place = document.getElementById("page");

@@ -56,6 +56,7 @@ export async function api(name, query = {}, body, timeout = PATIENCE) {
   if (response.status === 401) login.needed();
   const failure = new Error(answer.code === "WAITING" ? `This member has not started. It ${answer.error}` : answer.error);
   failure.status = response.status;
+  failure.command = answer.command;
   throw failure;
 }
 

@@ -34,6 +34,8 @@ func TestMain(m *testing.M) {
 	case "ssh":
 		check(os.Chdir(strings.TrimPrefix(os.Args[1], "root@")))
 		environment := filtered(os.Environ(), func(each string) bool { return !strings.HasPrefix(each, "ETCDCTL_") })
+		// The defaults can pass on a busy machine although nothing is wrong.
+		environment = append(environment, "ETCDCTL_DIAL_TIMEOUT=30s", "ETCDCTL_COMMAND_TIMEOUT=30s")
 		check(syscall.Exec("/bin/sh", []string{"sh", "-c", strings.Join(os.Args[2:], " ")}, environment))
 	case "systemctl":
 		last := len(os.Args) - 1
@@ -80,6 +82,7 @@ func newGuide(t *testing.T, page string) *guide {
 		check(os.MkdirAll(g.file(address.String()+"/var/lib/sampo"), 0o700))
 		for name, file := range map[string]string{"ca.pem": "ca.pem", "cert.pem": "member.pem", "key.pem": "key.pem"} {
 			g.link(address.String()+"/etc/sampo/"+name, g.file(file))
+			g.link(address.String()+"/etc/sampo/peer-"+name, g.file(file))
 		}
 	}
 	for _, name := range []string{"ssh", "systemctl", "chown", "runuser"} {

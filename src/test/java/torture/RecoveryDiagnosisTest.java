@@ -116,7 +116,10 @@ final class RecoveryDiagnosisTest {
     assertThat(advice).doesNotContain("Start it", "member list");
     browser.open(survivor.clientUrl());
     browser.awaitMatch("[role=alert]", "m2, m3: It runs.*--continue-from=m1@");
+    browser.awaitMatch("[role=alert] .command", "SAMPO_CONTINUE_FROM=m1@");
     assertThat(browser.text()).contains("of cluster ").doesNotContain("Start m2", "has not voted");
+    browser.open(emptied.clientUrl());
+    browser.awaitMatch("[role=alert] .command", "SAMPO_CONTINUE_FROM=m1@");
     stop(survivor);
     start(survivor, AUTO, advice.replaceFirst("(?s).*(--continue-from=m1@\\w+).*", "$1"));
     awaitReady();

@@ -17,7 +17,7 @@ public final class RemovedFromCluster extends RuntimeException {
     // Programs that start an etcd look for the first words.
     return ("the member has been permanently removed from the cluster: %s. Its data stay, but no"
             + " member can use them: to let it join again, add it with \"sampo member add\","
-            + " and start it with another --data-dir")
+            + " and start it with another --data-dir, or with --initial-cluster-state=auto")
         .formatted(self);
   }
 }

@@ -87,7 +87,9 @@ record OwnerCheck(
     if (isAnother || (hasMoved && !given.name().equals(name))) {
       return false;
     }
-    warnIfMoved(hasMoved, given.name(), membership.urlsOf(self), own);
+    // A forced cluster takes the new URL into its list of members.
+    boolean isForced = given.service().membership().forceNewCluster();
+    warnIfMoved(hasMoved && !isForced, given.name(), membership.urlsOf(self), own);
     return true;
   }
 

@@ -160,7 +160,9 @@ final class FindingCommandsTest {
         }
       }
     }
-    assertThat(commands).anyMatch(one -> one.matches("sampo init --renew && scp .* m3/install"));
+    // The script installs a service.
+    assertThat(commands.stream().anyMatch(one -> one.matches(".*--renew && scp .* m3/install")))
+        .isEqualTo(kind == Machine.Kind.SYSTEMD);
     var calls = calls(String.join("\n", commands).replace("<cluster/admin/root-password", ""));
     assertThat(calls).contains(List.of("compaction", "7"), List.of("move-leader", "m2"));
     assertThat(calls).anyMatch(words -> words.getLast().equals(PREFIX.toStringUtf8()));

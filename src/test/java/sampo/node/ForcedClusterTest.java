@@ -3,6 +3,9 @@ package sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import process.fixture.MemberFlags;
 import sampo.SampoNode;
 import sampo.backup.file.BackupFile;
@@ -109,7 +113,16 @@ final class ForcedClusterTest {
 
     assertThatThrownBy(() -> put(settings()))
         .hasMessageContainingAll("--name=m1", old.peerUrl(), "--force-new-cluster");
-    assertThat(put(settings(FORCE, BUMP + 1000))).isEqualTo(1003);
+    var log = new ListAppender<ILoggingEvent>();
+    var logger = (Logger) LoggerFactory.getLogger("sampo.node");
+    log.start();
+    logger.addAppender(log);
+    try {
+      assertThat(put(settings(FORCE, BUMP + 1000))).isEqualTo(1003);
+    } finally {
+      logger.detachAppender(log);
+    }
+    assertThat(log.list).noneMatch(line -> line.getMessage().contains("sampo member update"));
     assertThat(put(settings())).as("without the flag").isEqualTo(1004);
     var stored = StoredMembers.find(settings());
     assertThat(stored.members().urlsOf(stored.self())).containsExactly(flags.peerUrl());

@@ -250,7 +250,10 @@ abstract class MemberChange implements Callable<Integer> {
                     .setHeader(list.getHeader())
                     .addAllMembers(list.getMembersList())
                     .build());
-    say("removed " + name(member) + ", which stops; its data folder may be deleted");
+    // An empty member with the state auto would add itself again.
+    say(
+        "removed %s, which stops; its data folder may be deleted once its service is disabled"
+            .formatted(name(member)));
     print(response, member.getID(), "removed from", response.getHeader());
   }
 }

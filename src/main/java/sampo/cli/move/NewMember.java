@@ -116,7 +116,8 @@ record NewMember(Settings settings, String user, Findings findings) {
       findings.unknown(
           Subject.files,
           "cannot try the files as the user " + user,
-          "Run the check as root, and name the user of the service with --service-user.");
+          "Run the check as root. If there is no such user, name that of the service with"
+              + " --service-user.");
       return;
     }
     // The switch gives the data directory itself to the user.

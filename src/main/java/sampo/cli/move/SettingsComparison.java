@@ -38,6 +38,12 @@ record SettingsComparison(Settings etcd, Settings member, Findings findings) {
         "host-whitelist or cors",
         "the new member would reject more requests");
     differs(
+        isNarrower(next.http().hosts(), old.http().hosts())
+            || isNarrower(next.http().cors(), old.http().cors()),
+        Subject.gateway,
+        "host-whitelist or cors",
+        "the new member would accept more requests of web pages");
+    differs(
         etcd.security().auth().token() instanceof AuthSettings.Token.Jwt
             && !(member.security().auth().token() instanceof AuthSettings.Token.Jwt),
         Subject.authentication,

@@ -11,15 +11,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import sampo.config.HostAddresses;
+import sampo.config.SecuritySettings;
 import sampo.config.Settings;
 import sampo.tls.CertificateSource;
 import sampo.tls.ClientContext;
 import sampo.tls.InvalidTls;
+import sampo.tls.TlsSettings;
 import sampo.tools.client.Reasons;
 
 /// Compares the handshakes of etcd with the certificates of the new member: each client that
@@ -54,6 +57,7 @@ record TlsComparison(
       }
     }
     checkPeers();
+    comparePeers();
   }
 
   private void compareNames(X509Certificate old, X509Certificate next, Path file)
@@ -74,7 +78,7 @@ record TlsComparison(
   private void compareIssuers(
       List<X509Certificate> old, List<X509Certificate> next, CertificateSource.Files files) {
     var known = new ArrayList<>(cas(clientsCa));
-    known.addAll(etcdCas());
+    known.addAll(etcdCas(SecuritySettings::clients, Subject.clients));
     known.addAll(cas(files.trusted()));
     known.addAll(old);
     known.addAll(next);
@@ -127,7 +131,7 @@ record TlsComparison(
       return;
     }
     var next = trust(trusted).getAcceptedIssuers();
-    var old = etcdCas();
+    var old = etcdCas(SecuritySettings::clients, Subject.clients);
     if (issuers.isEmpty() && trusted != null) {
       findings.unknown(
           Subject.clients,
@@ -182,21 +186,70 @@ record TlsComparison(
     }
   }
 
-  /// The CAs in etcd's file, which has the keys that its handshake lacks; empty if unknown.
-  private List<X509Certificate> etcdCas() {
+  /// Each certificate that the peer port accepts makes its owner a member. So that port must accept
+  /// no clients that etcd's rejects.
+  private void comparePeers() {
+    var settings = etcd.settings();
+    var next = member.security().peers();
+    if (settings == null
+        || next.isForAllUrls()
+        || !settings.security().peers().requiresClientCertificate()
+        || NewMember.filesOf(settings.security().peers(), settings.listenPeerUrls()) == null) {
+      return;
+    }
+    var old = settings.security().peers();
+    var files = NewMember.filesOf(next, member.listenPeerUrls());
+    if (files == null || !next.requiresClientCertificate()) {
+      findings.problem(
+          Subject.members,
+          "etcd requires a certificate of its peers, and the new member would let anybody connect",
+          "Copy etcd's peer-transport-security, or give the members a peer-secret-file.");
+      return;
+    }
+    var ofClients = new ArrayList<>(etcdCas(SecuritySettings::clients, Subject.clients));
+    var clients = NewMember.filesOf(member.security().clients(), member.clientSockets());
+    ofClients.addAll(cas(clients == null ? null : clients.trusted()));
+    var ofPeers = etcdCas(SecuritySettings::peers, Subject.members);
+    for (var ca : cas(files.trusted())) {
+      if (ofClients.contains(ca) && !ofPeers.contains(ca)) {
+        findings.problem(
+            Subject.members,
+            "the clients of the CA %s could pose as members, which etcd does not allow"
+                .formatted(ca.getSubjectX500Principal()),
+            "Name a file that has only the CAs of etcd's peers in peer-transport-security.");
+      }
+    }
+    if (isWider(old.allowedNames(), next.allowedNames())
+        || isWider(old.allowedHosts(), next.allowedHosts())) {
+      findings.problem(
+          Subject.members,
+          "etcd has another peer-cert-allowed-cn or peer-cert-allowed-hostname, and the new member"
+              + " would accept more certificates as those of members",
+          "Copy etcd's setting.");
+    }
+  }
+
+  /// Compares two lists of allowed names. An empty one allows all.
+  private static boolean isWider(List<String> old, List<String> next) {
+    return !old.isEmpty() && (next.isEmpty() || !old.containsAll(next));
+  }
+
+  /// The CAs in a file of etcd, which has the keys that its handshake lacks; empty if unknown.
+  private List<X509Certificate> etcdCas(
+      Function<SecuritySettings, TlsSettings> side, Subject subject) {
     var settings = etcd.settings();
     var process = etcd.process();
     try {
       return settings != null
               && process != null
-              && settings.security().clients().source() instanceof CertificateSource.Files files
+              && side.apply(settings.security()).source() instanceof CertificateSource.Files files
               && files.trusted() != null
           ? cas(process.resolve(files.trusted()))
           : List.of();
     } catch (InvalidTls unreadable) {
       findings.unknown(
-          Subject.clients,
-          "only the names of etcd's CAs were compared: " + unreadable.getMessage(),
+          subject,
+          "etcd's CAs were not fully compared: " + unreadable.getMessage(),
           "Check that the new trusted-ca-file has the same certificates as etcd's.");
       return List.of();
     }

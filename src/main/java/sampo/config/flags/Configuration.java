@@ -63,7 +63,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
       notes.add("environment variable " + variable + " is of no flag");
     }
     notes.addAll(environment.overlooked(command));
-    notes.addAll(environment.outsideImage());
+    notes.addAll(environment.ofImages());
     notes.addAll(environment.unread(command));
     flags.defaultToContainer(environment.containerHost());
     Settings settings;
@@ -94,7 +94,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
       ConfigFile file, Environment environment, ParseResult parsed) {
     var content = file.read();
     environment.overrides().forEach((flag, source) -> file.override(content, flag, source));
-    var hidden = new ArrayList<>(environment.outsideImage());
+    var hidden = new ArrayList<>(environment.ofImages());
     hidden.addAll(Environment.hiddenByFile(parsed));
     hidden.addAll(environment.ignoredBesideFile(parsed));
     hidden.addAll(environment.unread(parsed.commandSpec()));

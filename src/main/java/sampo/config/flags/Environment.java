@@ -77,10 +77,30 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
         .collect(Collectors.toMap(OF_IMAGE::get, this::value));
   }
 
-  /// A line for each variable of the image that is set elsewhere.
-  List<String> outsideImage() {
+  /// A line for each variable of an image whose meaning this member lacks.
+  List<String> ofImages() {
+    return isInImage() ? ofBitnami() : outsideImage();
+  }
+
+  /// With these variables, Bitnami's image serves neither anybody nor an empty store.
+  private List<String> ofBitnami() {
+    var notes = new ArrayList<String>();
+    if (value("ALLOW_NONE_AUTHENTICATION").matches("(?i)no|false|0") && imageSettings().isEmpty()) {
+      notes.add(
+          "ALLOW_NONE_AUTHENTICATION has no effect, and the member starts even if authentication"
+              + " is off: set ETCD_ROOT_PASSWORD");
+    }
+    if (value("ETCD_START_FROM_SNAPSHOT").matches("(?i)yes|true|1")) {
+      notes.add(
+          "ETCD_START_FROM_SNAPSHOT has no effect, and a new cluster may begin empty: set"
+              + " ETCD_INITIAL_SNAPSHOT to the path of the backup");
+    }
+    return notes;
+  }
+
+  private List<String> outsideImage() {
     return OF_IMAGE.keySet().stream()
-        .filter(name -> !isInImage() && isSet(name))
+        .filter(this::isSet)
         .sorted()
         .map(
             name ->

@@ -115,14 +115,21 @@ public final class FlagNames implements IParameterPreprocessor {
       if (flag == null || option == null) {
         others.add(written);
       } else {
-        boolean valueFollows = flag.value() == null && option.arity().min() > 0;
-        String value = valueFollows && !arguments.isEmpty() ? arguments.pop() : flag.value();
+        boolean valueFollows =
+            flag.value() == null && !arguments.isEmpty() && takes(option, arguments.peek());
+        String value = valueFollows ? arguments.pop() : flag.value();
         flags.merge(flag.name(), flag.with(option, value), FlagNames::later);
       }
     }
     arguments.addAll(others.reversed());
     List.copyOf(flags.values()).reversed().forEach(flag -> arguments.push(flag.asArgument()));
     return false;
+  }
+
+  /// Whether the word after a flag is its value. [UnsupportedFlags] have no types, so each of them
+  /// takes a word that is no flag.
+  private static boolean takes(OptionSpec option, String word) {
+    return option.arity().min() > 0 || (!option.typeInfo().isBoolean() && !word.startsWith("-"));
   }
 
   /// The flag that an argument names, under its present name; null if it names none.

@@ -131,10 +131,15 @@ final class IdleFlags {
     }
     check("cors", Literals::origin);
     check("host-whitelist", host -> host.equals("*") ? null : Literals.host(host));
-    check("client-cert-allowed-hostname", Literals::host);
-    check("peer-cert-allowed-hostname", Literals::host);
-    check("peer-cert-allowed-cn", Literals::name);
+    check("client-cert-allowed-hostname", host -> Literals.host(withoutWildcard(host)));
+    check("peer-cert-allowed-hostname", host -> Literals.host(withoutWildcard(host)));
+    check("peer-cert-allowed-cn", name -> Literals.name(withoutWildcard(name)));
     check("log-outputs", Literals::logFile);
+  }
+
+  /// A name such as `*.example.com` matches the certificates that have this very wildcard.
+  private static String withoutWildcard(String name) {
+    return name.startsWith("*.") ? name.substring(2) : name;
   }
 
   private void checkQuotas() {

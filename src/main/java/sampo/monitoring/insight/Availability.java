@@ -275,7 +275,8 @@ final class Availability {
     }
     for (var one : reasons) {
       var text = one.equals(reasons.getFirst()) ? (one.text() + " " + effect).strip() : one.text();
-      all.set(all.indexOf(one), one.with(hasLeader ? one.severity() : critical, text));
+      var told = one.with(hasLeader ? one.severity() : critical, text);
+      all.set(all.indexOf(one), one.equals(reasons.getFirst()) ? withCommand(told, up) : told);
     }
     if (reasons.isEmpty() && hasLeader && !effect.isEmpty()) {
       boolean isJoining = links.silent().values().stream().anyMatch(one -> isNew(one.id()));
@@ -283,6 +284,19 @@ final class Availability {
       all.add(new Finding("no-spare-member", warning, "", effect, command));
     }
     return Causes.among(all);
+  }
+
+  /// The page learns of waits from the running members, and so without their commands. If the
+  /// quorum is lost, the reports of those members tell the command.
+  private Finding withCommand(Finding first, int up) {
+    boolean lacksOne =
+        first.id().equals(WAITS)
+            && links.silent().values().stream().allMatch(one -> one.command().isEmpty());
+    String command = lacksOne && !isSplit() && isQuorumLost(up) ? continuation() : "";
+    String purpose = " If too few members have their data, the command continues from the newest.";
+    return command.isEmpty()
+        ? first
+        : new Finding(WAITS, first.severity(), first.member(), first.text() + purpose, command);
   }
 
   /// A disk that is only slow, or almost full, keeps no member from taking part.
@@ -361,8 +375,8 @@ final class Availability {
 
   /// Each text has the id of the finding that it replaces, which scripts search for.
   private String withoutLeader(int up) {
-    var silent = links.silent().values().stream().filter(one -> voters.contains(one.id())).toList();
-    if (silent.stream().filter(one -> !one.hasNoMember()).count() >= quorum) {
+    var silent = silentVoters();
+    if (mayHaveLeader(silent)) {
       return ("No member that responds has a leader (no-leader). It is unknown whether %s are down,"
               + " or are cut off and have one: run sampo doctor at each of them.")
           .formatted(
@@ -374,13 +388,27 @@ final class Availability {
     if (up >= quorum) {
       return "No member has a leader (no-leader).";
     }
+    return "No member has a leader (no-leader): %d of %d voters can vote, and writes need %d."
+            .formatted(up, voters.size(), quorum)
+        + (isQuorumLost(up) ? recovery() : "");
+  }
+
+  private List<Silence> silentVoters() {
+    return links.silent().values().stream().filter(one -> voters.contains(one.id())).toList();
+  }
+
+  private boolean mayHaveLeader(List<Silence> silent) {
+    return silent.stream().filter(one -> !one.hasNoMember()).count() >= quorum;
+  }
+
+  /// Whether the reports show that no member can have a leader.
+  private boolean isQuorumLost(int up) {
+    var silent = silentVoters();
     long gone =
         silent.stream().filter(one -> !links.runs(one)).count()
             + links.members().stream()
                 .filter(member -> member.hasLostData() && voters.contains(member.id()))
                 .count();
-    return "No member has a leader (no-leader): %d of %d voters can vote, and writes need %d."
-            .formatted(up, voters.size(), quorum)
-        + (voters.size() - gone < quorum ? recovery() : "");
+    return !hasLeader && up < quorum && !mayHaveLeader(silent) && voters.size() - gone < quorum;
   }
 }

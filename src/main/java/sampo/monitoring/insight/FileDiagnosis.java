@@ -88,7 +88,8 @@ public record FileDiagnosis(Diagnosis found) {
   private static String advice(ExpiringClients.Client one) {
     return one.isRoutine()
         ? "It is short-lived. Renew it, unless that happens automatically."
-        : "From then on it cannot connect. Renew %s, and let the client connect again."
+        : ("From then on it cannot connect. Renew %s, give the client its new files, and let it"
+                + " connect again.")
             .formatted(one.endingCa().isEmpty() ? "it" : "that CA");
   }
 
@@ -145,7 +146,7 @@ public record FileDiagnosis(Diagnosis found) {
   }
 
   /// Adds to a command of `sampo init` that all members get the files that it writes. A client gets
-  /// its own from the operator.
+  /// its own from the operator. `install` sets up a service, so other members are left out.
   static Finding withInstalls(Finding one, Stream<Health> members) {
     if (!one.command().equals(RENEW) && !one.command().equals(NEW_PASSWORD)) {
       return one;
@@ -153,6 +154,7 @@ public record FileDiagnosis(Diagnosis found) {
     var command =
         members
             .filter(member -> member.place().isOfInit())
+            .filter(member -> member.place().kind() == Machine.Kind.SYSTEMD)
             .map(member -> " && " + member.place().install(member.member()))
             .collect(Collectors.joining("", one.command(), ""));
     return new Finding(one.id(), one.severity(), one.member(), one.text(), command);

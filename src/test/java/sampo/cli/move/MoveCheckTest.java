@@ -232,6 +232,30 @@ final class MoveCheckTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ETCD", "NEWEST_ETCD"})
+  void clientsThatCouldPoseAsMembersAreFound(Program etcd) throws Exception {
+    String secure = peer.replace("http:", "https:");
+    start(
+        etcd,
+        Map.of(),
+        "initial-cluster=m1=" + secure,
+        "listen-peer-urls=" + secure,
+        "initial-advertise-peer-urls=" + secure,
+        "peer-cert-file=" + file("member.pem"),
+        "peer-key-file=" + file("member-key.pem"),
+        "peer-trusted-ca-file=" + file("ca.pem"),
+        "peer-client-cert-auth=true",
+        "peer-cert-allowed-cn=member",
+        "cors=https://ui.example:8443");
+    assertThat(check(List.of()).out()).matches("ready .* peers with certificates\\s*");
+    finds("gateway: .* more requests of web pages", "cors");
+    finds("members: .* CN=second could pose", "peer-trusted-ca-file=" + file("both.pem"));
+    finds("members: .*peer-cert-allowed-cn", "peer-cert-allowed-cn");
+    finds("members: .*peer-cert-allowed-cn", "peer-cert-allowed-cn=member,root");
+    finds("members: .* anybody", "peer-trusted-ca-file", "peer-client-cert-auth");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ETCD", "NEWEST_ETCD"})
   void aRootWithoutAPasswordIsNoUnknownAuthentication(Program etcd) throws Exception {
     start(etcd, Map.of());
     for (String command : List.of("user add root --no-password", "auth enable")) {

@@ -431,6 +431,19 @@ final class ConfigurationTest {
             "invalid value \"not-yet\" for flag -v2-deprecation: invalid value \"not-yet\"");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--logger zap --name m --snapshot-count 10000",
+        "--snapshot-count 10000 --logger zap --name=m",
+        "--enable-pprof -logger zap --pre-vote --name m --proxy off --snapshot-count=1"
+      })
+  void aFlagWithoutEffectTakesItsValueFromTheNextWord(String line) {
+    var parsed = Configuration.parse(line.split(" "));
+    assertThat(parsed.flags()).containsEntry("logger", "zap").containsEntry("name", "m");
+    assertThat(parsed.notes()).anyMatch(note -> note.startsWith("--snapshot-count has no effect"));
+  }
+
   @Test
   void anUnknownVariableHasANote() {
     assertThat(inEnvironment(Map.of("ETCD_SERVICE_HOST", "h", "ETCD_WAL_DIR", "/w")).notes())

@@ -3,6 +3,7 @@ package sampo.config.flags;
 import static org.assertj.core.api.Assertions.assertThat;
 import static sampo.config.flags.ConfigurationTest.inEnvironment;
 
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +20,17 @@ final class ImageVariablesTest {
     assertThat(new Environment(outside).imageSettings()).isEmpty();
     assertThat(inEnvironment(outside).notes())
         .anyMatch(note -> note.contains("set SAMPO_ROOT_PASSWORD"));
+  }
+
+  @Test
+  void theGuardsOfBitnamisImageAreReportedWithTheirConsequence() {
+    var variables = new HashMap<>(Map.of("SAMPO_IMAGE", "true"));
+    variables.putAll(Map.of("ALLOW_NONE_AUTHENTICATION", "no", "ETCD_START_FROM_SNAPSHOT", "yes"));
+    assertThat(inEnvironment(variables).notes())
+        .anyMatch(note -> note.matches("ALLOW_NONE_AUTHENTICATION.*set ETCD_ROOT_PASSWORD"))
+        .anyMatch(note -> note.matches("ETCD_START_FROM_SNAPSHOT.*set ETCD_INITIAL_SNAPSHOT.*"));
+    variables.putAll(Map.of("ETCD_ROOT_PASSWORD", "pw", "ETCD_START_FROM_SNAPSHOT", "no"));
+    assertThat(inEnvironment(variables).notes()).noneMatch(note -> note.contains(": set "));
   }
 
   @Test

@@ -108,6 +108,9 @@ final class NotesTest {
         "--client-cert-auth=false --auto-tls=false --tls-min-version=TLS1.2 --cipher-suites=",
         "--auto-compaction-mode=periodic --grpc-keepalive-interval=0 --grpc-keepalive-timeout=20s",
         "TLS --trusted-ca-file=ca --client-cert-auth --grpc-gateway-cert-auth",
+        "TLS --trusted-ca-file=ca --client-cert-allowed-hostname=*.example.com",
+        "--peer-cert-file=c --peer-key-file=k --peer-cert-allowed-cn=*.example.com"
+            + " --listen-peer-urls=https://127.0.0.1:2 --initial-advertise-peer-urls=https://h:2",
         "--leader-priority=default=2,later=0"
       })
   void flagsThatWorkAndDefaultsAreNotReported(String flags) {
