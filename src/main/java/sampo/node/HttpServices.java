@@ -61,7 +61,9 @@ final class HttpServices implements AutoCloseable {
     var access = access(parts, member);
     var memory = member.memory();
     var routes = routes(parts, member, services);
-    var monitoring = new HttpConnections.Site(routes.observing(), StreamEndpoint.NONE, access);
+    // As in etcd, probes and scrapers may name the metrics URLs by any address.
+    var monitoring =
+        new HttpConnections.Site(routes.observing(), StreamEndpoint.NONE, access.forAnyHost());
     var observing = new HttpConnections(monitoring, limits, memory, member.time());
     var jsonReader =
         Executors.newSingleThreadExecutor(new DefaultThreadFactory("json-requests", true));

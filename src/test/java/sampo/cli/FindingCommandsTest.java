@@ -163,7 +163,11 @@ final class FindingCommandsTest {
     // The script installs a service.
     assertThat(commands.stream().anyMatch(one -> one.matches(".*--renew && scp .* m3/install")))
         .isEqualTo(kind == Machine.Kind.SYSTEMD);
-    var calls = calls(String.join("\n", commands).replace("<cluster/admin/root-password", ""));
+    var calls = calls(String.join("\n", commands).replaceAll("<\\S+/root-password", ""));
+    assertThat(calls)
+        .filteredOn(words -> words.getFirst().equals("init"))
+        .isNotEmpty()
+        .allMatch(words -> words.subList(1, 3).equals(List.of("--dir", "/a b/staging")));
     assertThat(calls).contains(List.of("compaction", "7"), List.of("move-leader", "m2"));
     assertThat(calls).anyMatch(words -> words.getLast().equals(PREFIX.toStringUtf8()));
     for (var words : calls) {
@@ -199,13 +203,13 @@ final class FindingCommandsTest {
   private static List<List<String>> calls(String commands) throws Exception {
     var script =
         """
-        set -e; PATH=/nonexistent
+        set -e; PATH=/nonexistent; ETCDCTL_CERT='/a b/staging/admin/cert.pem'
         sampo() { printf '%s\\1' "$@"; printf '\\2'; }
         ssh() { [[ $# == 2 ]] && "$BASH" -nc "$2"; }
         kubectl() { "$BASH" -nc "${!#}"; }
         docker() { kubectl "$@"; }
         openssl() { :; }
-        scp() { [[ $3 == root@10.0.0.1: ]]; }
+        scp() { [[ $2 == '/a b/staging/m'? && $3 == root@10.0.0.1: ]]; }
         """;
     var bash =
         new ProcessBuilder("bash", "-c", script + commands).redirectErrorStream(true).start();

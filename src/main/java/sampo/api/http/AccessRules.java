@@ -59,6 +59,10 @@ public record AccessRules(
     this(hosts, origins, users, _ -> null, false);
   }
 
+  public AccessRules forAnyHost() {
+    return new AccessRules(Set.of(), origins, users, names, logsIn);
+  }
+
   /// Whether a request with this `Host` header is allowed.
   boolean servesHost(@Nullable String header) {
     return allows(hosts, name(header == null ? "" : header));

@@ -181,7 +181,7 @@ public final class ClusterDiagnosis {
           "The cluster has one member, so nobody takes over when it fails. Add two."
               + (production ? " Helm chart: replicaCount=3." : ""),
           members().anyMatch(member -> member.place().isOfInit())
-              ? "sampo init m2=HOST2 m3=HOST3"
+              ? Machine.IN_DIRECTORY + Machine.INIT + " m2=HOST2 m3=HOST3"
               : "sampo member add NAME URL");
     }
   }

@@ -28,10 +28,13 @@ public record FileDiagnosis(Diagnosis found) {
   private static final Duration ROTATION_STEP = Duration.ofDays(1);
 
   private static final int NAMED_CLIENTS = 20;
-  private static final String RENEW = "sampo init --renew";
+  private static final String RENEW = Machine.IN_DIRECTORY + Machine.INIT + " --renew";
   private static final String NEW_PASSWORD =
-      "openssl rand -hex 16 | sampo init --root-password-file /dev/stdin"
-          + " && sampo user passwd root --interactive=false <cluster/admin/root-password";
+      Machine.IN_DIRECTORY
+          + "openssl rand -hex 16 | "
+          + Machine.INIT
+          + " --root-password-file /dev/stdin"
+          + " && sampo user passwd root --interactive=false <\"$dir\"/admin/root-password";
 
   private static Finding.Severity severity(Duration left) {
     return left.compareTo(VERY_SOON) < 0 ? critical : warning;
@@ -139,8 +142,7 @@ public record FileDiagnosis(Diagnosis found) {
             + " fails. "
             + (machine.isOfInit()
                 ? "The command gives root and all members a new, random one, which you find in"
-                    + " cluster/admin/root-password. Clients with the present one can no longer log"
-                    + " in."
+                    + " admin/root-password. Clients with the present one can no longer log in."
                 : "Write the current one into it."),
         machine.isOfInit() ? NEW_PASSWORD : machine.run("ls -l " + word(file.toString())));
   }

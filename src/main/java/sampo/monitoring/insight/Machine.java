@@ -38,6 +38,13 @@ public record Machine(
 
   static final String STATUS = "sampo endpoint status --cluster -w table";
 
+  /// Sets `$dir` to the directory of `sampo init` whose `admin/env` the shell has read. The default
+  /// directory may be that of another cluster, as beside a staging copy.
+  static final String IN_DIRECTORY = "dir=${ETCDCTL_CERT%/admin/cert.pem} && ";
+
+  /// Follows [#IN_DIRECTORY].
+  static final String INIT = "sampo init --dir \"$dir\"";
+
   private static final Pattern PLAIN = Pattern.compile("[\\w./@:,=+-]+");
 
   /// A later release may report a kind that this one does not know.
@@ -93,14 +100,14 @@ public record Machine(
     return pid == 0 ? STATUS : onHost("ps -ww -o args= -p " + pid);
   }
 
-  /// Installs the files that `sampo init` has written for a member.
+  /// Installs the files that `sampo init` has written for a member. Follows [#IN_DIRECTORY].
   String install(String member) {
-    String directory = "cluster/" + member;
+    String directory = "\"$dir\"/" + word(member);
     return host.isEmpty()
-        ? word(directory + "/install")
+        ? directory + "/install"
         : "scp -r %s %s && %s"
             .formatted(
-                word(directory),
+                directory,
                 word("root@" + (host.contains(":") ? "[" + host + "]" : host) + ":"),
                 overSsh(word(member + "/install")));
   }

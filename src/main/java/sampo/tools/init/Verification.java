@@ -122,7 +122,8 @@ final class Verification {
     if (!objections.isEmpty()) {
       warnings.add(
           "Strict clients, such as those of Python 3.13, will reject the members: %s. Give a"
-              + " corrected CA, with all CAs above it, as --ca-cert with --ca-key and --renew.",
+              + " corrected CA, with all CAs above it, as --ca-cert with --ca-key and --renew."
+              + " For a keyUsage, openssl req takes -addext keyUsage=critical,keyCertSign,cRLSign.",
           String.join("; ", objections));
     }
   }
