@@ -132,6 +132,8 @@ final class MembershipTest {
     assertThat(unheard.getMembersList()).hasSize(3);
     away.start();
     assertThat(away.awaitExit()).isEqualTo(1);
+    assertThat(away.logLines("has been permanently removed")).isNotEmpty();
+    assertThat(away.logLines("with the same --initial-cluster")).isEmpty();
 
     remove(first, first);
     assertThat(first.awaitExit()).isEqualTo(1);

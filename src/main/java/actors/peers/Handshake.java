@@ -255,6 +255,9 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
     if (!member.peers().contains(refuser)) {
       return;
     }
+    if (refusal.reason() == Reason.REMOVED) {
+      throw new RemovedFromCluster(member.self());
+    }
     Integer intervals = refusing.get(refuser);
     if (intervals == null || intervals >= INTERVALS_PER_WARNING) {
       refusing.put(refuser, 0);
@@ -264,9 +267,6 @@ public final class Handshake extends AbstractMatchingBehavior<Message> {
         line = line.addKeyValue("error", "cluster ID mismatch");
       }
       line.log("{}", explain(refusal));
-    }
-    if (refusal.reason() == Reason.REMOVED) {
-      throw new RemovedFromCluster(member.self());
     }
     int others = member.peers().size() - refusing.size();
     var quorum = new Quorum(member.addresses().members().size());
