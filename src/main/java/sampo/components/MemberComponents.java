@@ -141,7 +141,7 @@ public record MemberComponents(
       return AuditLog.open(audit, config.settings().name());
     } catch (UncheckedIOException unusable) {
       throw new InvalidSettings(
-          "sampo.audit.file: " + IoFailure.explain(String.valueOf(audit.file()), unusable));
+          "sampo.audit.file: " + IoFailure.explainFile(String.valueOf(audit.file()), unusable));
     }
   }
 

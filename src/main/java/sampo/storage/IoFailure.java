@@ -129,6 +129,13 @@ public enum IoFailure {
     return "%s: %s".formatted(words.formatted(place), text(failure));
   }
 
+  /// As [#explain], for a single file outside of the data directory.
+  public static String explainFile(Object file, Throwable failure) {
+    return of(failure) == NOT_A_FOLDER
+        ? "a part of the path %s is no directory: %s".formatted(file, text(failure))
+        : explain(file, failure);
+  }
+
   /// The first line of what the library or the operating system has said.
   public static String text(Throwable failure) {
     Throwable root = causes(failure).getLast();

@@ -43,6 +43,14 @@ final class IoFailureTest {
   }
 
   @Test
+  void onlyAFailureOfTheDataDirectoryAdvisesAnotherOne() {
+    var failure = new FileAlreadyExistsException("/a");
+    assertThat(IoFailure.explain("/a/b", failure)).contains("another --data-dir");
+    assertThat(IoFailure.explainFile("/a/b", failure))
+        .isEqualTo("a part of the path /a/b is no directory: /a");
+  }
+
+  @Test
   void theNameOfAFileIsNoCause() {
     assertThat(IoFailure.of(new IOException("/corrupt/checksum/table: odd")))
         .isEqualTo(IoFailure.OTHER);

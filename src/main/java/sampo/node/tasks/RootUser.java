@@ -131,7 +131,7 @@ public final class RootUser {
       }
       return password;
     } catch (IOException unreadable) {
-      throw new InvalidSettings("the password of root: " + IoFailure.explain(file, unreadable));
+      throw new InvalidSettings("the password of root: " + IoFailure.explainFile(file, unreadable));
     }
   }
 

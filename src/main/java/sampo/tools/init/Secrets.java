@@ -60,7 +60,7 @@ final class Secrets {
     try (var in = Files.newInputStream(file)) {
       text = TextDecoder.decode(in.readNBytes(MAX_FILE_BYTES));
     } catch (IOException unreadable) {
-      throw new InvalidSettings("--root-password-file: " + IoFailure.explain(file, unreadable));
+      throw new InvalidSettings("--root-password-file: " + IoFailure.explainFile(file, unreadable));
     }
     var flaw = flaw(text);
     if (flaw.isPresent()) {
