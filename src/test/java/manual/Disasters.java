@@ -10,7 +10,7 @@ final class Disasters {
 
   static final Page PAGE = new Page("disasters");
   private static final Recipe ONE = PAGE.section("One member is lost");
-  private static final Recipe MOST = PAGE.section("Most members are lost");
+  static final Recipe MOST = PAGE.section("Most members are lost");
   private static final Recipe UNDO = PAGE.section("The data are wrong");
   private static final Recipe HISTORIES = PAGE.section("There are two histories");
   private static final Recipe PASSWORD = PAGE.section("The root password is lost");
@@ -39,7 +39,7 @@ final class Disasters {
   }
 
   /// The archive has a write that the survivor lacks.
-  private static void loseMost(Site site) {
+  static void loseMost(Site site) {
     site.machines().cutPower(List.of(1));
     site.ledger().mayLoseAfter(site.awaitArchived(2));
     site.machines().loseData(MAJORITY);

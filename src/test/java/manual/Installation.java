@@ -143,7 +143,7 @@ final class Installation {
     site.onEach("umount /mnt/backups && : >/etc/fstab && rm -r /srv/disk");
   }
 
-  private static void moveBackups(Site site, String location) {
+  static void moveBackups(Site site, String location) {
     site.shell()
         .run(
             "sed -i 's|^backup-dir:.*|backup-dir: %s|' cluster/admin/cluster.yml"

@@ -125,7 +125,7 @@ final class Machines implements AutoCloseable {
   /// Cuts the power of machines and deletes the data of their members. They stay off.
   void loseData(List<Integer> some) {
     cutPower(some);
-    some.forEach(machine -> room.run("rm -r m%d/root/var/lib/sampo/data".formatted(machine)));
+    some.forEach(machine -> room.run("rm -rf m%d/root/var/lib/sampo/data".formatted(machine)));
   }
 
   void startBucket() {

@@ -20,6 +20,8 @@ final class Restores {
       List.of(
           Procedure.usual("rehearsal", Restores::rehearse, ALL, BY_COMMAND),
           Procedure.rare("unattended", Restores::loseAllUnattended),
+          Procedure.rare(
+              "own-backups", Restores::restoreFromEachMachine, Membership.RESTART, Disasters.MOST),
           Procedure.rare("without-init", Restores::restoreWithEtcdsDefaults, BEFORE, ALL),
           Procedure.usual("file-without-bucket", Restores::restoreFileWithoutBucket, FILE),
           Procedure.rare("file-twice", Restores::restoreFileTwice, FILE),
@@ -57,6 +59,20 @@ final class Restores {
     site.ledger().mayLoseAfter(site.awaitArchived(3));
     site.machines().loseData(FIRST_MACHINES);
     site.machines().boot(FIRST_MACHINES);
+  }
+
+  /// Each machine has backups of its own for a while, and those of the first are the oldest. The
+  /// bucket learns of neither recovery.
+  private static void restoreFromEachMachine(Site site) {
+    Installation.moveBackups(site, "/srv/backups");
+    site.check();
+    site.machines().loseData(List.of(1));
+    loseAllUnattended(site);
+    site.check();
+    Disasters.loseMost(site);
+    site.check();
+    Installation.moveBackups(site, "s3://backups/production");
+    site.onEach("rm -r /srv/backups");
   }
 
   /// The members run with etcd's defaults for the startup.

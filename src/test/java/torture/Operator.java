@@ -59,7 +59,9 @@ final class Operator {
         .as(ran.out())
         .isEqualTo(expected);
     var texts = String.join(" ", found.stream().map(Finding::text).toList());
-    assertThat(texts.replaceAll("(cluster |@)\\w+", "")).doesNotContainPattern("[0-9a-f]{12}");
+    // Texts name members. Only the command of a removal has an id, which no later member can have.
+    assertThat(texts.replaceAll("(cluster |@|`sampo member remove )\\w+", ""))
+        .doesNotContainPattern("[0-9a-f]{12}");
     return texts;
   }
 
