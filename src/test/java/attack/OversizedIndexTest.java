@@ -100,8 +100,9 @@ final class OversizedIndexTest {
       importWarns(large.clientUrl());
     }
 
+    // A restore that takes long shows its progress first.
     assertThat(run("snapshot", "restore", "--data-dir=" + directory.resolve("small"), backup))
-        .matches("(?s)warning: " + NEED + "restored revision.*");
+        .matches("(step .*\n)*(?s)warning: " + NEED + "restored revision.*");
 
     var flags = flags("small").with("-Dsampo.store.quota-alarm-hold=0s");
     var tooSmall = start(flags.with("-Xmx88m", "-Dsampo.memory=340"));

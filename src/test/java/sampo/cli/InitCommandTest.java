@@ -77,8 +77,8 @@ final class InitCommandTest extends InitFixture {
 
   @Test
   void onlyDoubtfulChoicesGetAWarning() {
-    assertThat(init(NEW + " --env AWS_REGION=r --days 824")).doesNotContain("Warning");
-    assertThat(init("--renew --days 825")).contains("macOS");
+    assertThat(init(NEW + " --env AWS_REGION=r --days 824")).doesNotContain("Warning", "Note");
+    assertThat(init("--renew --days 825")).contains("macOS").doesNotContain("Warning");
     directory = temporary.resolve("other");
     assertThat(init("m1=localhost m2=b m3=c DB_4=d --backups /b"))
         .contains("cannot reach m1=localhost", "even number");

@@ -162,7 +162,7 @@ public final class InitCommand implements Callable<Integer> {
     printClients(out, result);
     printNextStep(out, request, result.isNew());
     out.flush();
-    result.warnings().forEach(one -> spec.commandLine().getErr().println("Warning: " + one));
+    result.warnings().forEach(spec.commandLine().getErr()::println);
     return 0;
   }
 

@@ -327,7 +327,7 @@ final class Issuer {
           "%s cannot sign for %s: %s".formatted(file, subject.unit(), rejected.getMessage()));
     }
     if (!subject.hosts().isEmpty() && signed.path().validity().compareTo(APPLES_LIMIT) > 0) {
-      warnings.add(
+      warnings.note(
           "Safari and other programs of macOS and iOS reject a member whose certificate is valid"
               + " for over 825 days. For them, run sampo init --renew --days 824.");
     }

@@ -12,9 +12,15 @@ final class Warnings {
 
   @SuppressWarnings("AnnotateFormatMethod")
   void add(String format, @Nullable Object... values) {
-    texts.add(format.formatted(values));
+    texts.add("Warning: " + format.formatted(values));
   }
 
+  /// Tells of a choice that works for most users, and for which a release has printed no warning.
+  void note(String text) {
+    texts.add("Note: " + text);
+  }
+
+  /// Each line with its label.
   List<String> all() {
     return List.copyOf(texts);
   }
