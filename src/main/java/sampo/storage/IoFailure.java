@@ -132,7 +132,7 @@ public enum IoFailure {
   /// As [#explain], for a single file outside of the data directory.
   public static String explainFile(Object file, Throwable failure) {
     return of(failure) == NOT_A_FOLDER
-        ? "a part of the path %s is no directory: %s".formatted(file, text(failure))
+        ? "a part of the path %s is not a directory: %s".formatted(file, text(failure))
         : explain(file, failure);
   }
 

@@ -47,7 +47,7 @@ final class IoFailureTest {
     var failure = new FileAlreadyExistsException("/a");
     assertThat(IoFailure.explain("/a/b", failure)).contains("another --data-dir");
     assertThat(IoFailure.explainFile("/a/b", failure))
-        .isEqualTo("a part of the path /a/b is no directory: /a");
+        .isEqualTo("a part of the path /a/b is not a directory: /a");
   }
 
   @Test

@@ -59,6 +59,7 @@ public record AccessRules(
     this(hosts, origins, users, _ -> null, false);
   }
 
+  /// These rules without `--host-whitelist`.
   public AccessRules forAnyHost() {
     return new AccessRules(Set.of(), origins, users, names, logsIn);
   }

@@ -100,15 +100,12 @@ public final class MoveCheck implements Callable<Integer> {
     if (!findings.print(name, Set.copyOf(accepted), err)) {
       return 1;
     }
-    boolean hasCertificates =
-        settings.security().peers().requiresClientCertificate()
-            && NewMember.filesOf(settings.security().peers(), settings.listenPeerUrls()) != null;
     System.out.printf(
         "ready for the move: members and token %x, peers with %s%n",
         settings.initialCluster().clusterId(),
         secret
             .map(one -> "the secret " + one)
-            .orElse(hasCertificates ? "certificates" : "no login"));
+            .orElse(NewMember.verifiesPeers(settings) ? "certificates" : "no authentication"));
     return 0;
   }
 

@@ -94,6 +94,12 @@ record NewMember(Settings settings, String user, Findings findings) {
         : null;
   }
 
+  /// Whether the peer port of a member, or of etcd, requires a certificate from a CA.
+  static boolean verifiesPeers(Settings settings) {
+    var tls = settings.security().peers();
+    return tls.requiresClientCertificate() && filesOf(tls, settings.listenPeerUrls()) != null;
+  }
+
   /// @param restoredAt the directory that will get the backup; null for that of the settings
   void checkFiles(@Nullable Path configFile, @Nullable Path restoredAt)
       throws IOException, InterruptedException {

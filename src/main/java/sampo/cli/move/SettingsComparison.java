@@ -79,7 +79,7 @@ record SettingsComparison(Settings etcd, Settings member, Findings findings) {
   }
 
   /// Compares two lists of what is allowed. An empty one, or `*`, allows all.
-  private static boolean isNarrower(List<String> old, List<String> next) {
+  static boolean isNarrower(List<String> old, List<String> next) {
     return !next.isEmpty() && !next.contains("*") && (old.isEmpty() || !next.containsAll(old));
   }
 

@@ -191,10 +191,7 @@ record TlsComparison(
   private void comparePeers() {
     var settings = etcd.settings();
     var next = member.security().peers();
-    if (settings == null
-        || next.isForAllUrls()
-        || !settings.security().peers().requiresClientCertificate()
-        || NewMember.filesOf(settings.security().peers(), settings.listenPeerUrls()) == null) {
+    if (settings == null || next.isForAllUrls() || !NewMember.verifiesPeers(settings)) {
       return;
     }
     var old = settings.security().peers();
@@ -219,19 +216,14 @@ record TlsComparison(
             "Name a file that has only the CAs of etcd's peers in peer-transport-security.");
       }
     }
-    if (isWider(old.allowedNames(), next.allowedNames())
-        || isWider(old.allowedHosts(), next.allowedHosts())) {
+    if (SettingsComparison.isNarrower(next.allowedNames(), old.allowedNames())
+        || SettingsComparison.isNarrower(next.allowedHosts(), old.allowedHosts())) {
       findings.problem(
           Subject.members,
           "etcd has another peer-cert-allowed-cn or peer-cert-allowed-hostname, and the new member"
               + " would accept more certificates as those of members",
           "Copy etcd's setting.");
     }
-  }
-
-  /// Compares two lists of allowed names. An empty one allows all.
-  private static boolean isWider(List<String> old, List<String> next) {
-    return !old.isEmpty() && (next.isEmpty() || !old.containsAll(next));
   }
 
   /// The CAs in a file of etcd, which has the keys that its handshake lacks; empty if unknown.

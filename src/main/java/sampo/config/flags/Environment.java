@@ -77,12 +77,12 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
         .collect(Collectors.toMap(OF_IMAGE::get, this::value));
   }
 
-  /// A line for each variable of an image whose meaning this member lacks.
+  /// A line for each variable that has an effect in some container image, but not here.
   List<String> ofImages() {
     return isInImage() ? ofBitnami() : outsideImage();
   }
 
-  /// With these variables, Bitnami's image serves neither anybody nor an empty store.
+  /// Users of Bitnami's image rely on these to require a password, and to restore a backup.
   private List<String> ofBitnami() {
     var notes = new ArrayList<String>();
     if (value("ALLOW_NONE_AUTHENTICATION").matches("(?i)no|false|0") && imageSettings().isEmpty()) {

@@ -35,7 +35,9 @@ final class HttpFlags {
       paramLabel = "HOST[,HOST]",
       split = ",",
       defaultValue = "*",
-      description = "Host names accepted in HTTP requests without TLS (default: *).")
+      description =
+          "Host names accepted in HTTP requests without TLS, except at --listen-metrics-urls"
+              + " (default: *).")
   private List<String> hosts = List.of();
 
   @Option(
