@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 import sampo.memory.ClientMemory;
 import sampo.monitoring.metrics.Metrics;
 import sampo.monitoring.metrics.RateLimit;
+import sampo.tls.HandshakeFailure;
 import sampo.tls.LiveTls;
 import sampo.util.time.Time;
 
@@ -254,9 +255,10 @@ public final class ConnectionLimit {
     handshakes.succeeded(connection, tls, session);
   }
 
-  /// Notes a connection whose TLS handshake has failed. The first words are those of etcd.
+  /// Logs a connection whose TLS handshake has failed, unless the client has only gone away. The
+  /// first words are those of etcd.
   public void handshakeFailed(SocketAddress client, Throwable cause) {
-    if (linesAboutTls.allows()) {
+    if (!HandshakeFailure.isBrokenConnection(cause) && linesAboutTls.allows()) {
       String why = cause.getMessage();
       LOGGER.warn(
           "rejected connection on client endpoint of {}: {}",

@@ -23,6 +23,7 @@ import javax.net.ssl.SSLException;
 import org.apache.pekko.io.Tcp;
 import org.jspecify.annotations.Nullable;
 import sampo.peerport.PeerConnection.Ready;
+import sampo.tls.HandshakeFailure;
 
 /// Opens the Netty channels of a [PeerPort], with these handlers:
 ///
@@ -95,7 +96,8 @@ record PeerChannels(
                   if (handshake.isSuccess()) {
                     tls.compareAddress(remote, server.engine().getSession());
                     accepted.accept(ready);
-                  } else if (handshake.cause() instanceof SSLException refused) {
+                  } else if (handshake.cause() instanceof SSLException refused
+                      && !HandshakeFailure.isBrokenConnection(refused)) {
                     refusals.connection(remote, PeerTls.explain(refused));
                   }
                 });

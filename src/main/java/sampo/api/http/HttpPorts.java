@@ -17,7 +17,6 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -128,8 +127,9 @@ public final class HttpPorts implements AutoCloseable {
               ended -> {
                 if (ended.isSuccess()) {
                   limit.handshakeSucceeded(channel, tls, engine.getSession());
+                } else {
+                  limit.handshakeFailed(channel.remoteAddress(), ended.cause());
                 }
-                log(channel, ended.cause(), limit);
               });
     }
     if (expectsGrpc) {
@@ -137,16 +137,6 @@ public final class HttpPorts implements AutoCloseable {
     }
     connections.accept(channel.pipeline());
     ReservedRequests.install(channel, limit);
-  }
-
-  /// Logs a failed handshake. A connection that is closed before or during the handshake is not an
-  /// error: programs look in this way whether a port is open.
-  ///
-  /// @param failure null if the handshake has succeeded
-  private static void log(Channel channel, @Nullable Throwable failure, ConnectionLimit limit) {
-    if (failure != null && !(failure instanceof ClosedChannelException)) {
-      limit.handshakeFailed(channel.remoteAddress(), failure);
-    }
   }
 
   /// An error within TLS would need the handshake, which costs the most.

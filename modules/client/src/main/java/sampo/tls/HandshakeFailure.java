@@ -1,5 +1,6 @@
 package sampo.tls;
 
+import java.io.IOException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
@@ -68,6 +69,14 @@ public enum HandshakeFailure {
   public static boolean isAlert(Throwable failure) {
     return failure instanceof SSLException
         && String.valueOf(failure.getMessage()).contains("Received fatal alert");
+  }
+
+  /// Whether the connection has ended before either side could reject the other. That happens when
+  /// a process stops, and when a program looks whether a port is open. Netty reports a failed write
+  /// as an `SSLException` around the error of the socket.
+  public static boolean isBrokenConnection(Throwable failure) {
+    var cause = failure instanceof SSLException ? failure.getCause() : failure;
+    return cause instanceof IOException && !(cause instanceof SSLException);
   }
 
   /// Netty's exception is known by its name, because an application may have a shaded copy.

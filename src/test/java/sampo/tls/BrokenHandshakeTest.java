@@ -1,0 +1,107 @@
+package sampo.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+import process.fixture.MemberFlags;
+import process.fixture.Ports;
+import sampo.fixture.LongTimeouts;
+import sampo.fixture.Nodes;
+
+/// A process that goes away during a TLS handshake, as at its restart, has not been rejected. Only
+/// this class finds a warning about it, which would send the operator to the certificates.
+@Tag("slow")
+@ExtendWith(LongTimeouts.class)
+final class BrokenHandshakeTest {
+
+  /// The member may notice a reset when it reads or when it writes, so one attempt is too few.
+  private static final int RESETS = 20;
+
+  /// A record of a handshake, with an empty message of a type that TLS does not have.
+  private static final byte[] UNKNOWN_MESSAGE = {22, 3, 3, 0, 4, 99, 0, 0, 0};
+
+  private final int peerPort = Ports.free();
+  private final int clientPort = Ports.free();
+  private final int metricsPort = Ports.free();
+  @TempDir private Path directory;
+
+  /// The last connection is rejected, and its warning shows that the port has seen the others.
+  @ParameterizedTest
+  @ValueSource(strings = {"peer", "client", "metrics"})
+  void onlyARejectionIsLogged(String name) throws Exception {
+    int port = Map.of("peer", peerPort, "client", clientPort, "metrics", metricsPort).get(name);
+    var logger = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    var log = new ListAppender<ILoggingEvent>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    try (var _ = Nodes.start(flags())) {
+      logger.addAppender(log);
+      for (int i = 0; i < RESETS; i++) {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+          socket.setSoLinger(true, 0);
+          socket.getOutputStream().write(clientHello());
+        }
+      }
+      try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        socket.getOutputStream().write(UNKNOWN_MESSAGE);
+        await().until(() -> !rejections(log).isEmpty());
+      }
+
+      assertThat(rejections(log)).singleElement().asString().contains("Unknown handshake type");
+    } finally {
+      logger.detachAppender(log);
+    }
+  }
+
+  private MemberFlags flags() {
+    new TestCa("ca").issue("member").write(directory, "m1");
+    String peerUrl = "https://127.0.0.1:" + peerPort;
+    return new MemberFlags("m1", directory.resolve("data"), clientPort, peerPort, "", List.of())
+        .inCluster("m1=" + peerUrl)
+        .with(
+            "--listen-peer-urls=" + peerUrl,
+            "--initial-advertise-peer-urls=" + peerUrl,
+            "--listen-client-urls=https://127.0.0.1:" + clientPort,
+            "--advertise-client-urls=https://127.0.0.1:" + clientPort,
+            "--listen-metrics-urls=https://127.0.0.1:" + metricsPort,
+            "--cert-file=" + directory.resolve("m1.pem"),
+            "--key-file=" + directory.resolve("m1-key.pem"),
+            "--peer-cert-file=" + directory.resolve("m1.pem"),
+            "--peer-key-file=" + directory.resolve("m1-key.pem"));
+  }
+
+  private static byte[] clientHello() throws IOException, GeneralSecurityException {
+    var engine = SSLContext.getDefault().createSSLEngine();
+    engine.setUseClientMode(true);
+    var hello = ByteBuffer.allocate(1 << 16);
+    engine.wrap(ByteBuffer.allocate(0), hello);
+    return Arrays.copyOf(hello.array(), hello.position());
+  }
+
+  private static List<String> rejections(ListAppender<ILoggingEvent> log) {
+    return log.list.stream()
+        .map(ILoggingEvent::getFormattedMessage)
+        .filter(line -> line.startsWith("rejected connection"))
+        .toList();
+  }
+}
