@@ -35,7 +35,7 @@ import sampo.fixture.Nodes;
 final class BrokenHandshakeTest {
 
   /// The member may notice a reset when it reads or when it writes, so one attempt is too few.
-  private static final int RESETS = 20;
+  private static final int RESETS = 60;
 
   /// A record of a handshake, with an empty message of a type that TLS does not have.
   private static final byte[] UNKNOWN_MESSAGE = {22, 3, 3, 0, 4, 99, 0, 0, 0};
