@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -40,15 +41,40 @@ final class BrokenHandshakeTest {
   /// A record of a handshake, with an empty message of a type that TLS does not have.
   private static final byte[] UNKNOWN_MESSAGE = {22, 3, 3, 0, 4, 99, 0, 0, 0};
 
+  /// The start of a key share for secp256r1: the group, the length, and the form of the point.
+  private static final String UNCOMPRESSED_POINT = "00 17 00 41 04";
+
+  private static final String COMPRESSED_POINT = "00 17 00 41 02";
+
   private final int peerPort = Ports.free();
   private final int clientPort = Ports.free();
   private final int metricsPort = Ports.free();
   @TempDir private Path directory;
 
-  /// The last connection is rejected, and its warning shows that the port has seen the others.
   @ParameterizedTest
   @ValueSource(strings = {"peer", "client", "metrics"})
   void onlyARejectionIsLogged(String name) throws Exception {
+    assertThat(rejectionsAt(name, RESETS, UNKNOWN_MESSAGE))
+        .singleElement()
+        .asString()
+        .contains("Unknown handshake type");
+  }
+
+  /// The JDK reports this with an `IOException`, as a socket reports a reset.
+  @ParameterizedTest
+  @ValueSource(strings = {"peer", "client", "metrics"})
+  void aRejectedPointFormatIsLogged(String name) throws Exception {
+    var hex = HexFormat.ofDelimiter(" ");
+    String hello = hex.formatHex(clientHello()).replace(UNCOMPRESSED_POINT, COMPRESSED_POINT);
+
+    assertThat(rejectionsAt(name, 0, hex.parseHex(hello)))
+        .singleElement()
+        .asString()
+        .contains("internal_error");
+  }
+
+  /// The last connection is rejected, and its warning shows that the port has seen the others.
+  private List<String> rejectionsAt(String name, int resets, byte[] rejected) throws Exception {
     int port = Map.of("peer", peerPort, "client", clientPort, "metrics", metricsPort).get(name);
     var logger = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
     var log = new ListAppender<ILoggingEvent>();
@@ -56,18 +82,17 @@ final class BrokenHandshakeTest {
     log.start();
     try (var _ = Nodes.start(flags())) {
       logger.addAppender(log);
-      for (int i = 0; i < RESETS; i++) {
+      for (int i = 0; i < resets; i++) {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
           socket.setSoLinger(true, 0);
           socket.getOutputStream().write(clientHello());
         }
       }
       try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-        socket.getOutputStream().write(UNKNOWN_MESSAGE);
+        socket.getOutputStream().write(rejected);
         await().until(() -> !rejections(log).isEmpty());
       }
-
-      assertThat(rejections(log)).singleElement().asString().contains("Unknown handshake type");
+      return rejections(log);
     } finally {
       logger.detachAppender(log);
     }
@@ -93,6 +118,9 @@ final class BrokenHandshakeTest {
   private static byte[] clientHello() throws IOException, GeneralSecurityException {
     var engine = SSLContext.getDefault().createSSLEngine();
     engine.setUseClientMode(true);
+    var parameters = engine.getSSLParameters();
+    parameters.setNamedGroups(new String[] {"secp256r1"});
+    engine.setSSLParameters(parameters);
     var hello = ByteBuffer.allocate(1 << 16);
     engine.wrap(ByteBuffer.allocate(0), hello);
     return Arrays.copyOf(hello.array(), hello.position());

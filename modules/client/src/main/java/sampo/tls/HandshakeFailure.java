@@ -76,7 +76,15 @@ public enum HandshakeFailure {
   /// as an `SSLException` around the error of the socket.
   public static boolean isBrokenConnection(Throwable failure) {
     var cause = failure instanceof SSLException ? failure.getCause() : failure;
-    return cause instanceof IOException && !(cause instanceof SSLException);
+    return cause instanceof IOException && !(cause instanceof SSLException) && !isOfEngine(failure);
+  }
+
+  /// The JDK's engine also puts an `IOException` into an `SSLException`, if it cannot decode a key.
+  /// The types are those of a failed write, so only the class that has thrown tells them apart.
+  private static boolean isOfEngine(Throwable failure) {
+    return Stream.of(failure.getStackTrace())
+        .limit(1)
+        .anyMatch(frame -> frame.getClassName().startsWith("sun.security.ssl."));
   }
 
   /// Netty's exception is known by its name, because an application may have a shaded copy.
