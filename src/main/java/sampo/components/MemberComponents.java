@@ -78,7 +78,9 @@ public record MemberComponents(
     var audit = open.add(audit(config));
     var moved = moved(settings, state);
     var peers = peers(settings, state, moved);
-    var follow = onMembers.andThen(now -> peers.follow(moved.addresses(now)));
+    var first = settings.initialCluster();
+    var follow =
+        onMembers.andThen(now -> peers.follow(moved.addresses(now, state.membership(first))));
     var status = status(config, state, peers, follow, time);
     count(status, instruments.registry());
     var timeout = config.limits().electionTimeout();
@@ -152,8 +154,9 @@ public record MemberComponents(
 
   private static PeerAddresses peers(Settings settings, MemberState state, MovedPeers moved) {
     var first = settings.initialCluster();
+    var members = state.membership(first);
     return new PeerAddresses(
-        first.clusterId(), moved.addresses(state.membership(first)), fence(state.store()));
+        first.clusterId(), moved.addresses(members, members), fence(state.store()));
   }
 
   private static HistoryFence fence(Store store) {

@@ -13,14 +13,19 @@ import sampo.raft.Membership;
 /// the old ones, and no majority can change it until the members have found each other.
 ///
 /// If the flags of this member have a new peer URL for itself, those that they have for the others
-/// (`--initial-cluster`) count too, as long as the log has the URLs that it had at the start.
+/// (`--initial-cluster`) count too, each until the log has another URL for that member. After that
+/// only the log counts, because the member may return to its old address.
+///
+/// Thread-safe.
 final class MovedPeers {
 
-  /// The new addresses by the old ones.
-  private final Map<String, String> moved;
+  /// The address of a member in the log at the start, and the one in the flags.
+  private record Move(String from, String to) {}
 
-  private MovedPeers(Map<String, String> moved) {
-    this.moved = moved;
+  private final Map<MemberId, Move> moves;
+
+  private MovedPeers(Map<MemberId, Move> moves) {
+    this.moves = moves;
   }
 
   /// @param members the members according to the data of this one
@@ -28,7 +33,7 @@ final class MovedPeers {
   static MovedPeers of(
       Settings settings, Membership members, Function<MemberId, @Nullable String> names) {
     var known = members.urlsOf(settings.memberId());
-    var moved = new HashMap<String, String>();
+    var moves = new HashMap<MemberId, Move>();
     if (!known.isEmpty()
         && settings.initialAdvertisePeerUrls().stream()
             .map(HttpUrl::text)
@@ -39,17 +44,23 @@ final class MovedPeers {
               (member, old) -> {
                 var urls = flags.get(String.valueOf(names.apply(member)));
                 if (urls != null) {
-                  moved.put(old, NodeConfig.address(urls.getFirst()));
+                  moves.put(member, new Move(old, NodeConfig.address(urls.getFirst())));
                 }
               });
     }
-    return new MovedPeers(moved);
+    return new MovedPeers(moves);
   }
 
   /// The Pekko address of each member.
-  Map<MemberId, String> addresses(Membership members) {
-    var addresses = new HashMap<>(NodeConfig.addresses(members));
-    addresses.replaceAll((_, address) -> moved.getOrDefault(address, address));
+  ///
+  /// @param logged the members according to the end of the log
+  /// @param applied those of the store. Only they end a move for good, because a new leader can
+  ///   replace an update that is not committed
+  synchronized Map<MemberId, String> addresses(Membership logged, Membership applied) {
+    var committed = NodeConfig.addresses(applied);
+    moves.entrySet().removeIf(move -> !move.getValue().from().equals(committed.get(move.getKey())));
+    var addresses = new HashMap<>(NodeConfig.addresses(logged));
+    moves.forEach((member, move) -> addresses.replace(member, move.from(), move.to()));
     return addresses;
   }
 }

@@ -20,6 +20,7 @@ final class MovedPeersTest {
   private static final MemberId M1 = new MemberId(1);
   private static final MemberId M2 = new MemberId(2);
   private static final Map<MemberId, String> NAMES = Map.of(M1, "m1", M2, "m2");
+  private static final Membership OLD = members("old1", "old2");
 
   /// The flags of m1, with the hosts of both members.
   private static Settings flags(String first, String second) {
@@ -45,22 +46,43 @@ final class MovedPeersTest {
 
   @Test
   void allMembersHaveMoved() {
-    var moved = MovedPeers.of(flags("new1", "new2"), members("old1", "old2"), NAMES::get);
-    assertThat(moved.addresses(members("old1", "old2")))
+    var moved = MovedPeers.of(flags("new1", "new2"), OLD, NAMES::get);
+    assertThat(moved.addresses(OLD, OLD))
         .isEqualTo(Map.of(M1, address("new1"), M2, address("new2")));
-    assertThat(moved.addresses(members("new1", "newer2")))
+    assertThat(moved.addresses(members("new1", "newer2"), OLD))
         .isEqualTo(Map.of(M1, address("new1"), M2, address("newer2")));
+  }
+
+  @Test
+  void aPeerReturnsToItsOldAddress() {
+    var moved = MovedPeers.of(flags("new1", "new2"), OLD, NAMES::get);
+    var back = members("new1", "old2");
+    assertThat(moved.addresses(back, members("new1", "new2"))).containsEntry(M2, address("old2"));
+    assertThat(moved.addresses(back, back)).containsEntry(M2, address("old2"));
+  }
+
+  @Test
+  void aPeerGetsTheOldAddressOfAnother() {
+    var moved = MovedPeers.of(flags("new1", "new2"), OLD, NAMES::get);
+    assertThat(moved.addresses(members("new1", "old1"), OLD)).containsEntry(M2, address("old1"));
+  }
+
+  @Test
+  void theFlagsCountAgainIfAnUpdateIsNotCommitted() {
+    var moved = MovedPeers.of(flags("new1", "new2"), OLD, NAMES::get);
+    assertThat(moved.addresses(members("old1", "other"), OLD)).containsEntry(M2, address("other"));
+    assertThat(moved.addresses(OLD, OLD)).containsEntry(M2, address("new2"));
   }
 
   @Test
   void oldFlagsDoNotHideAPeerThatHasMoved() {
     var stayed = MovedPeers.of(flags("old1", "old2"), members("old1", "new2"), NAMES::get);
-    assertThat(stayed.addresses(members("old1", "new2"))).containsEntry(M2, address("new2"));
+    assertThat(stayed.addresses(members("old1", "new2"), OLD)).containsEntry(M2, address("new2"));
   }
 
   @Test
   void aMemberWithoutANameStaysWhereItWas() {
-    var moved = MovedPeers.of(flags("new1", "new2"), members("old1", "old2"), _ -> null);
-    assertThat(moved.addresses(members("old1", "old2"))).containsEntry(M2, address("old2"));
+    var moved = MovedPeers.of(flags("new1", "new2"), OLD, _ -> null);
+    assertThat(moved.addresses(OLD, OLD)).containsEntry(M2, address("old2"));
   }
 }

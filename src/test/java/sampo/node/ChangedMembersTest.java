@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
+import sampo.SampoNode;
 import sampo.cli.Commands;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fixture.Nodes;
@@ -70,6 +71,35 @@ final class ChangedMembersTest {
     restart(2, missed.with(NO_INITIAL_FLAGS).with("--name=renamed"));
   }
 
+  /// The others have not restarted since their flags told them the new address of that member.
+  @Test
+  void aMemberReturnsToItsOldAddressAfterAllHaveMoved() throws Exception {
+    cluster.startCluster(3);
+    var members = List.of(0, 1, 2);
+    members.forEach(this::put);
+    cluster.nodes.forEach(SampoNode::close);
+    var urls = Stream.generate(() -> "http://127.0.0.1:" + Ports.free()).limit(3).toList();
+    String moved = "m1=%s,m2=%s,m3=%s".formatted(urls.get(0), urls.get(1), urls.get(2));
+    for (int i : members) {
+      var flags = cluster.flags(i).inCluster(moved);
+      cluster.nodes.set(i, Nodes.start(at(flags, urls.get(i))));
+    }
+    cluster.nodes.forEach(Nodes::awaitReady);
+    members.forEach(i -> run("member", "update", "m" + (i + 1), urls.get(i)));
+
+    members.forEach(this::put);
+    cluster.nodes.get(2).close();
+    String old = "http://127.0.0.1:" + cluster.flags(2).peerPort();
+    run("member", "update", "m3", old);
+    restart(2, at(cluster.flags(2).inCluster(moved.replace(urls.get(2), old)), old));
+
+    putAndStop(2);
+  }
+
+  private static MemberFlags at(MemberFlags flags, String url) {
+    return flags.with("--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url);
+  }
+
   /// The update needs the member that it moves for its quorum.
   @Test
   void oneOfTwoMembersWithTlsMovesWithoutInitialFlags() throws Exception {
@@ -119,13 +149,17 @@ final class ChangedMembersTest {
     run("put", "key", "writable");
   }
 
-  /// The member has applied all earlier entries when it stops.
   private void putAndStop(int member) {
+    put(member);
+    cluster.nodes.get(member).close();
+  }
+
+  /// The member has applied all earlier entries afterwards.
+  private void put(int member) {
     var key = ByteString.copyFromUtf8("key");
     var put = PutRequest.newBuilder().setKey(key).setValue(key).build();
     await()
         .ignoreExceptions()
         .until(() -> cluster.nodes.get(member).kv().put(put).get().hasHeader());
-    cluster.nodes.get(member).close();
   }
 }
