@@ -91,6 +91,7 @@ final class DatabaseCalls implements Trials {
     }
     assertThat(found.trouble()).as("%s", found).isIn(IoFailure.DISK_FAILED, IoFailure.OTHER);
     assertThat(found).hasMessageContaining(data.toString());
+    assertThat(IoFailure.text(found)).containsPattern(MemberCalls.CAUSE);
     return new Result(Outcome.STOPPED, "" + found.getMessage());
   }
 

@@ -3,6 +3,7 @@ package sampo.storage;
 import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.SyncFailedException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -67,6 +68,8 @@ final class GuardedDb extends DbImpl {
       db = new GuardedDb(options, opening);
     } catch (IllegalArgumentException | IllegalStateException failed) {
       throw Preflight.despiteWholeFiles(failed);
+    } catch (SyncFailedException _) {
+      throw GuardedVersions.unsyncedCurrent(directory.toPath());
     }
     try {
       db.suspendCompactions();

@@ -2,6 +2,7 @@ package sampo.storage;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -87,11 +88,22 @@ final class GuardedVersions extends VersionSet {
         super.logAndApply(edit.getLogNumber() == null ? edit : atLevel0(edit));
         PortFields.requireWhole((LogWriter) PortFields.get(MANIFEST, this));
         return;
+      } catch (SyncFailedException _) {
+        failure = unsyncedCurrent(directory);
       } catch (IOException e) {
         failure = e;
       }
     }
     throw new UncheckedIOException(failure);
+  }
+
+  /// Replaces a [SyncFailedException], which names neither the file nor the error of the operating
+  /// system. The library gets one only for the file that names a new manifest. It is not kept as
+  /// the cause, because the operator is shown the innermost text.
+  static IOException unsyncedCurrent(Path directory) {
+    return new IOException(
+        "LevelDB has failed to sync the file CURRENT of %s, so the disk may be full or have failed"
+            .formatted(directory));
   }
 
   private void requireDurableTables(VersionEdit edit) throws IOException {
