@@ -6,7 +6,8 @@ import static manual.Site.FIRST_MACHINES;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The procedures of `disasters.md` in which the cluster comes back from backups.
+/// The procedures of `disasters.md` and `restoring.md` in which the cluster comes back from
+/// backups.
 final class Restores {
 
   private static final Recipe BEFORE = PAGE.section("Before you begin");
@@ -14,7 +15,7 @@ final class Restores {
   private static final Recipe FILE = PAGE.section("Only a backup file is left");
   private static final Recipe ADDRESSES = PAGE.section("The addresses are lost too", 1, 2);
   private static final Recipe STATE = PAGE.section("Restoring another state", 1, 2, 3, 4, 5);
-  private static final Recipe BY_COMMAND = new Page("restoring").section("Restoring");
+  private static final Recipe BY_COMMAND = new Page("restoring").section("Restoring a file");
 
   static final List<Procedure> PROCEDURES =
       List.of(
@@ -45,9 +46,7 @@ final class Restores {
               site.shell().await("etcdctl put rehearsal '' && sampo doctor --production");
               site.shell().run("for n in {1..100}; do etcdctl put rehearsal $n; done >/dev/null");
               site.shell().run("sampo snapshot now");
-              site.operator().follow(ALL.only(1));
-              site.operator().followOn(1, BY_COMMAND);
-              site.operator().follow(ALL.only(2));
+              site.operator().follow(BY_COMMAND);
             });
     site.check();
     loseAllUnattended(site);
