@@ -142,7 +142,7 @@ final class FindingCommandsTest {
     }
     assertThat(ids).hasSizeGreaterThan(45);
     assertThat(all(Machine.Kind.PROCESS, false)).extracting(Finding::id).containsAll(ids);
-    assertThat(Files.readString(Path.of("docs/guides/insight.md")))
+    assertThat(Files.readString(Path.of("docs/reference/findings.md")))
         .contains(ids.stream().map(id -> "`" + id + "`").toList());
   }
 

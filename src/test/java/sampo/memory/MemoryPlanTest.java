@@ -107,7 +107,7 @@ final class MemoryPlanTest {
             sessions(besideFullIndex),
             watchers(clients),
             watchers(besideFullIndex));
-    assertThat(Files.readString(Path.of("docs", "guides", "sizing.md"))).contains(parts, counts);
+    assertThat(Files.readString(Path.of("docs/reference/fairness.md"))).contains(parts, counts);
   }
 
   /// A full index leaves memory for reads, deletions and compactions.

@@ -1,5 +1,5 @@
 /// The audit log: who did what to which key, as lines of JSON without values.
-/// docs/guides/insight.md describes it for operators.
+/// docs/guides/security.md describes it for operators.
 ///
 /// 1. Every transport passes its requests through `sampo.api.Interceptor`.
 /// 2. [sampo.monitoring.audit.AuditLog#begin] decides whether a request is recorded, and keeps its
