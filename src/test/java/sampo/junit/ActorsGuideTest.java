@@ -17,7 +17,6 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -73,28 +72,26 @@ final class ActorsGuideTest {
 
   record Ordered(String outcome) {}
 
-  private static void order(ActorContext<Ordered> context, ActorRef<Store.Command> store) {
-    context.ask(
-        Store.TxnReply.class,
-        store,
-        timeout,
-        replyTo -> new Store.Txn(txn -> txn.ifAbsent("orders/7").put("orders/7", "bread"), replyTo),
-        (reply, noReply) ->
-            switch (reply) {
-              case Store.Committed done -> new Ordered(done.succeeded() ? "placed" : "duplicate");
-              case Store.Rejected no -> new Ordered("not placed: " + no.cause().getMessage());
-              case Store.OutcomeUnknown unknown -> new Ordered("perhaps placed");
-              case null -> new Ordered("perhaps placed");
-            });
-  }
-
-  private static Behavior<Ordered> ordering(ActorRef<Store.Command> store, ActorRef<Ordered> told) {
+  static Behavior<Ordered> ordering(ActorRef<Store.Command> store, ActorRef<Ordered> customer) {
     return Behaviors.setup(
         context -> {
-          order(context, store);
+          context.ask(
+              Store.TxnReply.class,
+              store,
+              Duration.ofSeconds(15),
+              replyTo ->
+                  new Store.Txn(txn -> txn.ifAbsent("orders/7").put("orders/7", "bread"), replyTo),
+              (reply, noReply) ->
+                  switch (reply) {
+                    case Store.Committed done ->
+                        new Ordered(done.succeeded() ? "placed" : "duplicate");
+                    case Store.Rejected no -> new Ordered("not placed: " + no.cause().getMessage());
+                    case Store.OutcomeUnknown unknown -> new Ordered("perhaps placed");
+                    case null -> new Ordered("perhaps placed");
+                  });
           return Behaviors.receiveMessage(
               ordered -> {
-                told.tell(ordered);
+                customer.tell(ordered);
                 return Behaviors.stopped();
               });
         });

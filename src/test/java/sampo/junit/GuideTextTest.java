@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -14,31 +15,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The examples of the guides for applications: those in Java are sources of tests, and the
-/// settings exist.
+/// The examples of the README and of the pages for applications: those in Java are sources of
+/// tests, and the settings exist.
 final class GuideTextTest {
 
-  private static final List<String> GUIDES =
+  private static final List<String> PAGES =
       List.of(
-          "java.md",
-          "coordination.md",
-          "spring.md",
-          "testing.md",
-          "pekko.md",
-          "actors.md",
-          "pekko-cluster.md");
+          "README.md",
+          "docs/guides/java.md",
+          "docs/guides/coordination.md",
+          "docs/guides/spring.md",
+          "docs/guides/testing.md",
+          "docs/guides/embedding.md",
+          "docs/guides/pekko.md",
+          "docs/guides/actors.md",
+          "docs/guides/pekko-cluster.md",
+          "docs/guides/durable-state.md",
+          "docs/reference/java-client.md");
   private static final Path SOURCES = Path.of("src/test/java/sampo/junit");
 
+  /// The address of a member in an example. A test has the variable `endpoint` in its place.
+  private static final Pattern ADDRESS =
+      Pattern.compile("\"(10\\.0\\.0\\.1|http://127\\.0\\.0\\.1):2379\"");
+
   private static List<String> examples(String language) throws IOException {
-    var guides = new StringBuilder();
-    for (String guide : GUIDES) {
-      guides.append(Files.readString(Path.of("docs", "guides", guide)));
+    var examples = new ArrayList<String>();
+    for (String page : PAGES) {
+      examples.addAll(Examples.of(Path.of(page), language));
     }
-    return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-        .matcher(guides)
-        .results()
-        .map(example -> example.group(1))
-        .toList();
+    return examples;
   }
 
   /// The text without white space, which the formatter changes.
@@ -51,6 +56,8 @@ final class GuideTextTest {
     var sources = new StringBuilder();
     for (String name :
         List.of(
+            "ReadmeTest.java",
+            "EmbeddingGuideTest.java",
             "PekkoDocumentTest.java",
             "CartsTest.java",
             "TestClusterTest.java",
@@ -62,10 +69,10 @@ final class GuideTextTest {
         List.of("main/java/sample/Catalog.java", "test/java/sample/ShopTestBase.java")) {
       sources.append(tokens(Files.readString(Path.of("samples/spring/src", name))));
     }
-    assertThat(examples("java")).hasSize(26);
+    assertThat(examples("java")).hasSize(28);
     for (String example : examples("java")) {
       for (String part : example.split("\n\n(?=\\S)", -1)) {
-        assertThat(sources).contains(tokens(part.replace("\"10.0.0.1:2379\"", "endpoint")));
+        assertThat(sources).contains(tokens(ADDRESS.matcher(part).replaceAll("endpoint")));
       }
     }
   }

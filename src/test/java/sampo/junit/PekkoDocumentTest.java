@@ -24,6 +24,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +35,7 @@ import sampo.client.RunningWatch;
 import sampo.client.SampoClient;
 import sampo.client.WatchUpdate;
 import sampo.pekko.ClientSystem;
+import sampo.pekko.state.SampoStateStore;
 
 /// Runs the Java examples of the guides, which [GuideTextTest] compares with this source. Only it
 /// finds an example that compiles but fails. It runs in real time, as [SampoTest] does.
@@ -220,16 +223,42 @@ final class PekkoDocumentTest {
 
   @Test
   void anApplicationHasAClient(URI member) {
-    var config =
-        ConfigFactory.parseMap(Map.of("sampo.client.endpoints", List.of(member.toString())))
-            .withFallback(local());
-    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop", config);
+    ActorSystem<Void> system = application(member);
     try {
       var missing = clientOf(system).get("missing").toCompletableFuture().join();
       assertEquals(0, missing.getCount());
     } finally {
       system.terminate();
     }
+  }
+
+  private static SampoStateStore follow(ActorSystem<?> system, List<String> log) {
+    SampoStateStore store =
+        DurableStateStoreRegistry.get(system)
+            .getDurableStateStoreFor(SampoStateStore.class, SampoStateStore.IDENTIFIER);
+    store
+        .changes("carts", Offset.noOffset())
+        .runForeach(change -> log.add(change.persistenceId()), system);
+    return store;
+  }
+
+  @Test
+  void theExampleOfAQueryWorks(URI member) {
+    ActorSystem<Void> system = application(member);
+    try {
+      List<String> log = new CopyOnWriteArrayList<>();
+      follow(system, log).upsertObject("Cart|42", 1, "bread", "carts").toCompletableFuture().join();
+      await().until(() -> log.equals(List.of("Cart|42")));
+    } finally {
+      system.terminate();
+    }
+  }
+
+  private static ActorSystem<Void> application(URI member) {
+    var config =
+        ConfigFactory.parseMap(Map.of("sampo.client.endpoints", List.of(member.toString())))
+            .withFallback(local());
+    return ActorSystem.create(Behaviors.empty(), "shop", config);
   }
 
   private static Config local() {
