@@ -86,12 +86,6 @@ final class Operator implements AutoCloseable {
     return recipe.blocks().getFirst().text();
   }
 
-  /// Runs a recipe whose page does not say where.
-  void followOn(int machine, Recipe recipe) {
-    followed.addAll(recipe.blocks());
-    recipe.blocks().forEach(block -> pasteOn(machine, block.text()));
-  }
-
   private String pasteOn(int machine, String commands) {
     try (var remote = machines.logIn(machine)) {
       remote.run(". /etc/sampo/env; " + TIMEOUTS);

@@ -13,7 +13,7 @@ import sampo.raft.MemberId;
 /// Decides whether a member withdraws, so that its clients use the other members.
 ///
 /// 1. The member has a symptom: it knows no leader, its disk stalls, or its [ReadProbe] is stuck.
-///    Slowness is none, so a cold JVM, a heavy client and a long round trip lead to nothing.
+///    Slowness is none, unless an overload is so heavy that it causes one of these.
 /// 2. It asks its peers. Only reports count that were requested after the symptom had lasted for a
 ///    while: a symptom that all members share has reached the peers by then.
 /// 3. It withdraws if the others are a quorum that serves without it. So at most a minority does.
