@@ -73,35 +73,29 @@
 ///
 /// # Glossary
 ///
-/// These words have one meaning in the whole project. Where Raft, etcd or Pekko have a term, it is
-/// theirs.
+/// The terms that users meet, such as member, term, entry, committed, revision, snapshot and
+/// timeline, are in docs/start/concepts.md#glossary. These are the further terms of the code. Each
+/// has one meaning in the whole project. Where Raft, etcd or Pekko have a term, it is theirs.
 ///
-/// - *Member*: a server of the cluster. *Peer*: another member, seen from this one.
-/// - *Role*: the state of a member in Raft, such as follower or leader. *Term*: a period with at
-///   most one leader.
+/// - *Peer*: another member, seen from this one.
+/// - *Role*: the state of a member in Raft, such as follower or leader.
 /// - *Request*, *response*: a call of a client, and its result. *Client*: a program that uses
 ///   etcd's API. *Principal*: the authenticated user of a request.
 /// - *Proposal*: an encoded request that is to become an entry. *Forwarded*: sent by a follower to
 ///   the leader.
-/// - *Entry*: an element of the Raft log. *Index*: its position in the log.
-/// - *Committed*: stored by a quorum, and so never lost. *Durable*: stored on the disk of this
-///   member. *Applied*: executed on the store of this member.
-/// - *Journal*: the durable Raft log on disk. *Store*: the MVCC key-value store.
-/// - *Quorum*: a majority of the voters.
+/// - *Durable*: stored on the disk of this member. *Journal*: the durable Raft log on disk.
 /// - *Read index*: the index that must be applied before a linearizable read is served. *Round*:
 ///   the heartbeats with which a leader confirms its leadership for reads and leases.
-/// - *Revision*: a version of the whole store. *Compaction*: the removal of old revisions.
-/// - *Snapshot*: Raft's snapshot of the state machine, with which a member gets the whole store of
-///   another one. A *backup* is what `etcdctl snapshot save` writes: a file of etcd. A *checkpoint*
-///   is a copy of an index that makes the startup faster; the checkpoint of a lease records its
-///   remaining time.
-/// - *Lease*: a time to live to which keys are attached. *Expired*: its time has passed; the leader
-///   then proposes its deletion.
+/// - *Checkpoint*: a copy of an index that makes the startup faster; the checkpoint of a lease
+///   records its remaining time.
+/// - *Expired*: the time of a lease has passed; the leader then proposes its deletion.
 /// - *Watcher*: one watch of a client. *Synced*: it has received all events up to now; *unsynced*:
 ///   it still reads older ones. *Stream*: the gRPC stream that carries the watchers of a client.
 /// - *Listener*: an object of this process that is called when something happens.
 /// - *In flight*: sent or started, but not answered or completed.
 /// - *Event loop*: the thread that serves a connection.
+///
+/// Some older names, such as `HistoryFence`, say history for a timeline.
 @NullMarked
 package actors;
 
