@@ -122,11 +122,11 @@
     <junit.platform.version>1.14.5</junit.platform.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <jimfs.version>1.3.1</jimfs.version>
+    <jimfs.version>1.3.2</jimfs.version>
     <jqwik.version>1.9.3</jqwik.version>
     <archunit.version>1.5.1</archunit.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <micrometer.version>1.18.1</micrometer.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
 
