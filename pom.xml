@@ -46,6 +46,7 @@
     <module>modules/server</module>
     <module>modules/program</module>
     <module>modules/junit</module>
+    <module>modules/tooling</module>
   </modules>
 
   <properties>

@@ -41,8 +41,12 @@ final class TidyTest {
 
   @BeforeAll
   static void parse() throws IOException {
-    main = Source.below(Modules.MAIN_SOURCES);
-    test = Source.below(Modules.TEST_SOURCES);
+    main = Source.below(withTooling(Modules.MAIN_SOURCES, "src/main/java"));
+    test = Source.below(withTooling(Modules.TEST_SOURCES, "src/test/java"));
+  }
+
+  private static List<Path> withTooling(List<Path> roots, String path) {
+    return Stream.concat(roots.stream(), Stream.of(Path.of("modules/tooling", path))).toList();
   }
 
   @Test

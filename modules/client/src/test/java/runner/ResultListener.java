@@ -18,6 +18,7 @@ import org.junit.platform.launcher.TestPlan;
 /// Appends JUnit's results to the file that `-Dtest.results` names. JUnit finds it as a service.
 ///
 /// The lines are those of `runner.Result`, which `ops/test` compiles without this module.
+/// Surefire's own reports would not do: they omit a class that an assumption of `@BeforeAll` skips.
 public final class ResultListener implements TestExecutionListener {
 
   private enum Kind {

@@ -1,11 +1,9 @@
 package release;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import process.fixture.Program;
+import runner.Programs;
 
 /// Git repositories for the tests of this package.
 final class Repositories {
@@ -14,7 +12,7 @@ final class Repositories {
 
   /// Creates an empty repository that commits whatever the user's settings of Git are.
   static Checkout create(Path directory) throws IOException {
-    assumeTrue(Program.onPath("git"), "git is not installed");
+    Programs.assumeOnPath("git");
     var checkout = new Checkout(Files.createDirectories(directory));
     checkout.git("init", "--quiet", "--initial-branch=main");
     checkout.git("config", "user.name", "test");

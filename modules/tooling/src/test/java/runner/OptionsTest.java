@@ -33,6 +33,8 @@ final class OptionsTest {
     "--stage, units",
     "--repeat 0, such as 20",
     "--locale de, de_DE.UTF-8",
+    "--may-skip --all, none",
+    "--repeat 2 --continue, leave out --continue",
     "smoke, --stage"
   })
   void aMistakeIsRejectedWithAdvice(String arguments, String advice) {

@@ -82,9 +82,14 @@ enum Stage {
     };
   }
 
+  /// The others only prepare these.
+  boolean hasTests() {
+    return this == NAMED || tier != Tier.NONE;
+  }
+
   /// Whether `--repeat` runs it again. The others depend only on the sources.
   boolean isRepeated() {
-    return this == NAMED || (tier != Tier.NONE && this != CHECKS && this != LINT);
+    return hasTests() && this != CHECKS && this != LINT;
   }
 
   @Override

@@ -2,6 +2,7 @@ package release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ final class ReleaseTest {
 
   @Test
   void theTaggedCommitHasItsNumberAndTheBranchTheNextSnapshot() throws IOException {
-    release("0.0.10", false, COPY_POM);
+    release("0.0.10", COPY_POM);
 
     assertThat(checkout.git("log", "--format=%s", "main").lines())
         .containsExactly("Begin 0.1.0-SNAPSHOT", "Release 0.0.10", "Change");
@@ -67,15 +68,61 @@ final class ReleaseTest {
     setTests("false");
     assertRejected("0.0.10", "tests have failed");
     setTests("true");
-    release("0.0.10", false, COPY_POM);
+    release("0.0.10", COPY_POM);
     assertThat(checkout.git("log", "-1", "--format=%s", "v0.0.10^")).isEqualTo("Change");
     assertThat(result.resolve("SHA256SUMS")).exists();
   }
 
   @Test
+  void aReleaseContinuesWithItsBuildsAndTheTreeOfItsTests() throws IOException {
+    setTests("[ \"$2\" = --continue ] && ! mkdir target");
+    assertRejected("0.0.10", "ops/release 0.0.10 --continue");
+    assertRejected("0.0.10", "tests have failed");
+    release("0.0.10 --continue", (_, _, _) -> fail("a second build"));
+    assertThat(checkout.git("log", "--format=%s", "-2", "main").lines())
+        .containsExactly("Begin 0.1.0-SNAPSHOT", "Release 0.0.10");
+    assertThat(result.resolve("maven/sampo.pom")).content().contains(">0.0.10<");
+  }
+
+  @Test
+  void anotherCommitOrVersionOrAFailedBuildIsNotContinued() throws IOException {
+    setTests("! mkdir target");
+    assertRejected("0.0.11", "tests have failed");
+    assertRejected("0.0.10 --continue", "tests have failed");
+    write("fix.txt", "");
+    commit();
+    assertRejected("0.0.10 --continue", "tests have failed");
+    Release.Build failing = (_, second, _) -> second.output("sh", "-c", "mkdir target; false");
+    assertThatThrownBy(() -> release("0.0.10", failing)).isInstanceOf(Failure.class);
+    assertRejected("0.0.10 --continue", "tests have failed");
+  }
+
+  @Test
+  void aFixInTheTreeOfTheTestsIsNotReleased() throws IOException {
+    setTests("! mkdir target");
+    assertRejected("0.0.10", "tests have failed");
+    new Checkout(file("target/release/work/second")).git("commit", "--allow-empty", "-m", "Fix");
+    assertRejected("0.0.10 --continue", "omit --continue");
+  }
+
+  @Test
+  void theTagNamesTheTestsThatMayBeSkipped() throws IOException {
+    setTests("[ \"$3\" = --may-skip=a.ATest ]");
+    release("--may-skip a.ATest 0.0.10", COPY_POM);
+    assertThat(checkout.git("cat-file", "tag", "v0.0.10")).contains("skipped: a.ATest");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"--continue", "1.2.0 1.3.0", "1.2.0 --may-skip", "1.2.0 --may-skip --continue"})
+  void aWrongCommandLineIsRejected(String words) {
+    assertThat(Request.parse(words.split(" "))).isEmpty();
+  }
+
+  @Test
   void skippedTestsAreEvidentInTheOutputTheTagAndTheFiles() throws IOException {
     setTests("false");
-    release("0.0.10", true, COPY_POM);
+    release("0.0.10 --skip-tests", COPY_POM);
     assertThat(said).anyMatch(line -> line.contains("WITHOUT TESTS"));
     assertThat(checkout.git("cat-file", "tag", "v0.0.10")).contains("--skip-tests");
     assertThat(result.resolve("SHA256SUMS")).content().contains("UNTESTED");
@@ -85,7 +132,6 @@ final class ReleaseTest {
   void aCommitDuringTheReleaseIsKeptAndNotReleased() throws IOException {
     release(
         "0.0.10",
-        false,
         (first, second, files) -> {
           write("later.txt", "");
           commit();
@@ -122,7 +168,7 @@ final class ReleaseTest {
 
   @Test
   void aReleaseNeedsASnapshotWithChanges() throws IOException {
-    release("0.0.10", false, COPY_POM);
+    release("0.0.10", COPY_POM);
     checkout.output("rm", "-r", result.toString());
     assertRejected("0.1.0", "describe the changes");
     checkout.git("checkout", "--quiet", "v0.0.10");
@@ -158,13 +204,13 @@ final class ReleaseTest {
         .hasMessageContaining("[target/" + jar + "]");
   }
 
-  private void release(String version, boolean skipsTests, Release.Build build) throws IOException {
-    new Release(checkout, Version.parse(version), skipsTests, said::add).run(build);
+  private void release(String words, Release.Build build) throws IOException {
+    new Release(checkout, Request.parse(words.split(" ")).orElseThrow(), said::add).run(build);
   }
 
   private void assertRejected(String version, String reason) throws IOException {
     String before = state();
-    assertThatThrownBy(() -> release(version, false, COPY_POM))
+    assertThatThrownBy(() -> release(version, COPY_POM))
         .isInstanceOf(Failure.class)
         .hasMessageContaining(reason);
     assertThat(state()).isEqualTo(before);

@@ -5,7 +5,10 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -25,9 +28,12 @@ final class TestRun {
   private final Path memory;
   private final Path logs;
   private final PrintStream out;
+  private final FinishedStages finished;
+  private final Set<Stage> due = EnumSet.noneOf(Stage.class);
   private final Summary summary = new Summary();
   private final Set<Stage> failed = ConcurrentHashMap.newKeySet();
 
+  /// @param target the directory of that name in the root of the checkout
   TestRun(
       Options options,
       Function<Stage, List<Step>> steps,
@@ -40,6 +46,9 @@ final class TestRun {
     this.memory = memory;
     this.logs = target.resolve("test-logs");
     this.out = out;
+    this.finished =
+        new FinishedStages(
+            target.getParent(), target.resolve("finished-stages"), options.variant());
   }
 
   static void main(String[] arguments) throws Exception {
@@ -47,22 +56,20 @@ final class TestRun {
       System.out.print(Options.help());
       return;
     }
-    Options options;
     try {
-      options = new Options(arguments);
+      var options = new Options(arguments);
       requireKnownToMaven(options.forMaven);
+      Runtime.getRuntime().addShutdownHook(new Thread(Children::terminate));
+      if (options.isBusy) {
+        Children.start(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done"));
+      }
+      var memory = Path.of("/dev/shm");
+      var run = new TestRun(options, new Steps(options)::of, Steps.TARGET, memory, System.out);
+      System.exit(run.passes() ? 0 : 1);
     } catch (IllegalArgumentException wrong) {
       System.err.println("test: " + wrong.getMessage());
       System.exit(2);
-      return;
     }
-    Runtime.getRuntime().addShutdownHook(new Thread(Children::terminate));
-    if (options.isBusy) {
-      Children.start(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done"));
-    }
-    var run =
-        new TestRun(options, new Steps(options)::of, Steps.TARGET, Path.of("/dev/shm"), System.out);
-    System.exit(run.passes() ? 0 : 1);
   }
 
   /// Otherwise a misspelled option of `ops/test` would look like a failed build.
@@ -75,14 +82,16 @@ final class TestRun {
     }
   }
 
+  /// @throws IllegalArgumentException if `--continue` has no commit to continue
   boolean passes() throws IOException, InterruptedException, ExecutionException {
     long begun = System.nanoTime();
-    try (var earlier = Files.newDirectoryStream(Files.createDirectories(logs), "*.{log,tsv}")) {
-      for (Path file : earlier) {
-        Files.delete(file);
-      }
+    if (options.continues) {
+      takeOverFinishedStages();
+    } else {
+      due.addAll(options.stages);
+      deleteLogs();
     }
-    out.println("logs: " + logs);
+    out.println("logs: " + Files.createDirectories(logs));
     var older = Leftovers.find(target, memory);
     for (int round = 1; round <= options.rounds; round++) {
       for (var phase : Stage.PHASES) {
@@ -96,10 +105,41 @@ final class TestRun {
             .map(found -> new Result(Kind.FAILED, found, "tests have left it behind"))
             .toList();
     if (!left.isEmpty()) {
-      summary.add(new Summary.Row("leftovers", Duration.ZERO, left));
+      summary.add(new Summary.Row("leftovers", Optional.of(Duration.ZERO), left));
+      for (var stage : due) {
+        finished.forget(stage);
+      }
     }
     summary.print(out, since(begun), logs.toString());
     return !summary.hasFailed();
+  }
+
+  private void deleteLogs() throws IOException {
+    try (var earlier = Files.newDirectoryStream(Files.createDirectories(logs), "*.{log,tsv}")) {
+      for (Path file : earlier) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  /// A stage that has found a violation stays failed: another attempt might not meet it again.
+  private void takeOverFinishedStages() throws IOException {
+    if (!finished.hasCommit()) {
+      throw new IllegalArgumentException(
+          "--continue is for one commit: commit or remove the changes that git status lists");
+    }
+    for (var stage : options.stages) {
+      var earlier = finished.resultsOf(stage);
+      var row = rowOf(stage.toString(), Optional.empty(), earlier.orElse(List.of()));
+      boolean isViolated = row.results().stream().anyMatch(one -> one.kind() == Kind.VIOLATION);
+      if (earlier.isPresent() && (!row.hasFailed() || isViolated)) {
+        summary.add(row);
+        out.println(row);
+      } else if (stage.hasTests()) {
+        due.add(stage);
+        due.addAll(stage.prerequisites());
+      }
+    }
   }
 
   private void run(Stage.Phase phase, int round) throws InterruptedException, ExecutionException {
@@ -110,13 +150,20 @@ final class TestRun {
   }
 
   private void run(Stage stage, int round) {
-    if (!options.stages.contains(stage) || (round > 1 && !stage.isRepeated())) {
+    if (!due.contains(stage) || (round > 1 && !stage.isRepeated())) {
       return;
     }
     String name = options.rounds > 1 && stage.isRepeated() ? stage + "-" + round : stage.toString();
     long begun = System.nanoTime();
-    var results = resultsOf(stage, name);
-    var row = new Summary.Row(name, since(begun), results);
+    var missing = stage.prerequisites().stream().filter(failed::contains).findFirst();
+    Summary.Row row;
+    if (missing.isPresent()) {
+      var skipped = new Result(Kind.SKIPPED, name, missing.get() + " has failed");
+      row = new Summary.Row(name, Optional.of(Duration.ZERO), List.of(skipped));
+    } else {
+      var results = resultsOf(stage, name);
+      row = rowOf(name, Optional.of(since(begun)), results);
+    }
     if (row.hasFailed()) {
       failed.add(stage);
     }
@@ -124,18 +171,30 @@ final class TestRun {
     out.println(row);
   }
 
+  private Summary.Row rowOf(String name, Optional<Duration> took, List<Result> results) {
+    return new Summary.Row(name, took, results.stream().map(options::judge).toList());
+  }
+
   private List<Result> resultsOf(Stage stage, String name) {
-    var missing = stage.prerequisites().stream().filter(failed::contains).findFirst();
-    if (missing.isPresent()) {
-      return List.of(new Result(Kind.SKIPPED, name, missing.get() + " has failed"));
-    }
     out.println(name + ": " + stage.description);
     try {
+      var results = new ArrayList<>(options.continues ? earlierFailures(stage) : List.of());
       boolean suspends = options.suspends && SUSPENDED.contains(stage);
-      return new StageRun(name, logs, suspends, out).run(steps.apply(stage));
+      results.addAll(new StageRun(name, logs, suspends, out).run(steps.apply(stage)));
+      if (stage.tier != Stage.Tier.NONE && options.rounds == 1) {
+        finished.keep(stage, results);
+      }
+      return results;
     } catch (IOException | InterruptedException | RuntimeException failure) {
       return List.of(new Result(Kind.FAILED, name, failure.toString()));
     }
+  }
+
+  private List<Result> earlierFailures(Stage stage) throws IOException {
+    return finished.resultsOf(stage).orElse(List.of()).stream()
+        .filter(result -> result.kind() == Kind.FAILED || result.kind() == Kind.FAILED_EARLIER)
+        .map(result -> new Result(Kind.FAILED_EARLIER, result.name(), result.detail()))
+        .toList();
   }
 
   private static Duration since(long nanos) {

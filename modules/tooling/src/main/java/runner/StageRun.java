@@ -9,6 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import runner.Result.Kind;
 import runner.Step.Command;
 import runner.Step.Role;
@@ -16,6 +17,9 @@ import runner.Step.Role;
 /// One run of the steps of a stage. Their output goes to a log, and their results to a file beside
 /// it. A command whose exit code is not 0 always leaves a result that has failed.
 final class StageRun {
+
+  /// The line of a verbose `go test` that its own `test2json` takes for a skipped test.
+  private static final Pattern SKIPPED_IN_GO = Pattern.compile(" *--- SKIP: (\\S+) .*");
 
   private final String name;
   private final Path log;
@@ -94,13 +98,17 @@ final class StageRun {
     }
   }
 
-  /// Tests mark the lines that the summary repeats. These decide nothing.
+  /// Tests that are no JUnit tests mark the lines that the summary repeats.
   private void show(Command command, Progress progress, String line) {
     var marked = line.split(": ", 2);
     if (marked.length == 2 && marked[0].equals("figure")) {
       add(Kind.FIGURE, command.name(), marked[1]);
     } else if (marked.length == 2 && marked[0].equals("skipped") && command.role() == Role.TEST) {
       add(Kind.SKIPPED, command.name(), marked[1]);
+    }
+    var skipped = SKIPPED_IN_GO.matcher(line);
+    if (skipped.matches() && command.role() == Role.TEST) {
+      add(Kind.SKIPPED, skipped.group(1), "see " + log);
     }
     progress.of(line).ifPresent(shown -> out.println("  " + name + ": " + shown));
   }

@@ -197,7 +197,9 @@ record Steps(Options options) {
   private List<Step> goTests() {
     var variables =
         options.isRelease() ? List.<String>of() : List.of("SAMPO_JAVA_OPTS=" + WITHOUT_C2);
-    var test = split("test -vet=off -count=1 -timeout=45m -short=" + !options.isRelease() + " .");
+    // Only a verbose run names the tests that it skips.
+    String size = options.isRelease() ? "-v" : "-short";
+    var test = split("test -vet=off -count=1 -timeout=45m " + size + " .");
     return split("verdict links bench clients robustness alerts helm").stream()
         .map(name -> go(Role.TEST, GO_SOURCES.resolve(name), variables, test))
         .toList();

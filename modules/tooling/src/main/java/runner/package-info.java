@@ -2,8 +2,9 @@
 /// decide what has failed. This package only orders the stages, and sums up their results.
 ///
 /// [TestRun] runs the [Stage]s that its [Options] select. [Steps] has the commands of each stage,
-/// [StageRun] starts them, and [Summary] lists the [Result]s.
+/// [StageRun] starts them, and [Summary] lists the [Result]s. [FinishedStages] keeps them for a
+/// run that continues this one.
 ///
 /// `ops/test` starts the program from its sources before anything is built, so it uses only the
-/// JDK. [ResultListener] runs in the JVMs of the tests.
+/// JDK. `ResultListener`, a fixture in the client's module, reports from the JVMs of the tests.
 package runner;

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,7 +16,9 @@ import runner.Result.Kind;
 final class Summary {
 
   /// One run of a stage.
-  record Row(String name, Duration took, List<Result> results) {
+  ///
+  /// @param took empty for a stage of the run that this one continues
+  record Row(String name, Optional<Duration> took, List<Result> results) {
 
     boolean hasFailed() {
       return count(results, Kind.FAILED) + count(results, Kind.VIOLATION) > 0;
@@ -26,7 +29,11 @@ final class Summary {
       boolean isSkipped = count(results, Kind.PASSED) == 0 && count(results, Kind.SKIPPED) > 0;
       String outcome = hasFailed() ? "FAILED" : isSkipped ? "skipped" : "ok";
       return "%-13s %-8s %12s   %s"
-          .formatted(name, outcome, minutes(took), results.isEmpty() ? "" : totals(results))
+          .formatted(
+              name,
+              outcome,
+              took.map(Summary::minutes).orElse("earlier"),
+              results.isEmpty() ? "" : totals(results))
           .stripTrailing();
     }
   }
@@ -55,6 +62,7 @@ final class Summary {
     section(out, "skipped", counted(all, Kind.SKIPPED));
     section(out, "inconclusive", counted(all, Kind.INCONCLUSIVE));
     section(out, "violations", counted(all, Kind.VIOLATION));
+    section(out, "failed in an earlier run of this commit", counted(all, Kind.FAILED_EARLIER));
     section(out, "failed", counted(all, Kind.FAILED));
     section(out, "stages, with logs in " + logs, rows.stream().map(Row::toString));
     var verdicts = List.of(Kind.PASS, Kind.VIOLATION, Kind.INCONCLUSIVE);

@@ -11,10 +11,11 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import process.fixture.Program;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import runner.Step.Role;
 
 /// Runs whose stages are short shell commands.
@@ -101,6 +102,31 @@ final class TestRunTest {
         .endsWith("\n0 passed, 0 failed, 1 skipped\n");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "--release, false",
+    "--all --may-skip none, false",
+    "--release --may-skip=a.Other, false",
+    "'--release --may-skip a.Other,a.ATest', true",
+    "--release --may-skip a.ATest$In#one, true",
+    "--release --may-skip a.ATest$In#two, false",
+    "--release --may-skip a.A, false"
+  })
+  void aSkippedTestFailsAReleaseUnlessItIsNamed(String arguments, boolean passes) throws Exception {
+    String result = "SKIPPED\\ta.ATest$In#one\\tno etcd\\n";
+    stage(Stage.SMOKE, Role.JUNIT, "printf '" + result + "' >>\"$SAMPO_VERDICTS\"");
+    assertThat(passes(arguments.split(" "))).isEqualTo(passes);
+    assertThat(output.toString(UTF_8)).containsPattern("ATest.In#one: .*no etcd");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"skipped: no root", "    --- SKIP: TestMove/one (0.00s)"})
+  void aScriptOrGoThatSkipsATestFailsARelease(String line) throws Exception {
+    stage(Stage.GO, Role.TEST, "echo '" + line + "'");
+    assertThat(passes("--all")).isTrue();
+    assertThat(passes("--release")).isFalse();
+  }
+
   @Test
   void inconclusiveAttemptsAreCounted() throws Exception {
     stage(Stage.TORTURE, Role.TEST, verdict("INCONCLUSIVE").repeat(2) + verdict("PASS"));
@@ -140,7 +166,7 @@ final class TestRunTest {
 
   @Test
   void anOptionThatMavenDoesNotKnowEitherIsRejected() throws Exception {
-    Assumptions.assumeTrue(Program.onPath("mvn"), "Maven is not on the PATH");
+    Programs.assumeOnPath("mvn");
     TestRun.requireKnownToMaven(List.of("--offline", "-Da=b"));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> TestRun.requireKnownToMaven(List.of("--stages")))

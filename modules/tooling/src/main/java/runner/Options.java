@@ -25,6 +25,10 @@ final class Options {
         ops/test --stage A,B   only these stages; gate names all stages of the gate
         ops/test -Dtest=NAME   only these test classes, whatever their tags are
 
+        --continue      leaves out the stages that have passed with this commit and these options
+        --may-skip A,B  any other skipped test fails the run; names as in the summary, or none.
+                        A run with --release may skip none unless it names them
+
       To find flaky tests:
 
         --repeat N      runs the tests N times, and counts the failures of each
@@ -45,7 +49,12 @@ final class Options {
   final List<String> forMaven = new ArrayList<>();
   Optional<String> namedTests = Optional.empty();
   Optional<String> locale = Optional.empty();
+
+  /// The tests that may be skipped; empty if all may.
+  Optional<Set<String>> maySkip = Optional.empty();
+
   int rounds = 1;
+  boolean continues;
   boolean isBusy;
   boolean suspends;
   private Tier requested = Tier.NONE;
@@ -60,6 +69,12 @@ final class Options {
     if (stages.isEmpty()) {
       stages.addAll(defaultStages());
     }
+    if (isRelease() && maySkip.isEmpty()) {
+      maySkip = Optional.of(Set.of());
+    }
+    if (continues && repeats) {
+      throw new IllegalArgumentException("--repeat runs stages again: leave out --continue");
+    }
     List.copyOf(stages).forEach(stage -> stages.addAll(stage.prerequisites()));
   }
 
@@ -67,6 +82,11 @@ final class Options {
     switch (word) {
       case "--all" -> requested = isRelease() ? Tier.RELEASE : Tier.ALL;
       case "--release" -> requested = Tier.RELEASE;
+      case "--continue" -> continues = true;
+      case "--may-skip" -> {
+        String names = value(word, rest, "[^-].*", "none, or names such as manual.LifeTest");
+        maySkip = Optional.of(Set.copyOf(List.of(names.strip().split(" *, *"))));
+      }
       case "--busy" -> isBusy = true;
       case "--suspend" -> suspends = true;
       case "--stage" -> {
@@ -82,7 +102,7 @@ final class Options {
           locale =
               Optional.of(
                   value(word, rest, "[a-z]{2,3}_[A-Z]{2}\\.[-\\w]+", "a name such as de_DE.UTF-8"));
-      case String _ when word.matches("--(stage|repeat|locale)=.*") ->
+      case String _ when word.matches("--(stage|repeat|locale|may-skip)=.*") ->
           List.of(word.split("=", 2)).reversed().forEach(rest::push);
       case String _ when word.startsWith("-Dtest=") -> {
         namedTests = Optional.of(word);
@@ -131,6 +151,22 @@ final class Options {
 
   boolean isRelease() {
     return requested == Tier.RELEASE;
+  }
+
+  /// The options that change what a stage does, as opposed to those that select and judge stages.
+  String variant() {
+    return List.of(isRelease(), locale, suspends, forMaven).toString();
+  }
+
+  /// A skipped test becomes a failed one, unless `--may-skip` names it or its class.
+  Result judge(Result result) {
+    String type = result.name().replaceFirst("[#$].*", "");
+    boolean isAllowed =
+        maySkip.map(names -> names.contains(result.name()) || names.contains(type)).orElse(true);
+    return result.kind() != Result.Kind.SKIPPED || isAllowed
+        ? result
+        : new Result(
+            Result.Kind.FAILED, result.name(), "skipped without --may-skip: " + result.detail());
   }
 
   /// The tier whose programs the selected tests may need.

@@ -16,7 +16,7 @@ sealed interface Step {
     PREPARATION,
     /// Counts as one test.
     TEST,
-    /// Runs Surefire, whose tests report to the [ResultListener].
+    /// Runs Surefire, whose tests report to the `ResultListener`.
     JUNIT
   }
 }

@@ -20,6 +20,8 @@ record Result(Kind kind, String name, String detail) {
     PASSED,
     FAILED,
     SKIPPED,
+    /// A failure of an earlier run that this one continues. It decides nothing, but stays in sight.
+    FAILED_EARLIER,
     /// A test class, whose detail is its duration in seconds.
     CLASS,
     /// A measurement that a test has printed.

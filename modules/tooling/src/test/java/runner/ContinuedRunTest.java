@@ -1,0 +1,153 @@
+package runner;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import runner.Step.Role;
+
+/// `--continue` repeats all that has not passed with the same commit and options, and nothing else.
+/// The stages are shell commands in a small repository.
+final class ContinuedRunTest {
+
+  private static final String COMMIT =
+      "git -c user.name=test -c user.email=test -c commit.gpgSign=false -c core.hooksPath=none"
+          + " commit --quiet --allow-empty --message=Change";
+  private static final String FAILS_ONCE = "! mkdir target/once";
+
+  @TempDir Path checkout;
+  private final Map<Stage, String> scripts = new EnumMap<>(Stage.class);
+  private final List<Stage> ran = new CopyOnWriteArrayList<>();
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+  @BeforeEach
+  void createRepository() throws Exception {
+    Programs.assumeOnPath("git");
+    shell("git init --quiet && echo target >.gitignore && git add . && " + COMMIT);
+  }
+
+  private List<String> words(String script) {
+    return List.of("sh", "-c", "cd \"$0\" && " + script, checkout.toString());
+  }
+
+  private void shell(String script) throws Exception {
+    assertThat(new ProcessBuilder(words(script)).start().waitFor()).as(script).isZero();
+  }
+
+  private List<Step> stepsOf(Stage stage) {
+    ran.add(stage);
+    return List.of(new Step.Command(Role.TEST, "sh", words(scripts.getOrDefault(stage, "true"))));
+  }
+
+  private boolean passes(String arguments) throws Exception {
+    ran.clear();
+    output.reset();
+    var target = Files.createDirectories(checkout.resolve("target"));
+    var out = new PrintStream(output, true, UTF_8);
+    return new TestRun(new Options(arguments.split(" ")), this::stepsOf, target, target, out)
+        .passes();
+  }
+
+  @Test
+  void aFailedStageRunsAgainWithItsPreparationsAndItsFailureStaysInSight() throws Exception {
+    scripts.put(Stage.SMOKE, FAILS_ONCE);
+    assertThat(passes("--all")).isFalse();
+    assertThat(passes("-Dtest=ATest")).isTrue();
+    assertThat(passes("--all --continue")).isTrue();
+    assertThat(ran).containsExactly(Stage.SETUP, Stage.BUILD, Stage.SMOKE);
+    assertThat(passes("--all --continue")).isTrue();
+    assertThat(ran).isEmpty();
+    assertThat(output.toString(UTF_8))
+        .contains("failed in an earlier run of this commit:\n  sh: exit code 1")
+        .containsPattern("units +ok +earlier +1 passed");
+  }
+
+  @Test
+  void stagesThatAFailedBuildHasStoppedRun() throws Exception {
+    scripts.put(Stage.BUILD, FAILS_ONCE);
+    assertThat(passes("--stage checks,units")).isFalse();
+    assertThat(passes("--stage checks,units --continue")).isTrue();
+    assertThat(ran).containsExactly(Stage.SETUP, Stage.BUILD, Stage.UNITS);
+  }
+
+  @Test
+  void withoutTheOptionAllStagesRunAndALaterFailureCounts() throws Exception {
+    assertThat(passes("--stage checks")).isTrue();
+    scripts.put(Stage.CHECKS, "false");
+    assertThat(passes("--stage checks")).isFalse();
+    assertThat(passes("--stage checks --continue")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--release", "-Dsimulation.seeds=1", "--locale de_DE.UTF-8", "--suspend"})
+  void resultsWithOtherOptionsDoNotCount(String other) throws Exception {
+    assertThat(passes("--stage checks " + other)).isTrue();
+    assertThat(passes("--stage checks --continue")).isTrue();
+    assertThat(ran).containsExactly(Stage.CHECKS);
+  }
+
+  @Test
+  void resultsOfAnotherCommitDoNotCount() throws Exception {
+    assertThat(passes("--stage checks")).isTrue();
+    shell(COMMIT);
+    assertThat(passes("--stage checks --continue")).isTrue();
+    assertThat(ran).containsExactly(Stage.CHECKS);
+    assertThat(checkout.resolve("target/finished-stages").toFile().list()).hasSize(1);
+  }
+
+  @Test
+  void resultsOfEditedFilesDoNotCount() throws Exception {
+    shell("touch edited");
+    assertThat(passes("--stage checks")).isTrue();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> passes("--continue"))
+        .withMessageContaining("git status");
+    shell("rm edited");
+    scripts.put(Stage.CHECKS, "touch edited");
+    assertThat(passes("--stage checks --continue")).isTrue();
+    assertThat(ran).containsExactly(Stage.CHECKS);
+    shell("rm edited");
+    assertThat(passes("--stage checks --continue")).isTrue();
+    assertThat(ran).containsExactly(Stage.CHECKS);
+  }
+
+  @Test
+  void aViolationIsNotTriedAgain() throws Exception {
+    scripts.put(Stage.TORTURE, "printf 'VIOLATION\\tkills\\tlost\\n' >>\"$SAMPO_VERDICTS\"");
+    assertThat(passes("--stage torture")).isFalse();
+    scripts.clear();
+    assertThat(passes("--stage torture --continue")).isFalse();
+    assertThat(ran).isEmpty();
+  }
+
+  @Test
+  void aStageThatHasLeftFilesBehindRunsAgain() throws Exception {
+    scripts.put(Stage.CHECKS, "mkdir -p target/process/member");
+    assertThat(passes("--stage checks")).isFalse();
+    shell("rm -r target/process");
+    assertThat(passes("--stage checks --continue")).isFalse();
+  }
+
+  @Test
+  void aSkippedTestRunsAgainUntilItIsNamed() throws Exception {
+    scripts.put(Stage.CHECKS, "echo 'skipped: no Go'");
+    assertThat(passes("--stage checks --release")).isFalse();
+    assertThat(passes("--stage checks --release --continue")).isFalse();
+    assertThat(ran).containsExactly(Stage.CHECKS);
+    assertThat(passes("--stage checks --release --continue --may-skip sh")).isTrue();
+    assertThat(ran).isEmpty();
+  }
+}
