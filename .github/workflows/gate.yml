@@ -10,7 +10,8 @@ permissions:
   contents: read
 
 concurrency:
-  group: gate-${{ github.ref }}
+  # GitHub keeps only one pending run of a group, so each commit of main has its own.
+  group: gate-${{ github.event.pull_request.number || github.sha }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
@@ -28,10 +29,11 @@ jobs:
           java-version: "25"
       - uses: actions/setup-go@v6
         with:
-          go-version-file: src/test/go/go.mod
+          go-version-file: src/test/go/alerts/go.mod # the module that needs the newest Go
           cache: false # root has a cache of its own
-      # Only root gets the programs that tests use installed. A test without its program is skipped.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run
+      # Only root gets the programs that tests use installed. If that fails, the skipped tests fail the job.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run --may-skip none
+        timeout-minutes: 55 # before the job's, so that the logs of a hang are uploaded
       - if: failure()
         uses: actions/upload-artifact@v6
         with:

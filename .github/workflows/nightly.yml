@@ -24,11 +24,16 @@ jobs:
           java-version: "25"
       - uses: actions/setup-go@v6
         with:
-          go-version-file: src/test/go/go.mod
+          go-version-file: src/test/go/alerts/go.mod # the module that needs the newest Go
           cache: false # root has a cache of its own
-      # Only root gets the programs that tests use installed. A test without its program is skipped, and so are
-      # those of Kubernetes, S3 and the manual here: they need micromamba, and Kubernetes also cgroup v1.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ops/test --all
+      # It installs the S3 server of the tests.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      # Only root gets the programs that tests use installed. If that fails, the skipped tests fail the job.
+      # The tests on Kubernetes nodes need cgroup v1, which this runner lacks.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ops/test --all --may-skip src/test/sh/kubernetes
+        timeout-minutes: 290 # before the job's, so that the logs of a hang are uploaded
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
