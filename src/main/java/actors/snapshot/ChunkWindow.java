@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import sampo.util.DoublingBackoff;
 
 /// The requests for chunks that have no response yet. Chunks are taken in the order of their
 /// requests only; if one is lost, all are requested again. Times are in nanoseconds.
@@ -39,7 +40,7 @@ final class ChunkWindow {
   /// @param position the number of chunks that were awaited with this one
   private record Awaited(RequestChunk request, int bytes, long since, int position) {}
 
-  private final long second;
+  private final DoublingBackoff backoff;
   private final Deque<Awaited> awaited = new ArrayDeque<>();
   private int chunks = MIN_CHUNKS;
 
@@ -56,8 +57,8 @@ final class ChunkWindow {
 
   /// @param second the unit of the retry interval
   ChunkWindow(long second) {
-    this.second = second;
-    this.retryInterval = MIN_RETRY_SECONDS * second;
+    this.backoff = new DoublingBackoff(MIN_RETRY_SECONDS * second, MAX_RETRY_SECONDS * second);
+    this.retryInterval = backoff.first();
   }
 
   boolean isFull() {
@@ -101,14 +102,10 @@ final class ChunkWindow {
   private void noteArrival(int bytes, long now) {
     if (!hasRetried) {
       long ofWholeChunk = (now - silentSince) / Math.max(bytes, LEAST_SAMPLE_BYTES) * CHUNK_BYTES;
-      retryAfter(RETRY_CHUNKS * ofWholeChunk);
+      retryInterval = Math.clamp(RETRY_CHUNKS * ofWholeChunk, backoff.first(), backoff.limit());
     }
     hasRetried = false;
     silentSince = now;
-  }
-
-  private void retryAfter(long nanos) {
-    retryInterval = Math.clamp(nanos, MIN_RETRY_SECONDS * second, MAX_RETRY_SECONDS * second);
   }
 
   /// The time for which chunks have been awaited, and none has arrived.
@@ -123,7 +120,7 @@ final class ChunkWindow {
     }
     hasRetried = true;
     lastRetry = now;
-    retryAfter(2 * retryInterval);
+    retryInterval = backoff.after(retryInterval);
     return awaited.stream().map(Awaited::request).toList();
   }
 }

@@ -17,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.raft.MemberId;
 import sampo.storage.BackendException;
+import sampo.util.DoublingBackoff;
 
 /// The side of [SnapshotTransfer] that receives a snapshot. After the first whole one it takes no
 /// other: the member starts again with it, and another attempt would replace its files meanwhile.
@@ -39,8 +40,8 @@ final class SnapshotReceiver {
 
   private static final int TICKS_PER_REPORT = 10;
 
-  /// The longest pause between two attempts, in ticks.
-  private static final int MAX_PAUSE_TICKS = 63;
+  /// The ticks between two attempts are one fewer than this, so the first retry is immediate.
+  private static final DoublingBackoff BACKOFF = new DoublingBackoff(1, 64);
 
   /// The ticks without an attempt after which the files of an interrupted one are deleted.
   static final int DISCARD_TICKS = 600;
@@ -69,7 +70,7 @@ final class SnapshotReceiver {
   private int failures;
 
   /// The ticks until the next attempt may begin.
-  private int pauseTicks;
+  private long pauseTicks;
 
   SnapshotReceiver(SnapshotTransfer.Context context, Consumer<Message> self) {
     this.context = context;
@@ -199,7 +200,7 @@ final class SnapshotReceiver {
       return;
     }
     LOGGER.warn("the store could not be fetched from member {}: {}", leader, failure);
-    pauseTicks = Math.min(MAX_PAUSE_TICKS, (1 << Math.min(failures, 10)) - 1);
+    pauseTicks = BACKOFF.at(failures) - 1;
     failures++;
     MemberId from = next;
     next = null;

@@ -3,6 +3,7 @@ package sampo.autobackup;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import sampo.util.DoublingBackoff;
 
 /// Decides when a member saves its next backup.
 ///
@@ -49,8 +50,7 @@ final class BackupTimes {
 
   /// Asks for a backup at once, or shortly after the last one.
   void needed(Instant now) {
-    var doubled = SHORTEST_INTERVAL.multipliedBy(1L << Math.min(needs++, 10));
-    var least = min(min(LONGEST_RETRY, interval), doubled);
+    var least = backoff(SHORTEST_INTERVAL, interval, needs++);
     retry = last == null || last.isAfter(now) ? now : last.plus(least);
     failures = 0;
   }
@@ -65,9 +65,13 @@ final class BackupTimes {
   }
 
   void failed(Instant now) {
-    var longest = min(LONGEST_RETRY, interval.dividedBy(2));
-    retry = now.plus(min(longest, SOON.multipliedBy(1L << Math.min(failures, 10))));
-    failures++;
+    retry = now.plus(backoff(SOON, interval.dividedBy(2), failures++));
+  }
+
+  /// At most the limit, and at most [#LONGEST_RETRY].
+  private static Duration backoff(Duration first, Duration limit, int doublings) {
+    var backoff = new DoublingBackoff(first.toNanos(), min(LONGEST_RETRY, limit).toNanos());
+    return Duration.ofNanos(backoff.at(doublings));
   }
 
   /// The time of the next backup.

@@ -13,6 +13,7 @@ import sampo.config.Identity;
 import sampo.config.Settings;
 import sampo.config.Survivor;
 import sampo.remedy.Remedy;
+import sampo.util.DoublingBackoff;
 
 /// One startup of a member, from the first evidence until the member may open its directory. The
 /// caller repeats [#step] with new responses, and meanwhile responds to others with [#standing].
@@ -29,9 +30,8 @@ public final class Startup {
   /// The rounds after which silence is not that of a connection which is being opened.
   private static final int LONG_SILENCE = 4;
 
-  /// The rounds between two reads of the location, and two attempts of a restore, double up to
-  /// this.
-  private static final int MAX_BACKOFF = 32;
+  /// The rounds between two reads of the location, and two attempts of a restore, double.
+  private static final DoublingBackoff BACKOFF = new DoublingBackoff(1, 32);
 
   private final StartupFlags flags;
   private final Machine machine;
@@ -52,8 +52,8 @@ public final class Startup {
   /// Whether all members have been waiting at some time.
   private boolean wasClusterLost;
 
-  private int backoff = 1;
-  private int roundsLeft = 1;
+  private long backoff = BACKOFF.first();
+  private long roundsLeft = backoff;
   private volatile Standing.Waiting standing;
 
   private record Staged(Decision.Restore restore, Machine.NewCluster cluster) {}
@@ -103,7 +103,7 @@ public final class Startup {
     timesAsked.keySet().retainAll(round.keySet());
     round.keySet().forEach(address -> timesAsked.merge(address, 1, Integer::sum));
     if (--roundsLeft == 0 || claimed != null) {
-      backoff = Math.min(2 * backoff, MAX_BACKOFF);
+      backoff = BACKOFF.after(backoff);
       roundsLeft = backoff;
       failure = null;
       backups = backups.status() == Backups.Status.UNREAD ? backups : machine.readBackups();

@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import org.slf4j.LoggerFactory;
 import sampo.backup.destination.AccessFailure.Kind;
+import sampo.util.DoublingBackoff;
 
 /// The backoff of one step of a long transfer, which is worth waiting for a store that is
 /// unavailable. The first retry is immediate, because a broken connection is the usual cause.
@@ -16,6 +17,7 @@ final class Retries {
   private static final int TIMEOUTS_BETWEEN_WARNINGS = 2;
 
   private final long timeout;
+  private final DoublingBackoff intervals;
   private long backoff;
   private long firstFailure;
   private long nextWarning;
@@ -23,6 +25,7 @@ final class Retries {
   /// @param timeout of a socket. The backoff grows from a thirtieth of it to half of it
   Retries(Duration timeout) {
     this.timeout = timeout.toNanos();
+    this.intervals = new DoublingBackoff(this.timeout / 30, this.timeout / 2);
   }
 
   /// Waits until the next attempt is due, if the failure may pass.
@@ -35,7 +38,7 @@ final class Retries {
     long now = System.nanoTime();
     if (backoff == 0) {
       firstFailure = now;
-      backoff = timeout / 30;
+      backoff = intervals.first();
       return;
     }
     long waited = now - firstFailure;
@@ -54,6 +57,6 @@ final class Retries {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException(failure.getMessage());
     }
-    backoff = Math.min(2 * backoff, timeout / 2);
+    backoff = intervals.after(backoff);
   }
 }

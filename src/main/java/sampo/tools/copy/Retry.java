@@ -4,16 +4,17 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import sampo.net.RetryPolicy;
+import sampo.util.DoublingBackoff;
 
 /// The backoff and the deadline of one operation that the import retries.
 final class Retry {
 
   private static final long TIMEOUT = Duration.ofMinutes(1).toNanos();
-  private static final long MIN_BACKOFF = Duration.ofMillis(50).toNanos();
-  private static final long MAX_BACKOFF = Duration.ofSeconds(2).toNanos();
+  private static final DoublingBackoff BACKOFF =
+      new DoublingBackoff(Duration.ofMillis(50).toNanos(), Duration.ofSeconds(2).toNanos());
 
   private final long start = System.nanoTime();
-  private long backoff = MIN_BACKOFF;
+  private long backoff = BACKOFF.first();
 
   /// Waits for the next attempt after a failure, or returns false if there is none.
   boolean backOff(Status failure) {
@@ -21,7 +22,7 @@ final class Retry {
       return false;
     }
     LockSupport.parkNanos(backoff);
-    backoff = Math.min(2 * backoff, MAX_BACKOFF);
+    backoff = BACKOFF.after(backoff);
     return true;
   }
 }

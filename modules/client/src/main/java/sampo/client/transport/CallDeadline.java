@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import sampo.util.DoublingBackoff;
 import sampo.util.time.Time;
 
 /// The time of one request: how much is left, how much one attempt may take, and the backoff after
@@ -66,7 +67,8 @@ public final class CallDeadline {
   /// The backoff after one more overload. It is random, so that the rejected requests do not return
   /// together.
   public Duration nextBackoff(Duration first) {
-    long least = first.toNanos() << Math.min(overloads++, MAX_DOUBLINGS - 1);
+    var backoff = new DoublingBackoff(first.toNanos(), Long.MAX_VALUE);
+    long least = backoff.at(Math.min(overloads++, MAX_DOUBLINGS - 1));
     return Duration.ofNanos(least + ThreadLocalRandom.current().nextLong(least + 1));
   }
 }

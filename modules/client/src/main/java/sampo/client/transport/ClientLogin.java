@@ -17,6 +17,7 @@ import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.AuthenticateRequest;
 import sampo.etcd.etcdserverpb.AuthenticateResponse;
 import sampo.net.AuthToken;
+import sampo.util.DoublingBackoff;
 import sampo.util.threads.Failures;
 import sampo.util.time.Time;
 
@@ -35,10 +36,13 @@ public final class ClientLogin {
   /// Each change of users and roles makes the tokens before it invalid.
   private static final int ATTEMPTS = 10;
 
-  private static final long MIN_BACKOFF_NANOS = Duration.ofMillis(100).toNanos();
-
   /// Short, because after a restore requests time out until the login is retried.
-  private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final DoublingBackoff BACKOFF =
+      new DoublingBackoff(Duration.ofMillis(100).toNanos(), Duration.ofSeconds(2).toNanos());
+
+  /// For this time after a member has served a request with the token, a missing response is no
+  /// sign of a restore.
+  private static final long RECENTLY_SERVED_NANOS = Duration.ofSeconds(2).toNanos();
 
   /// The requests that every etcd serves only with a valid token.
   private static final Set<AskProtocol.Kind> CHECKED =
@@ -66,7 +70,7 @@ public final class ClientLogin {
     this.user = user;
     this.time = time;
     this.endNanos = time.nanoTime();
-    this.servedNanos = endNanos - MAX_BACKOFF_NANOS;
+    this.servedNanos = endNanos - RECENTLY_SERVED_NANOS;
   }
 
   /// Notes that a connection to an endpoint has ended.
@@ -78,7 +82,7 @@ public final class ClientLogin {
   /// this is its only sign. But if the members serve other requests with the token, they are only
   /// overloaded, and the hash of a password would add to their load.
   public void noResponse() {
-    if (time.nanoTime() - servedNanos >= MAX_BACKOFF_NANOS) {
+    if (time.nanoTime() - servedNanos >= RECENTLY_SERVED_NANOS) {
       mayBeFromBeforeRestore.set(true);
     }
   }
@@ -105,9 +109,8 @@ public final class ClientLogin {
   }
 
   private synchronized void endBackgroundLogin(boolean hasFailed) {
-    long doubled = Math.min(Math.max(2 * backoffNanos, MIN_BACKOFF_NANOS), MAX_BACKOFF_NANOS);
     endNanos = time.nanoTime();
-    backoffNanos = hasFailed ? doubled : 0;
+    backoffNanos = hasFailed ? BACKOFF.after(backoffNanos) : 0;
     if (hasFailed) {
       mayBeFromBeforeRestore.set(true);
     }

@@ -13,6 +13,7 @@ import sampo.client.ClientException;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.net.RetryPolicy;
+import sampo.util.DoublingBackoff;
 import sampo.util.threads.Failures;
 import sampo.util.time.Time;
 
@@ -23,12 +24,11 @@ record RetriedRequests(Time time, Executor executor, Duration retryFor) {
 
   private static final Logger LOG = LoggerFactory.getLogger(RetriedRequests.class);
 
-  private static final long FIRST_BACKOFF_MILLIS = 50;
-  private static final long MAX_BACKOFF_MILLIS = 1000;
+  private static final DoublingBackoff BACKOFF_MILLIS = new DoublingBackoff(50, 1000);
 
   /// @return fails with [ClientException.OutcomeUnknown] if any attempt has, and none has succeeded
   <R> CompletionStage<R> send(Supplier<CompletionStage<R>> request) {
-    return send(request, time.nanoTime(), FIRST_BACKOFF_MILLIS, null);
+    return send(request, time.nanoTime(), BACKOFF_MILLIS.first(), null);
   }
 
   private <R> CompletionStage<R> send(
@@ -48,7 +48,7 @@ record RetriedRequests(Time time, Executor executor, Duration retryFor) {
               if (earlier == null && failure instanceof ClientException.NoMemberReachable) {
                 LOG.warn("retrying a request for a durable state: {}", failure.getMessage());
               }
-              long next = Math.min(2 * backoff, MAX_BACKOFF_MILLIS);
+              long next = BACKOFF_MILLIS.after(backoff);
               var due = new CompletableFuture<Void>();
               time.schedule(delay, executor, () -> due.complete(null));
               return due.thenCompose(passed -> send(request, start, next, reported));
