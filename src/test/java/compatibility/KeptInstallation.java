@@ -20,6 +20,7 @@ import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import process.fixture.Program;
 import sampo.autobackup.MemberRecords;
+import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
 import sampo.cli.Commands;
 import sampo.config.ApplicationConf;
@@ -171,7 +172,7 @@ record KeptInstallation(Path directory) {
   /// would stand in for that file.
   List<String> members() throws IOException {
     var lines = new ArrayList<String>();
-    try (var location = Location.parse(backups().toString()).open()) {
+    try (var location = Location.parse(backups().toString()).open(Encryption.NONE)) {
       for (var each : MemberRecords.list(location).newest()) {
         lines.add(
             "backups: cluster %x with the token %x at %s, revision %d, time %d"

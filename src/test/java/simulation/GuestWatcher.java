@@ -10,6 +10,7 @@ import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.fairness.Flow;
 import sampo.service.ReadRights;
 import sampo.service.request.Caller;
 import sampo.service.request.Permissions;
@@ -95,7 +96,9 @@ final class GuestWatcher {
             new Sink(),
             revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
             new ReadRights(new Permissions(auth, auth.tokens()), caller),
-            task -> cluster.eventQueue().after(0, () -> runWhile(chosen, its, task)));
+            task -> cluster.eventQueue().after(0, () -> runWhile(chosen, its, task)),
+            "",
+            Flow.LOCAL);
   }
 
   private static void runWhile(SimulatedMember member, Store store, Runnable task) {

@@ -186,7 +186,7 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
     var context = context();
     requests = new RaftRequests(context, replies, raft::deliver);
     kv = new Kv(context, requests, () -> CompletableFuture.completedFuture(null));
-    hub = new Hub(store, WATCH_LIMITS, this::nextTurn);
+    hub = new Hub(store, WATCH_LIMITS, this::nextTurn, ClientMemory.unlimited());
     var rules =
         new Members.Rules(
             true, 1, each -> status.voters().contains(each), this::runs, life::millis, PROMOTIONS);

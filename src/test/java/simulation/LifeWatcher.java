@@ -6,6 +6,7 @@ import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.fairness.Flow;
 import sampo.state.watch.ResponseSink;
 import sampo.state.watch.WatchPermission;
 import sampo.state.watch.WatchStream;
@@ -137,7 +138,9 @@ final class LifeWatcher {
               this,
               revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
               WatchPermission.FREE,
-              member::nextTurn);
+              member::nextTurn,
+              "",
+              Flow.LOCAL);
     }
 
     boolean isOpen() {

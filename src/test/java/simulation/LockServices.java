@@ -3,6 +3,7 @@ package simulation;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import sampo.memory.ClientMemory;
 import sampo.service.Kv;
 import sampo.service.Leases;
 import sampo.service.Watches;
@@ -55,7 +56,11 @@ record LockServices(
                             }));
     var limits = new WatchLimits(new EventHistory.Bounds(100, 1 << 16), 1 << 20, 2, 100);
     var watches =
-        new Watches(context, requests, new Hub(store, limits, thread), Duration.ofDays(1));
+        new Watches(
+            context,
+            requests,
+            new Hub(store, limits, thread, ClientMemory.unlimited()),
+            Duration.ofDays(1));
     // This ends only the timer for progress notifications, which would need a real thread.
     watches.close();
     var grantsOnly = new Leases.Context(new LeaseTable(LeaseListener.NONE), _ -> {}, () -> 0, 1);

@@ -32,7 +32,7 @@ final class SpaceBucket implements Destination {
   /// the member remembers of its uploads counts.
   long restorable() {
     try {
-      return Archive.open(this, 0, Path.of("simulated")).newestRevision();
+      return Archive.open(this, 0, 0, Path.of("simulated")).newestRevision();
     } catch (NoBackupException none) {
       return 0;
     } catch (IOException unreadable) {

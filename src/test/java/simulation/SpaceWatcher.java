@@ -9,6 +9,8 @@ import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
+import sampo.fairness.Flow;
+import sampo.memory.ClientMemory;
 import sampo.state.mvcc.EventHistory;
 import sampo.state.watch.Hub;
 import sampo.state.watch.ResponseSink;
@@ -45,7 +47,7 @@ final class SpaceWatcher implements ResponseSink {
     this.timeout = cluster.limits().requestTimeout().toNanos();
     this.later = task -> at.machine.member().afterOwnTime(timeout / 1000, task);
     var limits = new WatchLimits(new EventHistory.Bounds(8, 5000), 1 << 20, 1, 100);
-    this.hub = new Hub(at.store, limits, later);
+    this.hub = new Hub(at.store, limits, later, ClientMemory.unlimited());
   }
 
   /// Notes that the member has applied entries.
@@ -73,7 +75,9 @@ final class SpaceWatcher implements ResponseSink {
             this,
             revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
             WatchPermission.FREE,
-            later);
+            later,
+            "",
+            Flow.LOCAL);
     stream = opened;
     opened.request(WatchRequest.newBuilder().setCreateRequest(Watching.all(next)).build());
     return opened;

@@ -17,6 +17,7 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchProgressRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
+import sampo.fairness.Flow;
 import sampo.state.mvcc.Store;
 import sampo.state.watch.Hub;
 import sampo.state.watch.ResponseSink;
@@ -271,7 +272,9 @@ final class WatchClient {
             new Sink(),
             revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
             WatchPermission.FREE,
-            task -> cluster.eventQueue().after(0, () -> runWhile(chosen, its, task)));
+            task -> cluster.eventQueue().after(0, () -> runWhile(chosen, its, task)),
+            "",
+            Flow.LOCAL);
     stream = opened;
     create(opened, 0, Watching.all(lastRevision + 1));
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import sampo.memory.ClientMemory;
 import sampo.state.mvcc.EventHistory;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
@@ -78,7 +79,8 @@ final class WatchSimulation extends Simulation {
               new Hub(
                   store,
                   limits,
-                  task -> cluster.eventQueue().after(delay, () -> runWhileInUse(store, task)));
+                  task -> cluster.eventQueue().after(delay, () -> runWhileInUse(store, task)),
+                  ClientMemory.unlimited());
           for (var member : cluster.members()) {
             var users = member.users();
             if (member.store() == store && users != null) {

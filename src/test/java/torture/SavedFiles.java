@@ -14,6 +14,7 @@ import process.fixture.Member;
 import sampo.backup.archive.Archive;
 import sampo.backup.archive.ArchiveCheck;
 import sampo.backup.archive.NoBackupException;
+import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
 
 /// The backups and the continuous archive of one member, on the disk of its data. A power cut must
@@ -122,7 +123,7 @@ final class SavedFiles {
     }
     if (verifies) {
       verifications++;
-      try (var destination = new Location.Directory(directory).open()) {
+      try (var destination = new Location.Directory(directory).open(Encryption.NONE)) {
         for (var cluster : ArchiveCheck.run(destination, directory.resolveSibling(""), _ -> {})) {
           cluster.members().forEach(files -> violations.addAll(files.corrupt()));
         }
@@ -133,8 +134,8 @@ final class SavedFiles {
 
   /// A backup can be ahead of the segments, and then has the revision that the member reports.
   private long newestRevision() throws IOException {
-    try (var destination = new Location.Directory(directory).open()) {
-      return Archive.open(destination, 0, directory.resolveSibling("")).newestRevision();
+    try (var destination = new Location.Directory(directory).open(Encryption.NONE)) {
+      return Archive.open(destination, 0, 0, directory.resolveSibling("")).newestRevision();
     } catch (NoBackupException none) {
       return 0;
     }

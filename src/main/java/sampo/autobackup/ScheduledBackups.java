@@ -150,17 +150,13 @@ final class ScheduledBackups {
     return failure;
   }
 
-  /// Saves a backup if it is time for one. Must be called regularly, by one thread that may wait
-  /// for the destination.
-  void tick() throws InterruptedException {
-    tick(() -> {});
-  }
-
   /// A step before each backup, when a leader has confirmed the store.
   interface Preparation {
     void run() throws InterruptedException;
   }
 
+  /// Saves a backup if it is time for one. Must be called regularly, by one thread that may wait
+  /// for the destination.
   void tick(Preparation preparation) throws InterruptedException {
     Instant now = clock.instant();
     try {

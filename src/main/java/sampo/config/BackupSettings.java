@@ -26,16 +26,6 @@ public record BackupSettings(
     boolean continuous,
     ServerSideEncryption atStore) {
 
-  /// With the encryption that is the bucket's default.
-  public BackupSettings(
-      @Nullable Location location,
-      Encryption encryption,
-      Duration interval,
-      Keep keep,
-      boolean continuous) {
-    this(location, encryption, interval, keep, continuous, ServerSideEncryption.DEFAULT);
-  }
-
   /// @throws InvalidSettings if a value is wrong
   public BackupSettings {
     if (interval.compareTo(Duration.ofSeconds(1)) < 0) {

@@ -19,8 +19,4 @@ public record Identity(long clusterId, MemberId member, @Nullable Membership mem
     /// From members that know it from before it lost its data.
     REJOINS
   }
-
-  public Identity(long clusterId, MemberId member, @Nullable Membership members) {
-    this(clusterId, member, members, Basis.ASSUMED);
-  }
 }

@@ -103,7 +103,7 @@ final class HashExchangeTest {
     tell(question(OTHER, 9, 5, 4));
     assertThat(sent).isEmpty();
     compute();
-    var report = new StoreReport(5, 6, -1, store.view().hash(4));
+    var report = new StoreReport(5, 6, -1, 0, store.view().hash(4));
     assertThat(sent).containsExactly(new Sent(OTHER, new HashAnswer(SELF, 9, report)));
   }
 
@@ -178,7 +178,7 @@ final class HashExchangeTest {
     unreadable = true;
     tell(question(OTHER, 9, 5, 10_002));
     compute();
-    var report = new StoreReport(10_001, 10_002, -1, null);
+    var report = new StoreReport(10_001, 10_002, -1, 0, null);
     assertThat(sent).containsExactly(new Sent(OTHER, new HashAnswer(SELF, 9, report)));
   }
 
@@ -192,7 +192,7 @@ final class HashExchangeTest {
         .containsExactly(
             new Sent(OTHER, new HashQuestion(SELF, 1, 5, 4, -1)),
             new Sent(THIRD, new HashQuestion(SELF, 2, 5, 4, -1)));
-    var report = new StoreReport(5, 6, -1, null);
+    var report = new StoreReport(5, 6, -1, 0, null);
     tell(new HashAnswer(OTHER, 2, report));
     tell(new HashAnswer(OTHER, 3, report));
     assertThat(second).isNotDone();
@@ -205,7 +205,7 @@ final class HashExchangeTest {
   void repeatsAQuestionUntilItIsAnsweredOrCancelled() {
     var first = ask(OTHER);
     var second = ask(THIRD);
-    tell(new HashAnswer(THIRD, 2, new StoreReport(5, 6, -1, null)));
+    tell(new HashAnswer(THIRD, 2, new StoreReport(5, 6, -1, 0, null)));
     sent.clear();
     tell(new Exchange.Retry<>());
     assertThat(sent).containsExactly(new Sent(OTHER, new HashQuestion(SELF, 1, 5, 4, -1)));

@@ -161,7 +161,7 @@ final class DiskMember implements AutoCloseable {
       var batch = store.begin();
       batch.put(PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(value)).build());
       if (index % 250 == 0) {
-        batch.compact(CompactionRequest.newBuilder().setRevision(index - 100).build());
+        batch.compact(CompactionRequest.newBuilder().setRevision(index - 100).build(), false);
         batch.putRow("members", key, key);
       }
       batch.commit(index, 3);

@@ -94,7 +94,7 @@ final class ArchiveCostTest {
     bucket.latency = Duration.ofMillis(30);
     Instant time = now.minusSeconds(10);
     long began = System.nanoTime();
-    var archive = Archive.open(bucket, 0, folder);
+    var archive = Archive.open(bucket, 0, 0, folder);
     try (var state = archive.load(archive.find(new Moment.At(time), now), false, _ -> {})) {
       state.restore(new MemoryBackend(), 1);
       System.out.printf(

@@ -154,7 +154,7 @@ final class ArchiveModelTest {
     assertThat(status.members())
         .allSatisfy(member -> assertThat(member.corrupt()).isEmpty())
         .allSatisfy(member -> assertThat(member.gaps()).allMatch(ArchiveCheck.Gap::isClosed));
-    var archive = Archive.open(destination, 0, folder);
+    var archive = Archive.open(destination, 0, 0, folder);
     assertThat(restores(archive, archive.newest(), log.entries().getLast())).isTrue();
     if (!mayLackTimes) {
       assertThat(status.spans()).hasSize(1);

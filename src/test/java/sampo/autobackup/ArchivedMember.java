@@ -14,6 +14,7 @@ import sampo.backup.archive.Merger;
 import sampo.backup.archive.Owner;
 import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
+import sampo.backup.destination.ServerSideEncryption;
 import sampo.config.BackupSettings;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.apply.AlarmMachine;
@@ -69,7 +70,12 @@ final class ArchivedMember {
         owner,
         log,
         new BackupSettings(
-            new Location.Directory(directory), Encryption.NONE, interval, keep, true),
+            new Location.Directory(directory),
+            Encryption.NONE,
+            interval,
+            keep,
+            true,
+            ServerSideEncryption.DEFAULT),
         clock);
   }
 
@@ -106,7 +112,8 @@ final class ArchivedMember {
             encryption,
             settings.interval(),
             settings.keep(),
-            settings.continuous());
+            settings.continuous(),
+            ServerSideEncryption.DEFAULT);
   }
 
   /// Ends the process, without a last segment.
@@ -191,7 +198,7 @@ final class ArchivedMember {
       archive.merge(clock.instant());
     }
     health.tick();
-    backups.tick();
+    backups.tick(() -> {});
     health.tick();
   }
 }

@@ -78,7 +78,7 @@ final class BackupHealthTest {
 
   private long restorable(Encryption key) throws IOException {
     var archive =
-        Archive.open(new Location.Directory(folder.resolve("saved")).open(key), 0, folder);
+        Archive.open(new Location.Directory(folder.resolve("saved")).open(key), 0, 0, folder);
     try (var state = archive.load(archive.newest(), false, _ -> {})) {
       return state.summary(0).revision();
     }
@@ -253,7 +253,7 @@ final class BackupHealthTest {
     for (Path label : files(".label")) {
       Files.delete(label);
     }
-    var copied = Archive.open(first.settings.open(), 0, folder);
+    var copied = Archive.open(first.settings.open(), 0, 0, folder);
     assertThatCode(copied::newest).isInstanceOf(UncertainTimelineException.class);
     assertThat(copied.candidates())
         .map(Candidate::timeline)
@@ -330,7 +330,7 @@ final class BackupHealthTest {
   void aReaderFindsTheSegmentsThatWereMergedSinceItsListing() throws Exception {
     var member = start("--backup-continuous");
     pass(100, TICK, true);
-    var archive = Archive.open(member.settings.open(), 0, folder);
+    var archive = Archive.open(member.settings.open(), 0, 0, folder);
     var point = archive.find(new Moment.At(now.minusSeconds(50)), now);
     pass(40, TICK, true);
     assertThat(files(".changes")).hasSize(23);

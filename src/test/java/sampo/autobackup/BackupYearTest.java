@@ -24,6 +24,7 @@ import sampo.backup.archive.Owner;
 import sampo.backup.archive.SavedBackup;
 import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
+import sampo.backup.destination.ServerSideEncryption;
 import sampo.config.BackupSettings;
 import sampo.history.Moment;
 import sampo.storage.MemoryBackend;
@@ -60,7 +61,13 @@ final class BackupYearTest {
       throws Exception {
     var location = new Location.Directory(root.resolve("saved"));
     var settings =
-        new BackupSettings(location, Encryption.NONE, Duration.ofHours(6), KEEP, continuous);
+        new BackupSettings(
+            location,
+            Encryption.NONE,
+            Duration.ofHours(6),
+            KEEP,
+            continuous,
+            ServerSideEncryption.DEFAULT);
     var member =
         new ArchivedMember(new Owner("m1", ArchivedMember.CLUSTER), log, settings, () -> now);
     var weeks = new ArrayList<Week>();
@@ -152,7 +159,7 @@ final class BackupYearTest {
   private void checkRestore(
       ArchivedMember member, Moment moment, ArchivedLog.Entry expected, Path scratch)
       throws Exception {
-    var archive = Archive.open(member.settings.open(), 0, scratch);
+    var archive = Archive.open(member.settings.open(), 0, 0, scratch);
     try (var state = archive.load(archive.find(moment, now), false, _ -> {})) {
       state.restore(new MemoryBackend(), 1);
       assertThat(state.next()).as("%s", moment).isEqualTo(expected.keys());

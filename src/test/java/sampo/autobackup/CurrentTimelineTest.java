@@ -94,7 +94,7 @@ final class CurrentTimelineTest {
     assertThat(makeCurrent(member).hasFile()).isTrue();
     assertThat(check(member).state()).isEqualTo(AutoRestore.READY);
     assertThat(restored()).isEqualTo(member.log.revision());
-    var archive = Archive.open(saved.open(), 0, folder);
+    var archive = Archive.open(saved.open(), 0, 0, folder);
     assertThat(archive.newest().timeline()).isEqualTo(timeline(member));
     assertThat(archive.find(new Moment.At(saved.now.minusSeconds(5)), saved.now).timeline())
         .isEqualTo(timeline(member));

@@ -47,7 +47,7 @@ final class OldLocationTest {
   }
 
   private Archive all() throws IOException {
-    return Archive.open(saved.open(), 0, folder);
+    return Archive.open(saved.open(), 0, 0, folder);
   }
 
   private Archive pastOf(ArchivedMember member) throws IOException {

@@ -21,6 +21,7 @@ import sampo.backup.archive.Keep;
 import sampo.backup.archive.Owner;
 import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
+import sampo.backup.destination.ServerSideEncryption;
 import sampo.backup.file.BackupFile;
 import sampo.backup.file.BackupFile.Digest;
 import sampo.config.BackupSettings;
@@ -48,7 +49,13 @@ final class ScheduledBackupsTest {
 
   private BackupSettings settings(int keep) {
     var location = new Location.Directory(folder.resolve("saved"));
-    return new BackupSettings(location, Encryption.NONE, INTERVAL, Keep.newest(keep), false);
+    return new BackupSettings(
+        location,
+        Encryption.NONE,
+        INTERVAL,
+        Keep.newest(keep),
+        false,
+        ServerSideEncryption.DEFAULT);
   }
 
   private ScheduledBackups member(int position, int keep) {
@@ -94,7 +101,7 @@ final class ScheduledBackupsTest {
     for (long second = 0; second < time.toSeconds(); ) {
       for (var member : members) {
         Objects.requireNonNull(health.get(member)).tick();
-        member.tick();
+        member.tick(() -> {});
       }
       int step = second < 600 || time.toSeconds() - second <= 600 ? 10 : 600;
       second += step;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import sampo.backup.archive.Owner;
 import sampo.backup.destination.Destination;
+import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
 import sampo.backup.file.BackupFile;
 import sampo.config.Settings;
@@ -31,7 +32,7 @@ final class SharedLocation implements InstantSource {
   }
 
   Destination open() {
-    return new Location.Directory(directory).open();
+    return new Location.Directory(directory).open(Encryption.NONE);
   }
 
   Settings settings(String... flags) {

@@ -10,6 +10,7 @@ import sampo.backup.archive.Merger;
 import sampo.backup.archive.Owner;
 import sampo.backup.destination.Destination;
 import sampo.backup.destination.Encryption;
+import sampo.backup.destination.ServerSideEncryption;
 import sampo.config.BackupSettings;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.Throttle;
@@ -38,7 +39,9 @@ public final class SimulatedBackups {
       Duration interval,
       Supplier<CompletableFuture<Boolean>> confirm) {
     this.confirm = confirm;
-    var settings = new BackupSettings(null, Encryption.NONE, interval, Keep.ALL, true);
+    var settings =
+        new BackupSettings(
+            null, Encryption.NONE, interval, Keep.ALL, true, ServerSideEncryption.DEFAULT);
     var directory =
         new BackupDirectory(settings, destination, owner, NO_DIRECTORY, 0, time::nanoTime);
     var member =
@@ -61,7 +64,7 @@ public final class SimulatedBackups {
       try {
         archive.tick();
         health.tick();
-        backups.tick();
+        backups.tick(() -> {});
         health.tick();
       } catch (InterruptedException stopped) {
         throw new IllegalStateException(stopped);

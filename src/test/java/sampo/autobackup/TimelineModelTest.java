@@ -31,6 +31,7 @@ import sampo.backup.archive.UncertainTimelineException;
 import sampo.backup.destination.Destination;
 import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
+import sampo.backup.destination.ServerSideEncryption;
 import sampo.config.BackupSettings;
 import sampo.etcd.mvccpb.KeyValue;
 import sampo.history.HistoryException;
@@ -114,7 +115,8 @@ final class TimelineModelTest {
               key == null ? Encryption.NONE : Encryption.to(key.recipient()),
               Duration.ofSeconds(isContinuous ? 150 : 40),
               Keep.newest(1 + random.nextInt(3)),
-              isContinuous);
+              isContinuous,
+              ServerSideEncryption.DEFAULT);
       var started = new ArchivedMember(new Owner(name, id), log, settings, () -> now);
       started.destination.onCommit = file -> assertThat(writers.put(file, this)).isIn(null, this);
       started.destination.onDelete = this::deletes;
@@ -341,7 +343,7 @@ final class TimelineModelTest {
   }
 
   private void checkNewest() throws IOException {
-    var archive = Archive.open(withAllKeys(), 0, folder);
+    var archive = Archive.open(withAllKeys(), 0, 0, folder);
     try {
       Point point = archive.newest();
       List<KeyValue> found = keys(archive, point);
@@ -372,7 +374,7 @@ final class TimelineModelTest {
 
   /// A time means the cluster that ran then, also after its end, and none of two that ran at once.
   private void checkTimelineOfTime() throws IOException {
-    var archive = Archive.open(withAllKeys(), 0, folder);
+    var archive = Archive.open(withAllKeys(), 0, 0, folder);
     if (running.size() > 1 && !steps.contains(Step.STEP_CLOCK)) {
       assertThatThrownBy(() -> archive.find(new Moment.At(now.minusSeconds(45)), now))
           .isInstanceOf(UncertainTimelineException.class);
@@ -388,7 +390,7 @@ final class TimelineModelTest {
 
   private void checkTime() throws IOException {
     Instant time = now.minusSeconds(random.nextInt(200));
-    var archive = Archive.open(withAllKeys(), 0, folder);
+    var archive = Archive.open(withAllKeys(), 0, 0, folder);
     try {
       Point point = archive.find(new Moment.At(time), now);
       List<KeyValue> found = keys(archive, point);

@@ -30,7 +30,7 @@ final class MovedPeersTest {
             "--listen-peer-urls=http://127.0.0.1:2380",
             "--initial-advertise-peer-urls=" + own,
             "--initial-cluster=m1=" + own + ",m2=http://" + second + ":2380")
-        .identifiedAs(new Identity(7, M1, null));
+        .identifiedAs(new Identity(7, M1, null, Identity.Basis.ASSUMED));
   }
 
   private static Membership members(String first, String second) {

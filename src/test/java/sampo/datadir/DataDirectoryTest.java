@@ -195,7 +195,9 @@ class DataDirectoryTest {
         .hasMessageContaining("removed");
     assertThat(member("journal")).isNotEmptyDirectory();
 
-    var added = new Identity(7, new MemberId(9), auto.initialCluster().membership());
+    var added =
+        new Identity(
+            7, new MemberId(9), auto.initialCluster().membership(), Identity.Basis.ASSUMED);
     try (var joined = DataDirectory.claim(auto.identifiedAs(added), new ManualTime())) {
       assertThat(joined.settings().memberId()).isEqualTo(added.member());
       assertThat(member("journal")).doesNotExist();

@@ -42,7 +42,9 @@ final class JoinedMembersTest {
     var urls = Map.of(other, List.of("http://127.0.0.1:1"), self, List.of(Flags.PEER_URL));
     var members = new Membership(List.of(other, self), List.of(), Set.of(), urls);
     try (var claimed =
-        DataDirectory.claim(flags.identifiedAs(new Identity(7, self, members)), new ManualTime())) {
+        DataDirectory.claim(
+            flags.identifiedAs(new Identity(7, self, members, Identity.Basis.ASSUMED)),
+            new ManualTime())) {
       JavaLevelDb.open(DataDirectory.journal(DataDirectory.of(dataDir))).close();
       JavaLevelDb.open(DataDirectory.store(DataDirectory.of(dataDir))).close();
       claimed.confirm();
@@ -59,7 +61,7 @@ final class JoinedMembersTest {
     var self = new MemberId(9);
     var urls = Map.of(leader, List.of("http://127.0.0.1:1"), self, List.of("http://127.0.0.1:2"));
     var members = new Membership(List.of(leader), List.of(self), Set.of(), urls);
-    try (var claimed = claim(new Identity(7, self, members))) {
+    try (var claimed = claim(new Identity(7, self, members, Identity.Basis.ASSUMED))) {
       JavaLevelDb.open(DataDirectory.journal(DataDirectory.of(dataDir))).close();
       JavaLevelDb.open(DataDirectory.store(DataDirectory.of(dataDir))).close();
       claimed.confirm();

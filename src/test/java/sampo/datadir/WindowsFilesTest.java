@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
 import sampo.storage.Directories;
 
@@ -46,7 +47,7 @@ final class WindowsFilesTest {
 
   @Test
   void aBackupIsWritten() throws IOException {
-    try (var backups = new Location.Directory(data).open()) {
+    try (var backups = new Location.Directory(data).open(Encryption.NONE)) {
       backups.write("cluster/backup", new byte[] {7});
     }
     assertThat(Files.readAllBytes(data.resolve("cluster\\backup"))).containsExactly(7);

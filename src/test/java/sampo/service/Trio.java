@@ -102,7 +102,7 @@ final class Trio {
 
   void compact(long revision) {
     var request = CompactionRequest.newBuilder().setRevision(revision).build();
-    log.add(batch -> batch.compact(request));
+    log.add(batch -> batch.compact(request, false));
   }
 
   /// All members apply the whole log.

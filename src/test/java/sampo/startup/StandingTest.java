@@ -62,7 +62,7 @@ final class StandingTest {
   @Test
   void aMemberOfRelease040GetsAndSendsOnlyTheIntent() {
     var response = ((Standing.Waiting) reporting(REPORT)).encode(Set.of(Capability.NOT_STARTED));
-    assertThat(response).isEqualTo(new NotStarted(Intent.GIVES_WAY, -2, "a"));
+    assertThat(response).isEqualTo(new NotStarted(Intent.GIVES_WAY, -2, "a", ""));
     assertThat(Standing.decode(response))
         .isEqualTo(new Standing.Waiting(Intent.GIVES_WAY, -2, "a", null));
   }

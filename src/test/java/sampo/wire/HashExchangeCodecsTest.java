@@ -39,7 +39,7 @@ final class HashExchangeCodecsTest {
   void readsAnAnswerWithoutAHash() throws IOException {
     var serializer = new RaftSerializer();
     var answer =
-        Layouts.sent(new HashProtocol.HashAnswer(FROM, 1, new StoreReport(5, 7, -1, null)));
+        Layouts.sent(new HashProtocol.HashAnswer(FROM, 1, new StoreReport(5, 7, -1, 0, null)));
     assertThat(serializer.fromBinary(serializer.toBinary(answer), "HA3")).isEqualTo(answer);
   }
 

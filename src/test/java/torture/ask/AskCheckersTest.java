@@ -187,7 +187,7 @@ final class AskCheckersTest {
 
   private static WatchChecker judge(Consumer<Violation> violations) {
     var history = EventHistory.of(EVENTS.stream());
-    history.compacted(4);
+    history.compacted(4, Long.MIN_VALUE);
     return new WatchChecker("a watch", "", history, violations);
   }
 

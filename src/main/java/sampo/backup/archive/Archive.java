@@ -87,12 +87,6 @@ public final class Archive {
     return owners.stream().map(Owner::clusterId).distinct().toList();
   }
 
-  /// Lists the files of all timelines of a cluster.
-  public static Archive open(Destination destination, long clusterId, Path scratch)
-      throws IOException {
-    return open(destination, clusterId, 0, scratch);
-  }
-
   /// Lists the files of a cluster or of a timeline.
   ///
   /// @param clusterId 0 for any

@@ -7,16 +7,8 @@ public final class BoltException extends IOException {
 
   private static final long serialVersionUID = 1L;
 
-  private final long offset;
-
   /// @param offset the position of the damage in the file, in bytes
   BoltException(long offset, String what) {
     super("%s (at byte %d)".formatted(what, offset));
-    this.offset = offset;
-  }
-
-  /// The position of the damage in the file, in bytes.
-  public long offset() {
-    return offset;
   }
 }

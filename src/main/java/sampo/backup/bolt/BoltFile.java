@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -59,14 +58,10 @@ public final class BoltFile implements Closeable {
     }
   }
 
-  /// Opens a file and reads the names of its buckets.
+  /// Reads the names of the buckets of a file. The channel is closed with the result, or if this
+  /// method fails.
   ///
-  /// @throws BoltException if it is no file of bbolt, damaged, or shorter than it was
-  public static BoltFile open(Path file) throws IOException {
-    return open(FileChannel.open(file));
-  }
-
-  /// As [#open(Path)]. The channel is closed with the result, or if this method fails.
+  /// @throws BoltException if it is no file of bbolt, corrupt, or shorter than it was
   public static BoltFile open(FileChannel channel) throws IOException {
     try {
       return new BoltFile(channel, meta(channel));
@@ -189,11 +184,6 @@ public final class BoltFile implements Closeable {
     } catch (Page.Damage damage) {
       throw damage.report();
     }
-  }
-
-  /// The number of pages in use.
-  long pages() {
-    return meta.pages();
   }
 
   long pageAt(Page page) {

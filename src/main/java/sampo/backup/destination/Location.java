@@ -112,11 +112,6 @@ public sealed interface Location {
         : "";
   }
 
-  /// Opens the location without keys, and without accessing it yet.
-  default Destination open() {
-    return open(Encryption.NONE);
-  }
-
   /// Opens the location, without accessing it yet.
   default Destination open(Encryption encryption) {
     return open(encryption, ServerSideEncryption.DEFAULT);

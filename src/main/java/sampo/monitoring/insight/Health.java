@@ -102,19 +102,5 @@ public record Health(
       boolean backups,
       List<String> secrets,
       List<String> failedHandshakes,
-      @Nullable List<Finding> findings) {
-
-    /// Without findings.
-    public Setup(
-        boolean authentication,
-        boolean clientTls,
-        boolean peerTls,
-        boolean compaction,
-        boolean backups,
-        List<String> secrets,
-        List<String> failedHandshakes) {
-      this(
-          authentication, clientTls, peerTls, compaction, backups, secrets, failedHandshakes, null);
-    }
-  }
+      @Nullable List<Finding> findings) {}
 }

@@ -29,27 +29,6 @@ public record Vitals(
   /// The priority of a member without the flag, and of releases that do not have it.
   public static final int DEFAULT_PRIORITY = 1;
 
-  /// The vitals of a member of an older release.
-  public Vitals(
-      @Nullable MemberId leader,
-      long commitIndex,
-      long appliedIndex,
-      boolean diskStalls,
-      boolean isWithdrawn,
-      long writeMicros,
-      int priority) {
-    this(
-        leader,
-        commitIndex,
-        appliedIndex,
-        diskStalls,
-        isWithdrawn,
-        writeMicros,
-        priority,
-        false,
-        null);
-  }
-
   /// The vitals of a peer.
   ///
   /// @param askedNanos when they were requested; they are at least that new

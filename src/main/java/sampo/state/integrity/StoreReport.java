@@ -21,12 +21,6 @@ public record StoreReport(
     long lastRefused,
     @Nullable KeyHash hash) {
 
-  /// A report of a member that has refused no entry.
-  public StoreReport(
-      long appliedIndex, long revision, long compactRevision, @Nullable KeyHash hash) {
-    this(appliedIndex, revision, compactRevision, 0, hash);
-  }
-
   static StoreReport of(View now, long lastRefused, @Nullable KeyHash hash) {
     return new StoreReport(
         now.appliedIndex(), now.revision(), now.compactRevision(), lastRefused, hash);

@@ -64,11 +64,6 @@ public final class BackupSource implements AutoCloseable {
     }
   }
 
-  /// The store revision of the backup.
-  public long revision() {
-    return head.revision();
-  }
-
   /// The index of the last Raft entry that is applied in the backup.
   public long appliedIndex() {
     return head.appliedIndex();

@@ -239,11 +239,6 @@ public final class Batch {
   ///
   /// Fails with COMPACTED if the revision is not above that of the last compaction, and with
   /// FUTURE_REVISION.
-  public CompactionResponse compact(CompactionRequest request) {
-    return compact(request, false);
-  }
-
-  /// As [#compact(CompactionRequest)].
   ///
   /// @param isOwn whether a member has proposed it. The rows then stay for watchers that keep up.
   public CompactionResponse compact(CompactionRequest request, boolean isOwn) {

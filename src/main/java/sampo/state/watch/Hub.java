@@ -44,11 +44,6 @@ public final class Hub {
   ///   [StreamMark#NONE] if there is none
   record Due(long newest, long first) {}
 
-  /// A hub without a limit for the memory of watchers.
-  public Hub(Store store, WatchLimits limits, Executor readers) {
-    this(store, limits, readers, ClientMemory.unlimited());
-  }
-
   /// @param readers runs the reads of old events from the store
   /// @param memory the memory for all watchers
   public Hub(Store store, WatchLimits limits, Executor readers, ClientMemory memory) {

@@ -35,17 +35,6 @@ public final class WatchStream {
   ///
   /// @param headers creates the header of a response, given the store revision to put into it
   /// @param thread runs tasks on the thread of the client's connection
-  public WatchStream(
-      Hub hub,
-      ResponseSink sink,
-      LongFunction<ResponseHeader> headers,
-      WatchPermission permission,
-      Executor thread) {
-    this(hub, sink, headers, permission, thread, "", Flow.LOCAL);
-  }
-
-  /// Opens a stream.
-  ///
   /// @param client the address of the client, for operators
   /// @param flow by which the stream gets its share of the reads of old events
   public WatchStream(

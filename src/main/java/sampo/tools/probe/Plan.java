@@ -4,7 +4,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import sampo.net.HostNameResolver;
 
 /// The parameters of a workload.
 ///
@@ -83,32 +82,5 @@ public record Plan(
   /// their keys, but does not write them.
   public String prefixOfOthers() {
     return prefix + "others/";
-  }
-
-  /// A plan without TLS. A store that other clients use may be an etcd.
-  ///
-  /// @param endpoints the `host:port` of each member
-  public Plan(
-      List<String> endpoints,
-      String prefix,
-      int clients,
-      int keys,
-      int callsPerSecond,
-      Duration deadline,
-      long seed,
-      Revisions revisions,
-      SideCounts sideCounts) {
-    this(
-        endpoints,
-        endpoint -> NettyChannelBuilder.forTarget(HostNameResolver.target(endpoint)).usePlaintext(),
-        prefix,
-        clients,
-        keys,
-        callsPerSecond,
-        deadline,
-        seed,
-        revisions,
-        revisions == Revisions.SHARED,
-        sideCounts);
   }
 }

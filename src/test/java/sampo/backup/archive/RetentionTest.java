@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
 import sampo.raft.Lineage;
 import sampo.state.mvcc.StoreTail.Position;
@@ -85,7 +86,7 @@ final class RetentionTest {
   }
 
   private Retention retention() throws IOException {
-    try (var destination = Location.parse(directory.toString()).open()) {
+    try (var destination = Location.parse(directory.toString()).open(Encryption.NONE)) {
       return new Retention(MemberFiles.list(destination, OWNER, false), LINEAGE);
     }
   }

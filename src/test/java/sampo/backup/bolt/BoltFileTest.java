@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class BoltFileTest {
   /// The hash that `etcdutl snapshot status` prints, over the names of all buckets and all rows.
   private static String hash(Path file) throws IOException {
     var crc = new CRC32C();
-    try (var bolt = BoltFile.open(file)) {
+    try (var bolt = BoltFile.open(FileChannel.open(file))) {
       for (String bucket : bolt.buckets()) {
         crc.update(bucket.getBytes(StandardCharsets.UTF_8));
         for (var rows = bolt.rows(bucket); rows.next(); ) {
@@ -57,7 +58,7 @@ final class BoltFileTest {
       var content = Samples.random(new Random(seed));
       Path file = folder.resolve("written");
       assertThat(Samples.write(content, file)).as("seed %d", seed).isEqualTo(Files.size(file));
-      try (var bolt = BoltFile.open(file)) {
+      try (var bolt = BoltFile.open(FileChannel.open(file))) {
         assertThat(bolt.bytes()).isEqualTo(Files.size(file));
         assertThat(bolt.buckets()).isEqualTo(content.keySet());
         for (var bucket : content.entrySet()) {
@@ -98,7 +99,7 @@ final class BoltFileTest {
         out.write(i); // the last byte of a value
         out.write(i); // the next key
       }
-      try (var bolt = BoltFile.open(file)) {
+      try (var bolt = BoltFile.open(FileChannel.open(file))) {
         var row = bolt.rows("b");
         for (int i = 0; i < rows; i++) {
           assertThat(row.next()).isTrue();

@@ -65,7 +65,7 @@ final class BucketDestinationTest implements DestinationContract {
     }
     server.useDefaults();
     location = new Location.Bucket(S3Server.BUCKET, test.getTestMethod().get().getName() + "/");
-    destination = location.open();
+    destination = location.open(Encryption.NONE);
     // The first request fixes the endpoint, before a test changes the property.
     destination.delete("nothing");
   }
@@ -295,10 +295,10 @@ final class BucketDestinationTest implements DestinationContract {
 
   @Test
   void failuresSayWhatToDo() {
-    assertThatThrownBy(() -> Location.parse("s3://missing/x").open().list(""))
+    assertThatThrownBy(() -> Location.parse("s3://missing/x").open(Encryption.NONE).list(""))
         .hasMessageContaining("s3://missing/x", "404 NoSuchBucket: create the bucket");
     System.setProperty("aws.secretAccessKey", "wrong");
-    assertThatThrownBy(() -> location.open().list(""))
+    assertThatThrownBy(() -> location.open(Encryption.NONE).list(""))
         .hasMessageContaining("403 SignatureDoesNotMatch: check AWS_ACCESS_KEY_ID");
     assertThatThrownBy(() -> at("http://127.0.0.1:" + Ports.free(), LONG, Map.of()).list(""))
         .hasMessageContaining("Connection refused", "check AWS_ENDPOINT_URL");

@@ -25,7 +25,7 @@ final class DirectoryDestinationTest implements DestinationContract {
 
   @Override
   public Destination destination() {
-    return Location.parse(directory + "/backups").open();
+    return Location.parse(directory + "/backups").open(Encryption.NONE);
   }
 
   @Test
@@ -56,7 +56,7 @@ final class DirectoryDestinationTest implements DestinationContract {
     Path point = Files.createDirectory(directory.resolve("disk"));
     var mount = List.of("mount", "-t", "tmpfs", "-o", "size=1m", "none", point.toString());
     var unmount = List.of("umount", point.toString());
-    var backups = Location.parse(point + "/backups").open();
+    var backups = Location.parse(point + "/backups").open(Encryption.NONE);
     assumeTrue(Processes.run(Map.of(), "", mount).exitCode() == 0, "only root may mount");
     try {
       backups.write("file", new byte[1]);

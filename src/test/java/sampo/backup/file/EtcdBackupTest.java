@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -138,7 +139,7 @@ final class EtcdBackupTest {
 
   private static List<String> rows(Path file, String bucket) throws IOException {
     List<String> found = new ArrayList<>();
-    try (var bolt = BoltFile.open(file)) {
+    try (var bolt = BoltFile.open(FileChannel.open(file))) {
       for (var rows = bolt.rows(bucket); rows.next(); ) {
         var hex = HexFormat.of();
         found.add(hex.formatHex(rows.key()) + "=" + hex.formatHex(rows.value()));

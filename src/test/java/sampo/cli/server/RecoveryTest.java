@@ -44,6 +44,7 @@ import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import sampo.SampoNode;
 import sampo.backup.archive.Archive;
+import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
 import sampo.cli.RunInJvm;
 import sampo.cli.transfer.SnapshotCommand;
@@ -217,8 +218,8 @@ final class RecoveryTest {
     await(
         "revision " + revision + " in the archive",
         () -> {
-          try (var files = new Location.Directory(backups()).open()) {
-            return Archive.open(files, cluster, directory).newestRevision() >= revision;
+          try (var files = new Location.Directory(backups()).open(Encryption.NONE)) {
+            return Archive.open(files, cluster, 0, directory).newestRevision() >= revision;
           }
         });
   }

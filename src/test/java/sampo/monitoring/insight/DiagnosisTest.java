@@ -276,7 +276,8 @@ final class DiagnosisTest {
     var members =
         Stream.of(files.split(" ", -1))
             .map(file -> List.of(file.split("", file.length())))
-            .map(secrets -> new Health.Setup(true, true, true, true, true, secrets, List.of()))
+            .map(
+                secrets -> new Health.Setup(true, true, true, true, true, secrets, List.of(), null))
             .toList();
     var answers = IntStream.range(0, 3).mapToObj(i -> member(i + 1, "0.3.0", members.get(i)));
     assertThat(ClusterDiagnosis.result(answers.toList(), Map.of(), true).findings())
@@ -286,8 +287,8 @@ final class DiagnosisTest {
 
   @Test
   void productionNamesTheMembersThatLackSomething() {
-    var all = new Health.Setup(true, true, true, true, true, List.of(), List.of());
-    var few = new Health.Setup(true, true, false, true, false, List.of(), List.of());
+    var all = new Health.Setup(true, true, true, true, true, List.of(), List.of(), null);
+    var few = new Health.Setup(true, true, false, true, false, List.of(), List.of(), null);
     var members = List.of(member(1, "0.3.0", all), member(2, "0.3.0", few), member(3));
     assertThat(ClusterDiagnosis.result(members, Map.of(), true).findings())
         .satisfiesExactly(
@@ -308,7 +309,7 @@ final class DiagnosisTest {
 
   @Test
   void noFindingSpeaksForAMemberThatHasNotReported() {
-    var setup = new Health.Setup(true, true, true, true, false, List.of("a", "b"), List.of());
+    var setup = new Health.Setup(true, true, true, true, false, List.of("a", "b"), List.of(), null);
     var silent = Map.of("m3", new Silence("3", Silence.Kind.NO_RESPONSE, "timeout"));
     var members = List.of(member(1, "0.3.0", setup), member(2, "0.3.0", setup));
     assertThat(ClusterDiagnosis.result(members, silent, true).findings().toString())

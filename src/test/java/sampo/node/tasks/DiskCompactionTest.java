@@ -183,7 +183,8 @@ final class DiskCompactionTest {
 
   private static void compactRevisions(Store store) {
     Batch batch = store.begin();
-    batch.compact(CompactionRequest.newBuilder().setRevision(store.view().revision()).build());
+    batch.compact(
+        CompactionRequest.newBuilder().setRevision(store.view().revision()).build(), false);
     batch.commit(REVISIONS + 1L, 1);
     while (store.compactSlice(1000)) {}
   }

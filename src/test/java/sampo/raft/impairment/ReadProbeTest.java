@@ -27,7 +27,10 @@ final class ReadProbeTest {
       nanos += Duration.ofMillis(250).toNanos();
       step.run();
       result =
-          probe.observe(nanos, new Vitals(leader, commitIndex, 10, false, false, 0, 1), received);
+          probe.observe(
+              nanos,
+              new Vitals(leader, commitIndex, 10, false, false, 0, 1, false, null),
+              received);
     }
     return result;
   }

@@ -76,7 +76,7 @@ final class SuccessionTest {
         List.of(
             writing(500, 9),
             new Vitals(A, INDEX, INDEX, false, false, 2000, 9, false, ALL),
-            new Vitals(A, INDEX, INDEX, false, false, 2000, 9),
+            new Vitals(A, INDEX, INDEX, false, false, 2000, 9, false, null),
             new Vitals(A, INDEX, INDEX - 1, false, false, 2000, 9, true, ALL),
             new Vitals(A, INDEX, INDEX, true, false, 2000, 9, true, ALL),
             new Vitals(A, INDEX, INDEX, false, true, 2000, 9, true, ALL),
@@ -140,7 +140,7 @@ final class SuccessionTest {
   @Test
   void handoversThatDoNotLastBackOffUntilOneHasLasted() {
     responding.put(C, fast(0));
-    var following = new Vitals(B, INDEX, INDEX, false, false, 2000, 0);
+    var following = new Vitals(B, INDEX, INDEX, false, false, 2000, 0, false, null);
     int handovers = 0;
     for (int round = 0; round < 100; round++) {
       own = fast(0);
@@ -171,7 +171,8 @@ final class SuccessionTest {
 
   @Test
   void aThirdMemberOfAnOlderReleasePreventsNoHandover() {
-    responding.putAll(Map.of(B, fast(9), C, new Vitals(A, INDEX, INDEX, false, false, 0, 1)));
+    responding.putAll(
+        Map.of(B, fast(9), C, new Vitals(A, INDEX, INDEX, false, false, 0, 1, false, null)));
     assertThat(during(25)).containsExactly(new Handover(B, Reason.PRIORITY));
   }
 
@@ -190,7 +191,8 @@ final class SuccessionTest {
   @Test
   void priorityZeroHandsOnToAnOlderReleaseUnlessAReportSpeaksAgainstIt() {
     own = fast(0);
-    responding.putAll(Map.of(B, new Vitals(A, INDEX, INDEX, false, false, 0, 1), C, hearing(0, A)));
+    responding.putAll(
+        Map.of(B, new Vitals(A, INDEX, INDEX, false, false, 0, 1, false, null), C, hearing(0, A)));
     assertThat(during(60)).isEmpty();
     responding.put(C, fast(0));
     assertThat(during(2)).containsExactly(new Handover(B, Reason.PRIORITY));

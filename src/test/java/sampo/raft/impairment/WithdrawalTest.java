@@ -37,11 +37,11 @@ final class WithdrawalTest {
   private Vitals own = vitals(B, 10);
 
   private static Vitals vitals(@Nullable MemberId leader, long index) {
-    return new Vitals(leader, index, index, false, false, 0, 1);
+    return new Vitals(leader, index, index, false, false, 0, 1, false, null);
   }
 
   private static Vitals stalled(long applied) {
-    return new Vitals(B, applied, applied, true, false, 0, 1);
+    return new Vitals(B, applied, applied, true, false, 0, 1, false, null);
   }
 
   /// Lets time pass, and returns the states without repetitions.
@@ -170,7 +170,7 @@ final class WithdrawalTest {
   @Test
   void aStalledMemberStaysIfNoQuorumGoesOn() {
     own = stalled(10);
-    var withdrawn = new Vitals(B, 11, 11, false, true, 0, 1);
+    var withdrawn = new Vitals(B, 11, 11, false, true, 0, 1, false, null);
     for (var other : List.of(stalled(11), vitals(B, 10), vitals(null, 11), withdrawn)) {
       responding.putAll(Map.of(B, vitals(B, 11), C, other));
       assertThat(during(30)).as("%s", other).containsExactly(SERVES);
@@ -234,7 +234,7 @@ final class WithdrawalTest {
     read = ReadProbe.Result.LACKS_INDEX;
     responding.putAll(Map.of(B, own, C, own));
     assertThat(during(1.2)).as("C has not noticed it yet").containsExactly(SERVES);
-    responding.put(C, new Vitals(B, 10, 10, false, true, 0, 1));
+    responding.put(C, new Vitals(B, 10, 10, false, true, 0, 1, false, null));
     assertThat(during(60)).containsExactly(SERVES);
   }
 }

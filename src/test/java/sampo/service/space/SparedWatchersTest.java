@@ -23,7 +23,9 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
+import sampo.fairness.Flow;
 import sampo.fixture.JvmMember;
+import sampo.memory.ClientMemory;
 import sampo.raft.MemberId;
 import sampo.service.request.Caller;
 import sampo.state.mvcc.EventHistory;
@@ -49,14 +51,14 @@ final class SparedWatchersTest {
 
     Watcher(JvmMember at) {
       var limits = new WatchLimits(new EventHistory.Bounds(1, 1), Integer.MAX_VALUE, 1, 1);
-      var hub = new Hub(at.store(), limits, Runnable::run);
+      var hub = new Hub(at.store(), limits, Runnable::run, ClientMemory.unlimited());
       var create =
           WatchCreateRequest.newBuilder()
               .setKey(copyFromUtf8("/jobs/"))
               .setRangeEnd(copyFromUtf8("/jobs0"))
               .setPrevKv(true);
       var header = ResponseHeader.getDefaultInstance();
-      new WatchStream(hub, this, _ -> header, WatchPermission.FREE, tasks::add)
+      new WatchStream(hub, this, _ -> header, WatchPermission.FREE, tasks::add, "", Flow.LOCAL)
           .request(WatchRequest.newBuilder().setCreateRequest(create).build());
     }
 

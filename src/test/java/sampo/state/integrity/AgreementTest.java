@@ -27,8 +27,8 @@ final class AgreementTest {
   private static final int GOOD = 7;
   private static final int BAD = 8;
   private static final KeyHash OWN = new KeyHash(GOOD, 20, 100);
-  private static final StoreReport BEFORE = new StoreReport(50, 101, 20, OWN);
-  private static final StoreReport AFTER = new StoreReport(60, 110, 25, null);
+  private static final StoreReport BEFORE = new StoreReport(50, 101, 20, 0, OWN);
+  private static final StoreReport AFTER = new StoreReport(60, 110, 25, 0, null);
 
   private static MemberId id(long id) {
     return new MemberId(id);
@@ -39,7 +39,7 @@ final class AgreementTest {
   }
 
   private static StoreReport with(int hash) {
-    return new StoreReport(55, 105, 20, new KeyHash(hash, 20, 100));
+    return new StoreReport(55, 105, 20, 0, new KeyHash(hash, 20, 100));
   }
 
   private static Agreement.Verdict judge(int members, Map<MemberId, StoreReport> others) {
@@ -103,7 +103,7 @@ final class AgreementTest {
   @ParameterizedTest
   @CsvSource({"20, 99", "19, 100", "25, 100", "-1, 100"})
   void hashesOfDifferentRevisionsOrCompactionsAreNotCompared(long compacted, long revision) {
-    var other = new StoreReport(55, 105, 20, new KeyHash(BAD, compacted, revision));
+    var other = new StoreReport(55, 105, 20, 0, new KeyHash(BAD, compacted, revision));
     assertThat(judge(3, Map.of(id(2), other, id(3), with(GOOD)))).isEqualTo(new Alike(2, 3, 3));
   }
 
@@ -133,7 +133,7 @@ final class AgreementTest {
     "55, 105, 26, true"
   })
   void impossibleRevisionsAreCorrupt(long applied, long revision, long compacted, boolean corrupt) {
-    var other = new StoreReport(applied, revision, compacted, null);
+    var other = new StoreReport(applied, revision, compacted, 0, null);
     var verdict = judge(3, Map.of(id(2), with(GOOD), id(3), other));
     if (corrupt) {
       assertThat(minority(verdict)).isEqualTo(ids(3));
@@ -144,7 +144,7 @@ final class AgreementTest {
 
   @Test
   void twoMembersWithHigherRevisionsOutvoteTheAskingMember() {
-    var ahead = new StoreReport(55, 111, 20, null);
+    var ahead = new StoreReport(55, 111, 20, 0, null);
     assertThat(minority(judge(3, Map.of(id(2), ahead, id(3), ahead)))).isEqualTo(ids(1));
   }
 
@@ -183,7 +183,7 @@ final class AgreementTest {
       boolean can =
           compactions[applied] == asked.compactRevision() && revisions[applied] >= asked.revision();
       return new StoreReport(
-          applied, revisions[applied], compactions[applied], can ? hash(asked, salt) : null);
+          applied, revisions[applied], compactions[applied], 0, can ? hash(asked, salt) : null);
     }
 
     private static KeyHash hash(KeyHash asked, int salt) {

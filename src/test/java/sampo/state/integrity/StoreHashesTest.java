@@ -32,7 +32,7 @@ final class StoreHashesTest {
     View now = random.store().view();
     assertThat(reported)
         .isEqualTo(
-            new StoreReport(now.appliedIndex(), now.revision(), now.compactRevision(), then));
+            new StoreReport(now.appliedIndex(), now.revision(), now.compactRevision(), 0, then));
   }
 
   @Test
@@ -118,15 +118,15 @@ final class StoreHashesTest {
 
   @Test
   void aStoreIsShortOfAnotherOnlyIfItHasAppliedAsMuch() {
-    var at10 = new StoreReport(10, 100, 50, null);
-    assertThat(new StoreReport(10, 100, 50, null).isShortOf(at10)).isFalse();
-    assertThat(new StoreReport(11, 101, 50, null).isShortOf(at10)).isFalse();
-    assertThat(new StoreReport(11, 100, 60, null).isShortOf(at10)).isFalse();
-    assertThat(new StoreReport(9, 90, -1, null).isShortOf(at10)).as("it has time").isFalse();
-    assertThat(new StoreReport(11, 99, 50, null).isShortOf(at10)).isTrue();
-    assertThat(new StoreReport(10, 99, 50, null).isShortOf(at10)).isTrue();
-    assertThat(new StoreReport(12, 110, 49, null).isShortOf(at10)).isTrue();
-    assertThat(at10.isShortOf(new StoreReport(9, 101, 50, null))).isTrue();
-    assertThat(at10.isShortOf(new StoreReport(9, 99, 51, null))).isTrue();
+    var at10 = new StoreReport(10, 100, 50, 0, null);
+    assertThat(new StoreReport(10, 100, 50, 0, null).isShortOf(at10)).isFalse();
+    assertThat(new StoreReport(11, 101, 50, 0, null).isShortOf(at10)).isFalse();
+    assertThat(new StoreReport(11, 100, 60, 0, null).isShortOf(at10)).isFalse();
+    assertThat(new StoreReport(9, 90, -1, 0, null).isShortOf(at10)).as("it has time").isFalse();
+    assertThat(new StoreReport(11, 99, 50, 0, null).isShortOf(at10)).isTrue();
+    assertThat(new StoreReport(10, 99, 50, 0, null).isShortOf(at10)).isTrue();
+    assertThat(new StoreReport(12, 110, 49, 0, null).isShortOf(at10)).isTrue();
+    assertThat(at10.isShortOf(new StoreReport(9, 101, 50, 0, null))).isTrue();
+    assertThat(at10.isShortOf(new StoreReport(9, 99, 51, 0, null))).isTrue();
   }
 }

@@ -92,7 +92,7 @@ final class LeaseMemoryTest {
       apply(batch -> put(batch, "counter", 0));
     }
     var all = CompactionRequest.newBuilder().setRevision(store.view().revision()).build();
-    apply(batch -> batch.compact(all));
+    apply(batch -> batch.compact(all, false));
     assertThat(reopen(store.view().indexBytes() + 1000).memory()).isEqualTo(table.memory());
   }
 

@@ -125,7 +125,7 @@ final class EventLogTest {
       put(store, "k", "v");
     }
     var batch = store.begin();
-    batch.compact(CompactionRequest.newBuilder().setRevision(4).build());
+    batch.compact(CompactionRequest.newBuilder().setRevision(4).build(), false);
     batch.commit(++index, 1);
     assertThat(store.readEvents(3, 6, ALL)).isEqualTo(new EventHistory.Compacted());
     assertThat(revisions((EventHistory.Window) store.readEvents(4, 6, ALL)))

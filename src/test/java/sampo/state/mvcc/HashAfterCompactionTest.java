@@ -31,7 +31,8 @@ final class HashAfterCompactionTest {
   }
 
   private static void compact(Store store, long revision) {
-    apply(store, b -> b.compact(CompactionRequest.newBuilder().setRevision(revision).build()));
+    apply(
+        store, b -> b.compact(CompactionRequest.newBuilder().setRevision(revision).build(), false));
   }
 
   private KeyHash hashAfterRestart() {

@@ -99,7 +99,8 @@ class IndexCheckpointTest {
     checkpoint();
     write(100);
     Batch batch = store.begin();
-    batch.compact(CompactionRequest.newBuilder().setRevision(store.view().revision()).build());
+    batch.compact(
+        CompactionRequest.newBuilder().setRevision(store.view().revision()).build(), false);
     batch.commit(++index, 1);
     while (store.compactSlice(100)) {}
     write(50);
@@ -110,7 +111,7 @@ class IndexCheckpointTest {
   void aCheckpointAfterACompactionIsUsedAgain() {
     write(300);
     Batch batch = store.begin();
-    batch.compact(CompactionRequest.newBuilder().setRevision(200).build());
+    batch.compact(CompactionRequest.newBuilder().setRevision(200).build(), false);
     batch.commit(++index, 1);
     checkpoint();
     while (store.compactSlice(100)) {}
@@ -207,7 +208,7 @@ class IndexCheckpointTest {
     checkpoint.write(store.view());
     assertThat(checkpoint.isDue(store.view())).isFalse();
     Batch batch = store.begin();
-    batch.compact(CompactionRequest.newBuilder().setRevision(100).build());
+    batch.compact(CompactionRequest.newBuilder().setRevision(100).build(), false);
     batch.commit(++index, 1);
     assertThat(checkpoint.isDue(store.view())).isTrue();
   }

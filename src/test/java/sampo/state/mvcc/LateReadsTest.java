@@ -71,7 +71,7 @@ final class LateReadsTest {
     assertThat(outline.getPrevKvsList()).isEmpty();
     var response = batch.lateReads(outline);
     batch.put(PutRequest.newBuilder().setKey(ZERO_BYTE).build());
-    batch.compact(CompactionRequest.newBuilder().setRevision(batch.revision()).build());
+    batch.compact(CompactionRequest.newBuilder().setRevision(batch.revision()).build(), false);
     batch.commit(1, 1);
     try (var read = response.open()) {
       while (store.compactSlice(100)) {}

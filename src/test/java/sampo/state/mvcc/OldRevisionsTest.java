@@ -37,7 +37,8 @@ final class OldRevisionsTest {
     if (revision > store.view().compactRevision()) {
       apply(
           store,
-          batch -> batch.compact(CompactionRequest.newBuilder().setRevision(revision).build()));
+          batch ->
+              batch.compact(CompactionRequest.newBuilder().setRevision(revision).build(), false));
       while (store.compactSlice(1000)) {}
     }
     return store.view().liveBytes();

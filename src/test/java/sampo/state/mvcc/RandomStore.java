@@ -40,7 +40,7 @@ public final class RandomStore {
 
   public void compact(long revision) {
     Batch batch = store.begin();
-    batch.compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    batch.compact(CompactionRequest.newBuilder().setRevision(revision).build(), false);
     batch.commit(++index, 1);
   }
 

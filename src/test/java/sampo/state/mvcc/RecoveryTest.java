@@ -186,7 +186,7 @@ class RecoveryTest {
     void applyTo(Store store) {
       Batch batch = store.begin();
       if (kind == 0 && compact > store.view().compactRevision()) {
-        batch.compact(CompactionRequest.newBuilder().setRevision(compact).build());
+        batch.compact(CompactionRequest.newBuilder().setRevision(compact).build(), false);
       } else if (kind == 1) {
         batch.putRow("table", ByteString.copyFromUtf8(key), ByteString.copyFromUtf8("" + index));
       } else if (kind == 3 || kind == 4) {

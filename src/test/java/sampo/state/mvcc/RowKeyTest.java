@@ -59,7 +59,7 @@ class RowKeyTest {
   @Test
   void rowsAreOrderedByRevision() {
     byte[] first = RowKey.of(new KeyRevision(255, 1, 1, 1, 0));
-    byte[] second = RowKey.of(KeyRevision.tombstone(1, 256));
+    byte[] second = RowKey.of(KeyRevision.tombstone(1, 256, 0));
     byte[] third = RowKey.of(new KeyRevision(0, 256, 1, 1, 0));
     assertThat(java.util.Arrays.compareUnsigned(first, second)).isNegative();
     assertThat(java.util.Arrays.compareUnsigned(second, third)).isNegative();

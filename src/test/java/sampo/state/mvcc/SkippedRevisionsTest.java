@@ -12,6 +12,8 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchRequest;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.fairness.Flow;
+import sampo.memory.ClientMemory;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.state.watch.Hub;
 import sampo.state.watch.ResponseSink;
@@ -50,14 +52,16 @@ final class SkippedRevisionsTest {
   @Test
   void watchersReceiveTheEventsOfSkippedRevisions() {
     var limits = new WatchLimits(new EventHistory.Bounds(1000, 1 << 20), 1 << 20, 1, 1000);
-    var hub = new Hub(store, limits, Runnable::run);
+    var hub = new Hub(store, limits, Runnable::run, ClientMemory.unlimited());
     var stream =
         new WatchStream(
             hub,
             new RecordingSink(),
             _ -> ResponseHeader.getDefaultInstance(),
             WatchPermission.FREE,
-            Runnable::run);
+            Runnable::run,
+            "",
+            Flow.LOCAL);
     stream.request(
         WatchRequest.newBuilder()
             .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY))

@@ -119,7 +119,7 @@ final class SlicedReadsTest {
       }
       for (long revision : List.of(before.revision() + 1, before.revision() + 2)) {
         var batch = store.begin();
-        batch.compact(CompactionRequest.newBuilder().setRevision(revision).build());
+        batch.compact(CompactionRequest.newBuilder().setRevision(revision).build(), false);
         batch.commit(++index, 1);
         while (store.compactSlice(100)) {}
       }

@@ -171,7 +171,8 @@ class StoreBench {
 
   private void compact(Store store) {
     Batch batch = store.begin();
-    batch.compact(CompactionRequest.newBuilder().setRevision(store.view().revision()).build());
+    batch.compact(
+        CompactionRequest.newBuilder().setRevision(store.view().revision()).build(), false);
     batch.commit(++index, 1);
     long begin = cpu();
     long worst = 0;

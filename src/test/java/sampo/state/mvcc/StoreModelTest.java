@@ -148,7 +148,7 @@ class StoreModelTest {
 
     private void returnSpace(boolean ofAllRevisions) {
       var compact = CompactionRequest.newBuilder().setRevision(batch.revision()).build();
-      same(() -> model.compact(compact), () -> batch.compact(compact));
+      same(() -> model.compact(compact), () -> batch.compact(compact, false));
       commit();
       while (store.compactSlice(1000)) {}
       batch = store.begin();
@@ -176,7 +176,7 @@ class StoreModelTest {
         }
         case 12 -> {
           var compact = requests.compact(current);
-          same(() -> model.compact(compact), () -> batch.compact(compact));
+          same(() -> model.compact(compact), () -> batch.compact(compact, false));
         }
         case 13, 14 -> {
           commit();

@@ -210,7 +210,7 @@ class StoreTest {
   @Test
   void theCompactedRevisionItselfCanBeRead() {
     batch.put(put("a", "4"));
-    batch.compact(compaction(3));
+    batch.compact(compaction(3), false);
     commit();
     View view = store.view();
     assertThat(view.range(range("a", "").setRevision(3).build()).getKvs(0).getValue())
@@ -221,9 +221,9 @@ class StoreTest {
 
   @Test
   void compactionAtZeroSucceedsOnce() {
-    assertThat(batch.compact(compaction(0)).getHeader().getRevision()).isEqualTo(3);
-    failsWith(EtcdError.COMPACTED, () -> batch.compact(compaction(0)));
-    failsWith(EtcdError.FUTURE_REVISION, () -> batch.compact(compaction(4)));
+    assertThat(batch.compact(compaction(0), false).getHeader().getRevision()).isEqualTo(3);
+    failsWith(EtcdError.COMPACTED, () -> batch.compact(compaction(0), false));
+    failsWith(EtcdError.FUTURE_REVISION, () -> batch.compact(compaction(4), false));
   }
 
   @Test
@@ -234,7 +234,7 @@ class StoreTest {
     batch.deleteRange(delete("b"));
     batch.put(put("c", "3"));
     batch.deleteRange(delete("a"));
-    batch.compact(compaction(batch.revision()));
+    batch.compact(compaction(batch.revision()), false);
     commit();
     int slices = 1;
     while (store.compactSlice(4)) {
@@ -252,7 +252,7 @@ class StoreTest {
     for (int i = 0; i < 20; i++) {
       batch.put(put("a", "x"));
     }
-    batch.compact(compaction(batch.revision()));
+    batch.compact(compaction(batch.revision()), false);
     commit();
     assertThat(store.compactSlice(5)).isTrue();
     store = open();
@@ -271,7 +271,7 @@ class StoreTest {
     batch.put(put("a", "5"));
     commit();
     assertThat(old.range(range("a", "").build()).getKvs(0).getValue()).isEqualTo(bytes("1"));
-    batch.compact(compaction(4));
+    batch.compact(compaction(4), false);
     commit();
     while (store.compactSlice(10)) {}
     failsWith(EtcdError.COMPACTED, () -> old.range(range("a", "").setRevision(3).build()));

@@ -53,7 +53,7 @@ final class CheckedStream implements ResponseSink {
 
     /// Except for fragments, a response has all events up to the revision of its header.
     void told(WatchResponse response) {
-      judge.received(response);
+      judge.received(Long.MAX_VALUE, response);
       if (!response.getFragment()) {
         judge.mustBeCompleteTo(response.getHeader().getRevision());
       }

@@ -95,7 +95,7 @@ final class KeyChangedTwiceTest {
   void theHashDoesNotCountWhatIsOnlyKeptForWatchers() {
     txn(DELETE, PUT);
     var batch = store.begin();
-    batch.compact(CompactionRequest.newBuilder().setRevision(3).build());
+    batch.compact(CompactionRequest.newBuilder().setRevision(3).build(), false);
     store.commit(batch);
     var beforeTheSweep = store.store().view().hash(0);
     while (store.store().compactSlice(1)) {}

@@ -34,7 +34,7 @@ final class ModelEvents {
 
   void compacted(long at) {
     compactRevision = at;
-    eventHistory.compacted(at);
+    eventHistory.compacted(at, Long.MIN_VALUE);
   }
 
   /// Adds the events of a transaction, which may only put and delete single keys, none of them

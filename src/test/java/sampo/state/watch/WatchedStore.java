@@ -7,6 +7,8 @@ import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.ResponseHeader;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.fairness.Flow;
+import sampo.memory.ClientMemory;
 import sampo.state.mvcc.Batch;
 import sampo.state.mvcc.EventHistory;
 import sampo.state.mvcc.Store;
@@ -28,7 +30,7 @@ final class WatchedStore {
 
   WatchedStore(long logBytes, WatchLimits limits, Executor readers) {
     store = Store.open(new MemoryBackend(), new StoreLimits(0, logBytes));
-    hub = new Hub(store, limits, readers);
+    hub = new Hub(store, limits, readers, ClientMemory.unlimited());
   }
 
   Store store() {
@@ -57,7 +59,9 @@ final class WatchedStore {
         sink,
         revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
         permission,
-        thread);
+        thread,
+        "",
+        Flow.LOCAL);
   }
 
   Batch begin() {
@@ -96,7 +100,7 @@ final class WatchedStore {
   /// Compacts the store, and deletes the compacted rows.
   void compact(long revision) {
     var batch = begin();
-    batch.compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    batch.compact(CompactionRequest.newBuilder().setRevision(revision).build(), false);
     commit(batch);
     while (store.compactSlice(1000)) {}
   }

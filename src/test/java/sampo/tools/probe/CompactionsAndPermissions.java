@@ -191,7 +191,7 @@ public final class CompactionsAndPermissions implements Extension {
         var _ = compactions().read(Call.OBSERVER, endpoint, at, context().plan().deadline());
       }
     }
-    checker.eventHistory().compacted(middle);
+    checker.eventHistory().compacted(middle, Long.MIN_VALUE);
     transcripts.forEach(checker::add);
   }
 

@@ -3,6 +3,7 @@ package sampo.tools.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+import sampo.net.HostNameResolver;
 import sampo.tools.probe.Durability;
 import sampo.tools.probe.Findings;
 import sampo.tools.probe.FindingsReport;
@@ -120,6 +122,7 @@ final class LiveVerdictTest {
   private static Plan plan(LiveModelServer server, String prefix) {
     return new Plan(
         List.of(server.endpoint()),
+        endpoint -> NettyChannelBuilder.forTarget(HostNameResolver.target(endpoint)).usePlaintext(),
         prefix,
         4,
         4,
@@ -127,6 +130,7 @@ final class LiveVerdictTest {
         Duration.ofSeconds(5),
         1,
         Plan.Revisions.SHARED,
+        true,
         Plan.SideCounts.NONE);
   }
 }

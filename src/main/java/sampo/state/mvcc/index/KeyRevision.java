@@ -19,11 +19,6 @@ public record KeyRevision(int sub, long main, long create, long version, long le
     this(sub, main, create, version, lease, 0);
   }
 
-  /// A tombstone that has no row.
-  public static KeyRevision tombstone(long main, int sub) {
-    return tombstone(main, sub, 0);
-  }
-
   /// The deletion of a key.
   public static KeyRevision tombstone(long main, int sub, int bytes) {
     return new KeyRevision(sub, main, 0, 0, 0, bytes);

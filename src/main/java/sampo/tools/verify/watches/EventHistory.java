@@ -51,11 +51,6 @@ public final class EventHistory {
     events.add(event);
   }
 
-  /// Marks the pairs before a revision as compacted: they may be missing at any time.
-  public void compacted(long revision) {
-    compacted(revision, Long.MIN_VALUE);
-  }
-
   /// Marks the pairs before a revision as compacted: they may be missing from the given time on.
   ///
   /// @param nanos on the clock of the clients that watch

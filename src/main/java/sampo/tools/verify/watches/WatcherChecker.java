@@ -60,11 +60,6 @@ public final class WatcherChecker {
     this.settledBelow = eventHistory.firstIndexFrom(filter.start());
   }
 
-  /// Judges a response with events that arrives now.
-  public void received(WatchResponse response) {
-    received(Long.MAX_VALUE, response);
-  }
-
   /// Judges a response with events.
   ///
   /// @param nanos when it arrived

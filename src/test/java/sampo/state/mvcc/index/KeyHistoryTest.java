@@ -13,10 +13,10 @@ class KeyHistoryTest {
   private static KeyHistory twoGenerations() {
     return put(2, 2, 1, 0)
         .append(put(4, 2, 2, 7))
-        .append(KeyRevision.tombstone(6, 0))
+        .append(KeyRevision.tombstone(6, 0, 0))
         .append(put(8, 8, 1, 0))
         .append(put(10, 8, 2, 9))
-        .append(KeyRevision.tombstone(12, 0));
+        .append(KeyRevision.tombstone(12, 0, 0));
   }
 
   private static KeyRevision put(long main, long create, long version, long lease) {
@@ -53,8 +53,8 @@ class KeyHistoryTest {
     assertThat(twoGenerations().dead(7)).isEqualTo(3);
     assertThat(twoGenerations().dead(12)).isEqualTo(5);
     assertThat(twoGenerations().dead(13)).isEqualTo(6);
-    assertThat(KeyRevision.tombstone(12, 0).dead(12)).isZero();
-    assertThat(KeyRevision.tombstone(12, 0).dead(13)).isEqualTo(1);
+    assertThat(KeyRevision.tombstone(12, 0, 0).dead(12)).isZero();
+    assertThat(KeyRevision.tombstone(12, 0, 0).dead(13)).isEqualTo(1);
     assertThat(put(2, 2, 1, 0).dead(13)).isZero();
   }
 
@@ -69,7 +69,7 @@ class KeyHistoryTest {
 
   @Test
   void aSingleRemainingRevisionIsNotPacked() {
-    assertThat(twoGenerations().dropOldest(5)).isEqualTo(KeyRevision.tombstone(12, 0));
+    assertThat(twoGenerations().dropOldest(5)).isEqualTo(KeyRevision.tombstone(12, 0, 0));
     assertThat(twoGenerations().dropOldest(6)).isNull();
   }
 
@@ -94,7 +94,7 @@ class KeyHistoryTest {
     KeyRevision first = new KeyRevision(0, 5, 5, 1, 0);
     KeyRevision second = new KeyRevision(2, 5, 5, 2, 0);
     assertThat(first.append(second).at(5)).isEqualTo(second);
-    assertThat(first.append(KeyRevision.tombstone(5, 1)).at(5)).isNull();
+    assertThat(first.append(KeyRevision.tombstone(5, 1, 0)).at(5)).isNull();
     assertThat(first.append(second).dead(5)).isEqualTo(1);
   }
 

@@ -145,7 +145,7 @@ final class StreamCheckerTest {
   @Test
   void thePreviousPairMayBeCompacted() {
     EventHistory eventHistory = WatchFixture.eventHistory();
-    eventHistory.compacted(5);
+    eventHistory.compacted(5, Long.MIN_VALUE);
     assertThat(
             broken(
                 eventHistory,

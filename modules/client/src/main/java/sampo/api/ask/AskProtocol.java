@@ -153,10 +153,6 @@ public final class AskProtocol {
   public record NotStarted(Intent intent, long clusterId, String survivor, String report)
       implements Answer {
 
-    public NotStarted(Intent intent, long clusterId, String survivor) {
-      this(intent, clusterId, survivor, "");
-    }
-
     /// The next step of the process.
     public enum Intent implements Coded {
       /// It has no data, and begins no cluster.

@@ -68,7 +68,7 @@ final class AskSerializerTest {
             null,
             new Receiver(Duration.ofSeconds(3), 1024)),
         new AskProtocol.Announcement(Set.of(Capability.RECEIVER_IN_REQUEST)),
-        new AskProtocol.NotStarted(AskProtocol.NotStarted.Intent.GIVES_WAY, -2, "m1"),
+        new AskProtocol.NotStarted(AskProtocol.NotStarted.Intent.GIVES_WAY, -2, "m1", ""),
         new AskProtocol.NotStarted(AskProtocol.NotStarted.Intent.JOINS, 0, "", "{}"),
         new AskProtocol.Done(PAYLOAD),
         new AskProtocol.Chunk(-2, 300, PAYLOAD),
