@@ -46,11 +46,6 @@ public final class Raft {
   /// log may change while the message is in its mailbox.
   public record Claimed(Rpc rpc, HistoryClaim claim) implements Message {
 
-    /// @param claim null if the sender has made none
-    public static Message of(Rpc rpc, @Nullable HistoryClaim claim) {
-      return claim == null ? rpc : new Claimed(rpc, claim);
-    }
-
     /// A leader of an earlier term is not followed, and must get the response that deposes it.
     ///
     /// @param term that of the receiver

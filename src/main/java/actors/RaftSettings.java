@@ -113,22 +113,4 @@ public record RaftSettings(
   Duration commitHoldBack() {
     return maxHoldBack.compareTo(COMMIT_HOLD_BACK) < 0 ? maxHoldBack : COMMIT_HOLD_BACK;
   }
-
-  /// The same settings with another limit for the entries of one AppendEntries, in bytes.
-  public RaftSettings withMaxAppendBytes(int bytes) {
-    return new RaftSettings(
-        heartbeatInterval,
-        electionTimeout,
-        leaderTimeout,
-        firstElection,
-        readRetryInterval,
-        maxHoldBack,
-        bytes,
-        maxForwardBytes,
-        maxUncommittedBytes,
-        maxUnappliedBytes,
-        maxRequestBytes,
-        logMemoryBytes,
-        storeSyncBytes);
-  }
 }

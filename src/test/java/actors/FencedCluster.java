@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
+import sampo.raft.HistoryClaim;
 import sampo.raft.HistoryFence;
 import sampo.raft.Lineage;
 import sampo.raft.MemberId;
@@ -91,7 +93,7 @@ final class FencedCluster {
       for (var each : sent) {
         var to = connected.get(each.to());
         if (to != null) {
-          to.roles.tell(Raft.Claimed.of(each.message(), fence.claimFor(each.to())));
+          to.roles.tell(claimed(each.message(), fence.claimFor(each.to())));
         }
       }
       return !writes.isEmpty() || !sent.isEmpty();
@@ -182,5 +184,12 @@ final class FencedCluster {
         isBusy |= node.step();
       }
     }
+  }
+
+  /// A message as the peer port delivers it.
+  ///
+  /// @param claim null if the sender has made none
+  static Raft.Message claimed(Raft.Rpc rpc, @Nullable HistoryClaim claim) {
+    return claim == null ? rpc : new Raft.Claimed(rpc, claim);
   }
 }

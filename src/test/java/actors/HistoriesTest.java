@@ -209,7 +209,7 @@ final class HistoriesTest {
     Stream.of(2, 3).forEach(id -> cluster.start(id, Disk.EMPTY));
     Node first = cluster.elect(2);
     var heartbeat = new Raft.Heartbeat(first.id, 1, 0, 0);
-    member.roles.tell(Raft.Claimed.of(heartbeat, first.fence.claimFor(member.id)));
+    member.roles.tell(FencedCluster.claimed(heartbeat, first.fence.claimFor(member.id)));
     Stream.of(2, 3).forEach(id -> cluster.start(id, Disk.EMPTY));
     Node second = cluster.elect(3);
     cluster.connect(member);

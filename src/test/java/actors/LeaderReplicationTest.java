@@ -164,7 +164,8 @@ final class LeaderReplicationTest {
   /// On a slow link, heartbeats are answered long before a large probe has arrived.
   @Test
   void doesNotRepeatLargeEntriesWithEachProbe() {
-    var leader = TestMember.recovering(3, TestMember.SETTINGS.withMaxAppendBytes(512 << 10));
+    var leader =
+        TestMember.recovering(3, TestSettings.withMaxAppendBytes(TestMember.SETTINGS, 512 << 10));
     leader.tell(
         new Raft.Recovered(
             HardState.INITIAL, EntryId.ZERO, EntryId.ZERO, List.of(), List.of(), List.of(), 0));

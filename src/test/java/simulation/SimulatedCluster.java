@@ -37,6 +37,7 @@ import sampo.raft.Entry;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.service.request.RequestLimits;
+import sampo.state.mvcc.Digests;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
 
@@ -403,7 +404,9 @@ final class SimulatedCluster {
   void arrives(MemberId at, PeerMessage message) {
     if (peers.isOfPeer(message, at) && members.containsKey(at)) {
       switch (message.body()) {
-        case Raft.Rpc rpc -> member(at).receive(Raft.Claimed.of(rpc, message.claim()));
+        case Raft.Rpc rpc ->
+            member(at)
+                .receive(message.claim() == null ? rpc : new Raft.Claimed(rpc, message.claim()));
         case Lessor.Rpc rpc -> {
           if (fences.of(at).admits(rpc.from(), message.claim())) {
             member(at).receive(rpc);
@@ -481,7 +484,7 @@ final class SimulatedCluster {
     statesAgree.applied(
         member,
         store.appliedIndex(),
-        new StatesAgree.State(view.revision(), view.compactRevision(), view.digest()));
+        new StatesAgree.State(view.revision(), view.compactRevision(), Digests.of(view)));
     long compacted = view.compactRevision();
     statesAgree.compacted(member, compacted, () -> view.hash(compacted));
     checkers.forEach(checker -> checker.applied(member, store));

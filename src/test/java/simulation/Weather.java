@@ -2,6 +2,7 @@ package simulation;
 
 import actors.RaftSettings;
 import actors.RaftSettings.FirstElection;
+import actors.TestSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -118,7 +119,7 @@ record Weather(
     var election = settings.electionTimeout();
     return new Weather(
         pick(random, 3, 3, 5),
-        settings.withMaxAppendBytes(hasFastDisks ? 50 : 2_000),
+        TestSettings.withMaxAppendBytes(settings, hasFastDisks ? 50 : 2_000),
         journal,
         new Network(
             network.delay(),

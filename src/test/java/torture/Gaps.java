@@ -16,7 +16,8 @@ record Gaps(List<Duration> all) {
   static Gaps of(List<Call> calls) {
     long[] ends =
         calls.stream()
-            .filter(call -> call.succeeded() && call.kind().writes() && !call.isByObserver())
+            .filter(call -> call.succeeded() && call.kind().writes())
+            .filter(call -> call.operation().client() != Call.OBSERVER)
             .mapToLong(call -> call.operation().end())
             .sorted()
             .toArray();

@@ -7,7 +7,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +78,6 @@ public final class FairQueue<T> {
   private final List<Level> levels = Stream.of(Priority.values()).map(_ -> new Level()).toList();
   private final Consumer<T> onExpired;
   private int size;
-  private long cost;
   private long served;
   private long waitedNanos;
   private long dropped;
@@ -205,23 +203,6 @@ public final class FairQueue<T> {
     return user == null ? null : user.connections.find(flow);
   }
 
-  /// Removes and returns all items that match. Takes time in proportion to the number of items.
-  public List<T> removeIf(Predicate<Waiting<T>> matches) {
-    var removed = new ArrayList<Waiting<T>>();
-    for (var connection : connections()) {
-      connection.items.removeIf(waiting -> matches.test(waiting) && removed.add(waiting));
-    }
-    removed.forEach(waiting -> count(waiting, -1));
-    return removed.stream().map(Waiting::item).toList();
-  }
-
-  /// Drops all items whose timeout has passed. Otherwise they are dropped at their turn.
-  public void expire(long now) {
-    var expired = removeIf(waiting -> waiting.isExpired(now));
-    dropped += expired.size();
-    expired.forEach(onExpired);
-  }
-
   /// Tells who waits, and for how long.
   public Backlog backlog(long now) {
     var delays = new ArrayList<Backlog.Delay>();
@@ -246,19 +227,9 @@ public final class FairQueue<T> {
     return size;
   }
 
-  /// The number of waiting items of a class.
-  public int size(Priority priority) {
-    return levels.get(priority.ordinal()).size;
-  }
-
   /// The number of flows that have items in a class.
   public int flows(Priority priority) {
     return levels.get(priority.ordinal()).flows;
-  }
-
-  /// The cost of all waiting items.
-  public long cost() {
-    return cost;
   }
 
   private List<Connection> connections() {
@@ -278,7 +249,6 @@ public final class FairQueue<T> {
     var connection = user.connections.of(waiting.flow());
     size += sign;
     level.size += sign;
-    cost += sign * waiting.cost();
     user.cost += sign * waiting.cost();
     level.flows += connection.isEmpty() ? 1 : 0;
     connection.cost += sign * waiting.cost();

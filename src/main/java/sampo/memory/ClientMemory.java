@@ -102,7 +102,6 @@ public final class ClientMemory {
 
   private static final long RELIEF_INTERVAL = TimeUnit.MILLISECONDS.toNanos(10);
 
-  private final LongSupplier limit;
   private final CallReserve reserve = new CallReserve();
 
   /// The lasting bytes of each connection that has any, by its remote address.
@@ -132,7 +131,6 @@ public final class ClientMemory {
       long maxCalls,
       long largeReads,
       RequestMemory requests) {
-    this.limit = limit;
     this.lasting = new MemoryBudget(() -> (long) (limit.getAsLong() * maxLasting));
     LongSupplier ofCalls =
         () -> {
@@ -168,11 +166,6 @@ public final class ClientMemory {
   /// All bytes that clients hold, except those of large requests.
   public long held() {
     return calls.held() + lasting.held();
-  }
-
-  /// The most bytes that clients can hold now, except those of large requests.
-  public long limit() {
-    return Math.min(limit.getAsLong(), calls.limit() + lasting.limit());
   }
 
   /// The value of [#held] at which the first call, stream or watcher would be rejected.
@@ -217,11 +210,6 @@ public final class ClientMemory {
       return TINY_BYTES;
     }
     return calls.taken() > calls.limit() * FOR_UNCLAIMED ? CALL_BYTES : usual;
-  }
-
-  /// The most connections, if there is nothing else that lasts.
-  public long maxConnections() {
-    return lasting.limit() / CONNECTION_BYTES;
   }
 
   /// Takes memory for a connection, until [#giveBackConnection].
@@ -289,17 +277,6 @@ public final class ClientMemory {
   /// memory until their clients have the rejection, but that is no reason to reject other clients.
   public void countRejected(int calls) {
     rejected.addAndGet(calls);
-  }
-
-  /// A call has ended, and its answer has left this process.
-  ///
-  /// @param endless as for [#beginCall]
-  /// @param more the bytes that the call has taken from [#calls] besides
-  public void endCall(boolean endless, long more) {
-    if (endless) {
-      lasting.giveBack(CALL_BYTES);
-    }
-    calls.giveBack(endless ? more : CALL_BYTES + more);
   }
 
   /// Watches a connection until [#remove].

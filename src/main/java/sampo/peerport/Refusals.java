@@ -67,11 +67,6 @@ public final class Refusals {
         this::counts);
   }
 
-  /// The number of refused messages.
-  public double total() {
-    return counts().values().stream().mapToDouble(count -> count).sum();
-  }
-
   private Map<String, Double> counts() {
     return tallies.entrySet().stream()
         .collect(

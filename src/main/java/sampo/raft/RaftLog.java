@@ -59,11 +59,6 @@ public final class RaftLog {
     entries.forEach(this::append);
   }
 
-  /// The log of a new member.
-  public static RaftLog empty(Membership first) {
-    return new RaftLog(EntryId.ZERO, EntryId.ZERO, List.of(), first, List.of(), List.of());
-  }
-
   /// The members of the cluster: those that the last entry of the kind [Entry.Kind#MEMBERSHIP]
   /// names.
   public Membership membership() {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sampo.peerport.InboundFilter;
 import sampo.peerport.PeerContacts;
+import sampo.peerport.RefusedMessages;
 import sampo.raft.HistoryFence;
 import sampo.raft.MemberId;
 
@@ -71,7 +72,7 @@ final class HandshakeTest {
     }
 
     double refused() {
-      return system.settings().setup().get(InboundFilter.class).orElseThrow().refusals().total();
+      return RefusedMessages.of(system.settings().setup().get(InboundFilter.class).orElseThrow());
     }
   }
 

@@ -179,9 +179,10 @@ final class DiskMember implements AutoCloseable {
     var crc = new CRC32C();
     try (var rows = store.snapshot()) {
       // The last chunk is the CRC of the others, with which any content would have the same one.
-      while (!rows.isAtDigest()) {
-        byte[] chunk = rows.next();
-        crc.update(chunk == null ? new byte[0] : chunk);
+      byte[] previous = {};
+      for (byte[] chunk = rows.next(); chunk != null; chunk = rows.next()) {
+        crc.update(previous);
+        previous = chunk;
       }
     }
     var zero = ByteString.copyFrom(new byte[1]);

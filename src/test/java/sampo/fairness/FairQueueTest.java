@@ -153,7 +153,8 @@ final class FairQueueTest {
         }
       }
       assertThat(queue.size()).isEqualTo(model.size());
-      assertThat(queue.cost()).isEqualTo(model.stream().mapToLong(Waiting::cost).sum());
+      assertThat(queue.backlog(now).delays().stream().mapToLong(Backlog.Delay::cost).sum())
+          .isEqualTo(model.stream().mapToLong(Waiting::cost).sum());
     }
   }
 
@@ -200,9 +201,8 @@ final class FairQueueTest {
     queue.add(1, A, Priority.BULK, 7, 30, NO_TIMEOUT);
     queue.add(2, B, Priority.BULK, 8, 20, NO_TIMEOUT);
     queue.add(3, B, Priority.BULK, 9, 40, NO_TIMEOUT);
-    queue.add(4, B, Priority.BULK, 9, 40, 5);
+    queue.add(4, B, Priority.CRITICAL, 9, 40, 5);
     queue.poll(50);
-    queue.expire(50);
     assertThat(expired).containsExactly(4);
     var delays =
         List.of(

@@ -29,7 +29,6 @@ final class ClientMemoryTest {
 
   @Test
   void connectionsAloneMayUseAllMemoryOfThingsThatLast() {
-    assertThat(memory.maxConnections()).isEqualTo(100);
     for (int i = 0; i < 100; i++) {
       assertThat(memory.takeConnection()).isTrue();
     }
@@ -43,8 +42,8 @@ final class ClientMemoryTest {
     assertThat(memory.calls().take(30)).isTrue();
     assertThat(memory.held())
         .isEqualTo(ClientMemory.CONNECTION_BYTES + 2 * ClientMemory.CALL_BYTES + 31);
-    memory.endCall(true, 10);
-    memory.endCall(false, 20);
+    memory.giveBackLasting(ClientMemory.CALL_BYTES);
+    memory.calls().giveBack(ClientMemory.CALL_BYTES + 30);
     assertThat(memory.calls().held()).isZero();
     memory.giveBackLasting(1);
     memory.giveBackConnection();

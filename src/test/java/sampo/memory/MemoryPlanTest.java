@@ -137,9 +137,14 @@ final class MemoryPlanTest {
   void clientsKeepMemoryBesideAnIndexOfAnySize(int heap) {
     var plan = plan(heap);
     var clients = clients(plan, Long.MAX_VALUE);
-    assertThat(clients.maxConnections()).isGreaterThan(100);
+    int connections = 0;
+    while (clients.takeConnection()) {
+      connections++;
+    }
+    assertThat(connections).isGreaterThan(100);
+    long mostOfClients = clients.held() + clients.calls().limit();
     assertThat(plan.indexCeiling()).isGreaterThan(2 * plan.indexLimit());
-    assertThat(plan.indexCeiling() + clients.limit()).isLessThan(plan.heap() * 4 / 5);
+    assertThat(plan.indexCeiling() + mostOfClients).isLessThan(plan.heap() * 4 / 5);
   }
 
   @ParameterizedTest

@@ -49,7 +49,7 @@ final class PlainRemoting implements AutoCloseable {
 
   /// The number of messages and connections that a member has rejected.
   static double refusals(ClassicActorSystemProvider member) {
-    return InboundFilter.of(member).refusals().total();
+    return RefusedMessages.of(InboundFilter.of(member));
   }
 
   @Override

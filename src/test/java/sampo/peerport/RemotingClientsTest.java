@@ -86,14 +86,7 @@ final class RemotingClientsTest {
   }
 
   private static double refusals(ActorSystem<?> member) {
-    return member
-        .classicSystem()
-        .settings()
-        .setup()
-        .get(InboundFilter.class)
-        .orElseThrow()
-        .refusals()
-        .total();
+    return PlainRemoting.refusals(member);
   }
 
   private boolean reaches(ActorSystem<?> from) {

@@ -51,7 +51,7 @@ final class RaftLogPropertyTest {
   /// The expected log, next to the log under test.
   private static final class Model {
     private final List<Entry> all = new ArrayList<>();
-    private RaftLog log = RaftLog.empty(RaftLogTest.ALONE);
+    private RaftLog log = RaftLogTest.empty();
     private long applied;
     private long term = 1;
     private int written;

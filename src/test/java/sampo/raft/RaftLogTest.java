@@ -34,11 +34,16 @@ final class RaftLogTest {
     return new EntryId(index, term);
   }
 
+  /// The log of a new member.
+  static RaftLog empty() {
+    return new RaftLog(EntryId.ZERO, EntryId.ZERO, List.of(), ALONE, List.of(), List.of());
+  }
+
   @Test
   void aNewLogEndsBeforeTheFirstEntry() {
-    assertThat(RaftLog.empty(ALONE).last()).isEqualTo(EntryId.ZERO);
-    assertThat(RaftLog.empty(ALONE).contains(EntryId.ZERO)).isTrue();
-    assertThat(RaftLog.empty(ALONE).contains(id(1, 1))).isFalse();
+    assertThat(empty().last()).isEqualTo(EntryId.ZERO);
+    assertThat(empty().contains(EntryId.ZERO)).isTrue();
+    assertThat(empty().contains(id(1, 1))).isFalse();
   }
 
   @Test

@@ -96,11 +96,6 @@ public final class ReadQueue {
     waiting.takeSince(since, read -> fail(read, EtcdError.STOPPED.exception()));
   }
 
-  /// The number of waiting reads.
-  public int size() {
-    return waiting.size();
-  }
-
   /// The number of failed reads: etcd's `read_indexes_failed_total`.
   public long failed() {
     return failed.sum();

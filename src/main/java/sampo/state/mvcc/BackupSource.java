@@ -91,11 +91,6 @@ public final class BackupSource implements AutoCloseable {
     };
   }
 
-  /// Whether the next piece is the last one.
-  public boolean isAtDigest() {
-    return part == Part.DIGEST;
-  }
-
   private byte @Nullable [] frameOr(Part then) {
     rows.visit(payload);
     if (payload.isEmpty()) {

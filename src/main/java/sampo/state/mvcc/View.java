@@ -118,15 +118,6 @@ public final class View {
     return read(request.getRevision() > 0, committed -> RangeRead.run(committed, request));
   }
 
-  /// Executes a transaction without writes, all of it on one revision.
-  ///
-  /// Fails with COMPACTED and FUTURE_REVISION.
-  ///
-  /// @throws IllegalArgumentException if the branch to execute has a write
-  public TxnResponse readOnlyTxn(TxnRequest request) {
-    return read(false, committed -> begin(committed, request, () -> {}).whole());
-  }
-
   /// A range or a transaction without writes, before it is read. Its reads fail with COMPACTED and
   /// FUTURE_REVISION.
   ///
@@ -260,14 +251,6 @@ public final class View {
             });
   }
 
-  /// A checksum of all keys at this revision, with their revisions, versions, leases and values.
-  /// Reads all values.
-  ///
-  /// Fails with COMPACTED if a compaction removes rows that it still needs.
-  public int digest() {
-    return read(true, View::crc);
-  }
-
   /// A checksum of all revisions of all keys up to `revision`; 0 stands for the current one. Reads
   /// all rows.
   ///
@@ -354,20 +337,5 @@ public final class View {
             throw new IllegalArgumentException("not read-only: " + operation.getRequestCase());
       }
     }
-  }
-
-  private static int crc(ReadState readState) {
-    CRC32C crc = new CRC32C();
-    readState
-        .index()
-        .ascend(
-            null,
-            null,
-            readState.revision(),
-            (key, keyRevision) -> {
-              crc.update(readState.keyValue(key, keyRevision).toByteArray());
-              return true;
-            });
-    return (int) crc.getValue();
   }
 }

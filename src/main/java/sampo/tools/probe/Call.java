@@ -12,12 +12,7 @@ public record Call(Kind kind, String endpoint, Operation operation, Status statu
 
   /// The client number of the probe itself, which sends the last requests after all clients have
   /// stopped.
-  static final int OBSERVER = -1;
-
-  /// Returns whether the probe itself sent the request, after all clients had stopped.
-  public boolean isByObserver() {
-    return operation.client() == OBSERVER;
-  }
+  public static final int OBSERVER = -1;
 
   /// Returns whether the response was a success.
   public boolean succeeded() {

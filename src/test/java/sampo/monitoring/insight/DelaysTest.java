@@ -23,6 +23,10 @@ final class DelaysTest {
     queue.add("put", flow, Priority.SMALL, 1, now, FairQueue.NO_TIMEOUT);
   }
 
+  private void serveAll() {
+    while (queue.poll(now) != null) {}
+  }
+
   @Test
   void theLongestWaitOfAClientIsReportedForAMinute() {
     add(1);
@@ -30,7 +34,7 @@ final class DelaysTest {
     now = 2 * SECOND;
     add(2);
     delays.sample();
-    queue.removeIf(_ -> true);
+    serveAll();
     now = 60 * SECOND;
     delays.sample();
     assertThat(delays.clients())
@@ -52,7 +56,7 @@ final class DelaysTest {
       now += SECOND / 100;
       delays.sample();
       if (port % 90 == 0) {
-        queue.removeIf(_ -> true);
+        serveAll();
       }
     }
     assertThat(delays.clients()).hasSize(100);

@@ -31,7 +31,9 @@ final class ReadQueueTest {
     batch.serve();
     assertThat(first).isCompletedWithValue(3);
     assertThat(second).isCompletedWithValue(3);
-    assertThat(queue.size()).isZero();
+    for (int i = 0; i < 8; i++) {
+      assertThat(submit()).as("the served reads have left the whole capacity").isNotDone();
+    }
   }
 
   @Test

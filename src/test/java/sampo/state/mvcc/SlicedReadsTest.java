@@ -21,6 +21,7 @@ import sampo.etcd.mvccpb.KeyValue;
 import sampo.state.mvcc.index.KeyRevision;
 import sampo.state.mvcc.read.Effort;
 import sampo.state.mvcc.read.KeyValueSource;
+import sampo.state.mvcc.read.RangeSelection;
 import sampo.state.mvcc.read.StoreRead;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.MemoryBackend;
@@ -71,7 +72,7 @@ final class SlicedReadsTest {
       long announced = source.bytes();
       List<KeyValue> all = Stream.generate(source::next).takeWhile(next -> next != null).toList();
       assertThat(announced).isEqualTo(KeyValueSource.of(all).bytes());
-      assertThat(source.size()).isEqualTo(all.size());
+      assertThat(((RangeSelection) source).size()).isEqualTo(all.size());
       response.addAllKvs(all);
     }
     return response.build();

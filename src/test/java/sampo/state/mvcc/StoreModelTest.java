@@ -1,5 +1,6 @@
 package sampo.state.mvcc;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -21,6 +22,7 @@ import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
+import sampo.etcd.etcdserverpb.TxnResponse;
 import sampo.storage.Backend;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.MemoryBackend;
@@ -217,7 +219,13 @@ class StoreModelTest {
       RangeRequest range = requests.range(model.committedRevision());
       same(() -> new ModelRange(model, range).run(), () -> view.range(range));
       TxnRequest txn = requests.txn(model.committedRevision(), false);
-      same(() -> model.txn(txn), () -> view.readOnlyTxn(txn));
+      same(() -> model.txn(txn), () -> readOnly(view, txn));
+    }
+
+    private static TxnResponse readOnly(View view, TxnRequest txn) {
+      try (var read = requireNonNull(view.tryOpen(View.Query.of(txn)))) {
+        return read.whole();
+      }
     }
 
     private void readAll() {

@@ -1,5 +1,6 @@
 package sampo.state.mvcc;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -166,7 +167,9 @@ class StoreTest {
             .setValue(bytes("1"))
             .build();
     TxnRequest txn = TxnRequest.newBuilder().addCompare(compare).build();
-    assertThat(store.view().readOnlyTxn(txn).getSucceeded()).isFalse();
+    try (var read = requireNonNull(store.view().tryOpen(View.Query.of(txn)))) {
+      assertThat(read.whole().getSucceeded()).isFalse();
+    }
   }
 
   @Test

@@ -30,10 +30,10 @@ class TablesTest {
   @Test
   void equalStoresHaveEqualDigests() {
     put("a", "1", 1);
-    int digest = store.view().digest();
-    assertThat(open().view().digest()).isEqualTo(digest);
+    int digest = Digests.of(store.view());
+    assertThat(Digests.of(open().view())).isEqualTo(digest);
     put("a", "1", 2);
-    assertThat(store.view().digest()).isNotEqualTo(digest);
+    assertThat(Digests.of(store.view())).isNotEqualTo(digest);
   }
 
   @Test

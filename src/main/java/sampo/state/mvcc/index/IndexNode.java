@@ -115,13 +115,7 @@ public abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     return scan(from, to, revision, false, at -> visitor.visit(at.key(), at.keyRevision()));
   }
 
-  /// As [#ascend], but in descending key order.
-  public final boolean descend(
-      byte @Nullable [] from, byte @Nullable [] to, long revision, Visitor visitor) {
-    return scan(from, to, revision, true, at -> visitor.visit(at.key(), at.keyRevision()));
-  }
-
-  /// As [#ascend] or [#descend], for a visitor that needs few of the keys, or needs them later.
+  /// As [#ascend], in either order, for a visitor that needs few of the keys, or needs them later.
   public abstract boolean scan(
       byte @Nullable [] from,
       byte @Nullable [] to,

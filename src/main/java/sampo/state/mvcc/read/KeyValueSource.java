@@ -10,9 +10,6 @@ import sampo.etcd.mvccpb.KeyValue;
 /// first is read. Used by one thread at a time.
 public interface KeyValueSource {
 
-  /// The number of all key-values.
-  long size();
-
   /// The size of all key-values as a repeated field of protobuf, in bytes.
   long bytes();
 
@@ -34,11 +31,6 @@ public interface KeyValueSource {
     long bytes = all.stream().mapToLong(one -> fieldBytes(one.getSerializedSize())).sum();
     var rest = all.iterator();
     return new KeyValueSource() {
-      @Override
-      public long size() {
-        return all.size();
-      }
-
       @Override
       public long bytes() {
         return bytes;

@@ -193,7 +193,7 @@ public final class RangeSelection implements KeyValueSource {
 
   // -- after step 1
 
-  @Override
+  /// The number of all key-values.
   public long size() {
     return Math.min(found, limit());
   }

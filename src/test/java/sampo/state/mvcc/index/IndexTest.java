@@ -173,7 +173,12 @@ class IndexTest {
     assertThat(root.count(from, to, revision)).isEqualTo(expected.size());
     assertThat(ascending(root, from, to, revision)).isEqualTo(expected);
     List<Found> down = new ArrayList<>();
-    root.descend(from, to, revision, (key, one) -> down.add(new Found(ByteBuffer.wrap(key), one)));
+    root.scan(
+        from,
+        to,
+        revision,
+        true,
+        at -> down.add(new Found(ByteBuffer.wrap(at.key()), at.keyRevision())));
     assertThat(down.reversed()).isEqualTo(expected);
     assertThat(list(root.get(from))).isEqualTo(model.getOrDefault(from, List.of()));
     assertThat(root.bytes(from, null)).isEqualTo(weight(model.tailMap(from).values()));
