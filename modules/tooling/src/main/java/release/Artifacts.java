@@ -59,7 +59,9 @@ record Artifacts(Version version, Consumer<String> progress) implements Release.
     }
   }
 
-  /// Compares the program, and all jars and poms for Maven, in two checkouts.
+  /// Compares the program, and all jars and poms for Maven, in two checkouts. Maven's
+  /// `artifact:compare` would copy the first build into the user's local repository, and compare a
+  /// later attempt with that copy.
   static void requireEqualJars(Path first, Path second) throws IOException {
     var names = new TreeSet<>(List.of(Path.of(PROGRAM)));
     for (Path root : List.of(first, second)) {

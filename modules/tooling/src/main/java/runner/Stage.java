@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /// The units in which tests are selected, run and reported.
-enum Stage {
+enum Stage implements Order {
   SETUP(Tier.NONE, "installs the programs that tests use"),
   BUILD(Tier.NONE, "compiles; if a stage needs the jar, packages and checks the public classes"),
   CHECKS(Tier.GATE, "Error Prone, NullAway, the format, the rules for dependencies, and go vet"),
@@ -34,18 +34,6 @@ enum Stage {
     ALL,
     RELEASE
   }
-
-  /// Stages that run one after the other, and those that use the second core meanwhile.
-  record Phase(List<Stage> stages, List<Stage> beside) {}
-
-  static final List<Phase> PHASES =
-      List.of(
-          new Phase(List.of(SETUP), List.of()),
-          new Phase(List.of(BUILD, UNITS, SIMULATOR), List.of(CHECKS, TOOLS)),
-          new Phase(List.of(SMOKE), List.of(LINT)),
-          new Phase(List.of(NAMED, SLOW, SEEDS, PROCESSES, TORTURE, AOT), List.of()),
-          new Phase(List.of(GO, SAMPLES), List.of(SCRIPTS)),
-          new Phase(List.of(PACKAGES, MANUAL, KUBERNETES), List.of()));
 
   final Tier tier;
   final String description;

@@ -29,7 +29,8 @@ record Steps(Options options) {
       "-Dsimulation.seeds=100 -Ddifferential.requests=1000 -Ddifferential.steps=100";
   private static final String RELEASE_SIZES =
       "-Dsimulation.seeds=5000 -Dleases=100000 -Dtorture.minutes=5 -Ddifferential.requests=5000"
-          + " -Ddifferential.steps=5000 -Ddifferential.member-changes=300 -Dflips.count=40";
+          + " -Ddifferential.steps=5000 -Ddifferential.member-changes=300 -Dflips.count=40"
+          + " -Dmanual.procedures=all -Dmanual.seed=2";
 
   /// A program of the module `src/test/go`, and the property by which tests find it.
   private record Tool(String name, String source, String property) {
@@ -53,13 +54,13 @@ record Steps(Options options) {
       case SETUP -> setup();
       case BUILD -> build();
       case CHECKS -> checks();
-      case UNITS -> List.of(junit(stage, 2, "!(slow|long|seeds|process|torture)"));
+      case UNITS -> List.of(junit(stage, 4, "!(slow|long|seeds|process|torture)"));
       case SIMULATOR -> List.of(junit(stage, 1, "seeds&!(slow|long)"));
       case LINT -> List.of(junit(stage, 1, "lint"));
       case SMOKE -> List.of(junit(stage, 1, "smoke&!(slow|long)"), goSmokeTests());
       case NAMED -> List.of(junit(stage, 2, "any()|none()"));
       case TOOLS -> TOOLS.stream().map(Steps::buildTool).toList();
-      case SLOW -> List.of(junit(stage, 2, "(slow|long)&!(seeds|process|torture)"));
+      case SLOW -> List.of(junit(stage, 3, "(slow|long)&!(seeds|process|torture)"));
       case SEEDS -> List.of(junit(stage, 1, "seeds"), replay());
       case PROCESSES -> List.of(junit(stage, 2, "process&!(torture|lint|manual)"));
       case TORTURE -> List.of(junit(stage, 2, "torture"));
@@ -120,11 +121,16 @@ record Steps(Options options) {
         prepare("touch", "target/.built"));
   }
 
-  /// @param forks the number of JVMs, which take the classes from one queue
+  /// @param forks the number of JVMs, which take the classes from one queue. Tests that mostly wait
+  ///   need more than two to keep two cores busy
   /// @param tags a tag expression of JUnit
   private Command junit(Stage stage, int forks, String tags) {
     boolean withLong = options.isRelease() || stage == Stage.NAMED;
     var words = new ArrayList<String>();
+    if (stage == Stage.SEEDS) {
+      // It takes only the CPU time that the tests in real time leave.
+      words.addAll(split("nice -n 19"));
+    }
     options.locale.ifPresent(
         name ->
             words.addAll(
@@ -148,8 +154,8 @@ record Steps(Options options) {
     if (usesJar || !needsC2) {
       words.add("-Dtest.jvm=-XX:+UseSerialGC " + WITHOUT_C2);
     }
-    if (stage == Stage.LINT) {
-      words.add("-DtempDir=surefire-lint"); // it runs beside another Surefire
+    if (stage == Stage.SIMULATOR || stage == Stage.SEEDS) {
+      words.add("-DtempDir=surefire-seeds"); // it runs beside another Surefire
     }
     if (stage == Stage.NAMED) {
       words.add(options.namedTests.orElseThrow());
@@ -176,9 +182,12 @@ record Steps(Options options) {
     return split("mvn -B -ntp -Daether.connector.resumeDownloads=false " + arguments);
   }
 
-  /// The command that each failure of the simulator advises.
+  /// The command that each failure of the simulator advises. It must not compile, because other
+  /// stages use the classes meanwhile.
   private static Step replay() {
-    return new Command(Role.TEST, "ops/simulate", split("ops/simulate --seeds 1 --from 1"));
+    var built = "MAVEN_OPTS=-Dbuilt " + System.getenv().getOrDefault("MAVEN_OPTS", "");
+    var words = concat(List.of("env", built), split("ops/simulate --seeds 1 --from 1"));
+    return new Command(Role.TEST, "ops/simulate", words);
   }
 
   private static Step buildTool(Tool tool) {

@@ -10,9 +10,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import runner.Result.Kind;
 
@@ -83,7 +82,7 @@ final class TestRun {
   }
 
   /// @throws IllegalArgumentException if `--continue` has no commit to continue
-  boolean passes() throws IOException, InterruptedException, ExecutionException {
+  boolean passes() throws IOException {
     long begun = System.nanoTime();
     if (options.continues) {
       takeOverFinishedStages();
@@ -94,9 +93,7 @@ final class TestRun {
     out.println("logs: " + Files.createDirectories(logs));
     var older = Leftovers.find(target, memory);
     for (int round = 1; round <= options.rounds; round++) {
-      for (var phase : Stage.PHASES) {
-        run(phase, round);
-      }
+      run(Order.ofAllStages(), round);
     }
     // A failed test keeps its files on purpose.
     var left =
@@ -142,14 +139,21 @@ final class TestRun {
     }
   }
 
-  private void run(Stage.Phase phase, int round) throws InterruptedException, ExecutionException {
-    var beside = new FutureTask<>(() -> phase.beside().forEach(stage -> run(stage, round)), true);
-    Thread.ofPlatform().daemon().start(beside);
-    phase.stages().forEach(stage -> run(stage, round));
-    beside.get();
+  private void run(Order order, int round) {
+    switch (order) {
+      case Stage stage -> runStage(stage, round);
+      case Order.InTurn(var parts) -> parts.forEach(part -> run(part, round));
+      case Order.Together(var one, var other) -> {
+        var beside =
+            CompletableFuture.runAsync(
+                () -> run(other, round), Thread.ofPlatform().daemon()::start);
+        run(one, round);
+        beside.join();
+      }
+    }
   }
 
-  private void run(Stage stage, int round) {
+  private void runStage(Stage stage, int round) {
     if (!due.contains(stage) || (round > 1 && !stage.isRepeated())) {
       return;
     }

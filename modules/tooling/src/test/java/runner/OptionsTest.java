@@ -3,7 +3,8 @@ package runner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,10 +45,30 @@ final class OptionsTest {
   }
 
   @Test
-  void everyStageIsInOnePhase() {
-    assertThat(
-            Stage.PHASES.stream()
-                .flatMap(phase -> Stream.concat(phase.stages().stream(), phase.beside().stream())))
+  void everyStageRunsOnceAndAfterItsPrerequisites() {
+    assertThat(endedAfter(Order.ofAllStages(), List.of()))
         .containsExactlyInAnyOrder(Stage.values());
+  }
+
+  /// The stages of an order, each of which must find its prerequisites among those that have ended.
+  private static List<Stage> endedAfter(Order order, List<Stage> before) {
+    var ended = new ArrayList<>(before);
+    switch (order) {
+      case Stage stage -> {
+        assertThat(stage.prerequisites()).as("%s", stage).isSubsetOf(before);
+        ended.add(stage);
+      }
+      case Order.InTurn(var parts) -> {
+        for (var part : parts) {
+          ended = new ArrayList<>(endedAfter(part, ended));
+        }
+      }
+      case Order.Together(var one, var other) -> {
+        for (var part : List.of(one, other)) {
+          endedAfter(part, before).stream().skip(before.size()).forEach(ended::add);
+        }
+      }
+    }
+    return ended;
   }
 }

@@ -1,0 +1,56 @@
+package runner;
+
+import static runner.Stage.AOT;
+import static runner.Stage.BUILD;
+import static runner.Stage.CHECKS;
+import static runner.Stage.GO;
+import static runner.Stage.KUBERNETES;
+import static runner.Stage.LINT;
+import static runner.Stage.MANUAL;
+import static runner.Stage.NAMED;
+import static runner.Stage.PACKAGES;
+import static runner.Stage.PROCESSES;
+import static runner.Stage.SAMPLES;
+import static runner.Stage.SCRIPTS;
+import static runner.Stage.SEEDS;
+import static runner.Stage.SETUP;
+import static runner.Stage.SIMULATOR;
+import static runner.Stage.SLOW;
+import static runner.Stage.SMOKE;
+import static runner.Stage.TOOLS;
+import static runner.Stage.TORTURE;
+import static runner.Stage.UNITS;
+
+import java.util.List;
+
+/// Which stages run one after the other, and which at the same time. Stages that only compute run
+/// beside those that often wait. A stage comes after its [Stage#prerequisites].
+sealed interface Order permits Stage, Order.InTurn, Order.Together {
+
+  record InTurn(List<Order> parts) implements Order {}
+
+  record Together(Order one, Order other) implements Order {}
+
+  static Order ofAllStages() {
+    var inRealTime =
+        inTurn(
+            NAMED,
+            SLOW,
+            PROCESSES,
+            TORTURE,
+            AOT,
+            new Together(inTurn(GO, SAMPLES), SCRIPTS),
+            PACKAGES,
+            MANUAL,
+            KUBERNETES);
+    return inTurn(
+        SETUP,
+        new Together(inTurn(BUILD, UNITS), inTurn(CHECKS, TOOLS)),
+        new Together(SIMULATOR, inTurn(LINT, SMOKE)),
+        new Together(SEEDS, inRealTime));
+  }
+
+  private static Order inTurn(Order... parts) {
+    return new InTurn(List.of(parts));
+  }
+}
