@@ -9,13 +9,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The procedures of the manual work one after the other, on one cluster. Only this test finds the
 /// faults that one of them leaves for a later one. It needs the packages in `target/packages`.
 ///
-/// `-Dmanual.seed=N` chooses another order, and `-Dmanual.procedures=a,b` runs only those.
+/// `-Dmanual.seed=N` chooses another order, and `-Dmanual.procedures=a,b` runs only those;
+/// `all` adds the rare ones.
 @Tag("process")
 @Tag("manual")
 final class LifeTest {
@@ -26,21 +25,16 @@ final class LifeTest {
   }
 
   @Test
-  void aClusterLivesThroughTheUsualProcedures() throws IOException {
+  void aClusterLivesThroughTheProcedures() throws IOException {
     long seed = Long.getLong("manual.seed", 1);
-    String names = System.getProperty("manual.procedures");
+    String names = System.getProperty("manual.procedures", "usual");
     var procedures =
-        names == null
-            ? Procedures.order(seed, false)
-            : Stream.of(names.split(",")).map(Procedures::named).toList();
+        switch (names) {
+          case "usual" -> Procedures.order(seed, false);
+          case "all" -> Procedures.order(seed, true);
+          default -> Stream.of(names.split(",")).map(Procedures::named).toList();
+        };
     new Life("seed-" + seed, seed).run(procedures);
-  }
-
-  @Tag("long")
-  @ParameterizedTest
-  @ValueSource(longs = {2, 3, 4})
-  void aClusterLivesThroughAllProcedures(long seed) throws IOException {
-    new Life("all-" + seed, seed).run(Procedures.order(seed, true));
   }
 
   @Tag("long")
