@@ -135,6 +135,8 @@ public final class ProposalQueue {
     reserveForWriters();
   }
 
+  /// Smaller batches cost CPU time, so the window grows with the number of writing connections. It
+  /// does not while a linearizable read or a lease renewal would wait behind their proposals.
   private void reserveForWriters() {
     window.reserveFor(hasReaders || readSinceSweep ? 0 : writers);
   }
