@@ -21,6 +21,9 @@ final class Checks {
   /// A finding that needs action, and the command below it.
   private static final Pattern ADVICE = Pattern.compile("(?m)^(?:WARNING|CRITICAL) .*\\n {4}(.+)");
 
+  /// The code of a finding that needs action.
+  private static final Pattern CODE = Pattern.compile("(?m)^(?:WARNING|CRITICAL) .*\\((\\S+)\\)$");
+
   /// A command below a finding, or a second one in its text.
   private static final Pattern OFFER = Pattern.compile("(?m)(?<=^ {4}).+|(?<=run `)[^`]+");
 
@@ -124,9 +127,7 @@ final class Checks {
         return;
       }
       var advice = ADVICE.matcher(result.output()).results().map(one -> one.group(1)).toList();
-      // It prints such a line for each change of its findings, but only while a member reports.
-      long changes = result.output().lines().filter(line -> line.startsWith("Waiting: ")).count();
-      if (changes == 1 && (result.code() == 1 || advice.equals(before))) {
+      if (hasAwaitedItsFindings(result.output()) && (result.code() == 1 || advice.equals(before))) {
         // A further question to doctor mends nothing, and its exit code is a diagnosis.
         advice.stream()
             .filter(command -> !command.contains("sampo doctor"))
@@ -137,5 +138,14 @@ final class Checks {
       before = advice;
     }
     shell.run("sampo doctor --production --wait 20s");
+  }
+
+  /// Whether `doctor --wait` has had the same findings from its beginning to its end. It prints a
+  /// line for each change of them, but only while a member reports, and none for its last round.
+  static boolean hasAwaitedItsFindings(String output) {
+    var awaited = output.lines().filter(line -> line.startsWith("Waiting: ")).toList();
+    return awaited.size() == 1
+        && List.of(awaited.getFirst().split("[:,] ", -1))
+            .containsAll(CODE.matcher(output).results().map(one -> one.group(1)).toList());
   }
 }
