@@ -6,6 +6,7 @@ import static runner.Stage.CHECKS;
 import static runner.Stage.GO;
 import static runner.Stage.KUBERNETES;
 import static runner.Stage.LINT;
+import static runner.Stage.LONG;
 import static runner.Stage.MANUAL;
 import static runner.Stage.NAMED;
 import static runner.Stage.PACKAGES;
@@ -36,12 +37,12 @@ sealed interface Order permits Stage, Order.InTurn, Order.Together {
         inTurn(
             NAMED,
             SLOW,
-            PROCESSES,
+            PACKAGES,
+            // The manual's machines have a network of their own, and its operator mostly waits.
+            new Together(inTurn(PROCESSES, LONG), MANUAL),
             TORTURE,
             AOT,
             new Together(inTurn(GO, SAMPLES), SCRIPTS),
-            PACKAGES,
-            MANUAL,
             KUBERNETES);
     return inTurn(
         SETUP,

@@ -18,6 +18,7 @@ enum Stage implements Order {
   SLOW(Tier.ALL, "tests without processes that are costly or need real time"),
   SEEDS(Tier.ALL, "500 seeds of the simulator, and the mutations that it must find"),
   PROCESSES(Tier.ALL, "members as processes: clients, attacks, backups, upgrades, the web page"),
+  LONG(Tier.RELEASE, "the rarer and larger cases of processes, and the tests of the last release"),
   TORTURE(Tier.ALL, "members under load and faults, and power cuts"),
   AOT(Tier.NONE, "trains the JVM for the members that scripts start"),
   GO(Tier.ALL, "etcd's Go client and robustness tests, the alerts and the chart"),
@@ -65,7 +66,7 @@ enum Stage implements Order {
           MANUAL,
           KUBERNETES ->
           List.of(SETUP, BUILD);
-      case SLOW, PROCESSES, TORTURE -> List.of(SETUP, BUILD, TOOLS);
+      case SLOW, PROCESSES, LONG, TORTURE -> List.of(SETUP, BUILD, TOOLS);
       case GO, SCRIPTS -> List.of(SETUP, BUILD, TOOLS, AOT);
     };
   }

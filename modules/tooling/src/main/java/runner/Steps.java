@@ -62,7 +62,8 @@ record Steps(Options options) {
       case TOOLS -> TOOLS.stream().map(Steps::buildTool).toList();
       case SLOW -> List.of(junit(stage, 3, "(slow|long)&!(seeds|process|torture)"));
       case SEEDS -> List.of(junit(stage, 1, "seeds"), replay());
-      case PROCESSES -> List.of(junit(stage, 2, "process&!(torture|lint|manual)"));
+      case PROCESSES -> List.of(junit(stage, 2, "process&!(long|torture|lint|manual)"));
+      case LONG -> List.of(junit(stage, 2, "process&long&!(torture|lint|manual)"));
       case TORTURE -> List.of(junit(stage, 2, "torture"));
       case AOT -> List.of(prepare("ops/dev/aot", "--quick"));
       case GO -> goTests();
@@ -125,7 +126,7 @@ record Steps(Options options) {
   ///   need more than two to keep two cores busy
   /// @param tags a tag expression of JUnit
   private Command junit(Stage stage, int forks, String tags) {
-    boolean withLong = options.isRelease() || stage == Stage.NAMED;
+    boolean withLong = options.isRelease() || stage == Stage.NAMED || stage == Stage.LONG;
     var words = new ArrayList<String>();
     if (stage == Stage.SEEDS) {
       // It takes only the CPU time that the tests in real time leave.
@@ -146,7 +147,8 @@ record Steps(Options options) {
 
   private List<String> properties(Stage stage) {
     var words = new ArrayList<String>();
-    boolean usesJar = List.of(Stage.SMOKE, Stage.PROCESSES, Stage.TORTURE).contains(stage);
+    boolean usesJar =
+        List.of(Stage.SMOKE, Stage.PROCESSES, Stage.LONG, Stage.TORTURE).contains(stage);
     boolean needsC2 = List.of(Stage.SEEDS, Stage.NAMED).contains(stage) || options.isRelease();
     if (usesJar) {
       words.add("-Dprocess.classpath=" + TARGET.resolve("sampo.jar"));
@@ -154,8 +156,8 @@ record Steps(Options options) {
     if (usesJar || !needsC2) {
       words.add("-Dtest.jvm=-XX:+UseSerialGC " + WITHOUT_C2);
     }
-    if (stage == Stage.SIMULATOR || stage == Stage.SEEDS) {
-      words.add("-DtempDir=surefire-seeds"); // it runs beside another Surefire
+    if (List.of(Stage.SIMULATOR, Stage.SEEDS, Stage.MANUAL).contains(stage)) {
+      words.add("-DtempDir=surefire-" + stage); // it runs beside another Surefire
     }
     if (stage == Stage.NAMED) {
       words.add(options.namedTests.orElseThrow());
