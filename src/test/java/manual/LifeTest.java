@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /// The procedures of the manual work one after the other, on one cluster. Only this test finds the
 /// faults that one of them leaves for a later one. It needs the packages in `target/packages`.
 ///
-/// `-Dmanual.seed=N` chooses another order, and `-Dmanual.procedures=a,b` runs only those;
-/// `all` adds the rare ones.
+/// `-Dmanual.seed=N` chooses another order, and `-Dmanual.procedures=a,b` runs only those; `all`
+/// adds the rare ones.
 @Tag("process")
 @Tag("manual")
 final class LifeTest {
