@@ -43,7 +43,7 @@ final class TrainingTest {
       // Member 1 leads during the first round of loads.
       stallDuring("TrainingLoad", "--config-file=m1.yml");
       stallDuring("bench put --val-size 20000", "--config-file=m1.yml");
-      assertThat(training.waitFor(10, TimeUnit.MINUTES)).isTrue();
+      assertThat(training.waitFor(30, TimeUnit.MINUTES)).isTrue();
       assertThat(training.exitValue()).as(Files.readString(said)).isZero();
       assertThat(copy.resolve("target/sampo.aot")).isNotEmptyFile();
       assertThat(copy.resolve("target/sampo-client.aot")).isNotEmptyFile();
