@@ -297,6 +297,7 @@
             <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
             <argument>--sun-misc-unsafe-memory-access=allow</argument>
             <argument>-XX:TieredStopAtLevel=1</argument>
+            <argument>-XX:+UseSerialGC</argument>
             <argument>-classpath</argument>
             <classpath/>
             <argument>ops/build/Format.java</argument>

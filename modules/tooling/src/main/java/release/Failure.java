@@ -5,6 +5,7 @@ final class Failure extends RuntimeException {
 
   private static final long serialVersionUID = 1;
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is in a library
   Failure(String format, Object... arguments) {
     super(format.formatted(arguments));
   }

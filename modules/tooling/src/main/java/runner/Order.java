@@ -38,7 +38,7 @@ sealed interface Order permits Stage, Order.InTurn, Order.Together {
             NAMED,
             SLOW,
             PACKAGES,
-            // The manual's machines have a network of their own, and its operator mostly waits.
+            // The manual's machines have a network of their own, and its operator often waits.
             new Together(inTurn(PROCESSES, LONG), MANUAL),
             TORTURE,
             AOT,
