@@ -64,7 +64,7 @@ record Sources(Checkout checkout) {
     var whole = Pattern.compile("(?<![0-9.])" + Pattern.quote(old));
     String files =
         checkout.git("grep", "--no-color", "-lIFz", old, "--", ":!" + CHANGELOG, ":!" + RELEASED);
-    for (String file : files.split("\0")) {
+    for (String file : files.split("\0", 0)) {
       edit(file, text -> whole.matcher(text).replaceAll(version));
     }
     edit(CHANGELOG, text -> text.replaceFirst("(?m)^" + UNRELEASED + "$", headings));

@@ -138,8 +138,9 @@ record Steps(Options options) {
                 List.of("env", "LOCPATH=" + TARGET + "/locales", "LC_ALL=" + name, "LANGUAGE=")));
     words.addAll(mavenWords("test -Dbuilt -Dfast -Dsurefire.failIfNoSpecifiedTests=false"));
     words.addAll(List.of("-Dgroups=" + tags, "-DexcludedGroups=" + (withLong ? "none" : "long")));
-    // This order begins with the longest classes.
-    words.addAll(List.of("-DforkCount=" + forks, "-Dsurefire.runOrder=reversealphabetical"));
+    // The longest classes begin early, so that no core is idle at the end.
+    String order = stage == Stage.UNITS ? "alphabetical" : "reversealphabetical";
+    words.addAll(List.of("-DforkCount=" + forks, "-Dsurefire.runOrder=" + order));
     words.addAll(properties(stage));
     words.addAll(options.forMaven);
     return new Command(Role.JUNIT, "mvn test", words);
