@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,9 +23,16 @@ import runner.Step.Role;
 /// Runs whose stages are short shell commands.
 final class TestRunTest {
 
-  @TempDir Path target;
+  private Path target;
   private final Map<Stage, List<Step>> steps = new EnumMap<>(Stage.class);
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+  /// Git must not find the real checkout, which contains the temporary directory.
+  @BeforeEach
+  void createCheckoutWithoutRepository(@TempDir Path checkout) throws Exception {
+    Files.writeString(checkout.resolve(".git"), "");
+    target = Files.createDirectory(checkout.resolve("target"));
+  }
 
   private void stage(Stage stage, Role role, String... scripts) {
     steps.put(
