@@ -107,7 +107,7 @@ final class StageRun {
       add(Kind.SKIPPED, command.name(), marked[1]);
     }
     var skipped = SKIPPED_IN_GO.matcher(line);
-    if (skipped.matches() && command.role() == Role.TEST) {
+    if (skipped.matches() && command.role() == Role.TEST && !command.isShort()) {
       add(Kind.SKIPPED, skipped.group(1), "see " + log);
     }
     progress.of(line).ifPresent(shown -> out.println("  " + name + ": " + shown));

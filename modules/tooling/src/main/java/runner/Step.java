@@ -6,7 +6,13 @@ import java.util.List;
 sealed interface Step {
 
   /// A command, which fails by its exit code.
-  record Command(Role role, String name, List<String> words) implements Step {}
+  record Command(Role role, String name, List<String> words) implements Step {
+
+    /// Whether it tells Go to leave out the long tests, which Go then reports as skipped.
+    boolean isShort() {
+      return words.contains("-test.short=true");
+    }
+  }
 
   /// Tests that this machine cannot run.
   record Skip(String name, String reason) implements Step {}

@@ -136,6 +136,18 @@ final class TestRunTest {
     assertThat(passes("--release")).isFalse();
   }
 
+  /// The stage is the real one, with a script that prints what Go does.
+  @ParameterizedTest
+  @CsvSource({"--all --may-skip none, true", "--release, false"})
+  void testsThatOnlyAReleaseRunsAreNotSkippedBeforeIt(String arguments, boolean passes)
+      throws Exception {
+    var real = new Steps(new Options(arguments.split(" "))).of(Stage.KUBERNETES).getFirst();
+    var script = Stream.of("sh", "-c", "echo '--- SKIP: TestDisasters (0.00s)'");
+    var words = Stream.concat(script, ((Step.Command) real).words().stream()).toList();
+    steps.put(Stage.KUBERNETES, List.of(new Step.Command(Role.TEST, "kubernetes", words)));
+    assertThat(passes(arguments.split(" "))).isEqualTo(passes);
+  }
+
   @Test
   void inconclusiveAttemptsAreCounted() throws Exception {
     stage(Stage.TORTURE, Role.TEST, verdict("INCONCLUSIVE").repeat(2) + verdict("PASS"));
