@@ -55,6 +55,21 @@ final class ManualTest {
     assertThat(broken).isEmpty();
   }
 
+  /// Members of a release go on printing these, whatever today's sources say.
+  @Test
+  void thePagesAndSectionsThatReleasedMessagesNameStay() {
+    var released =
+        """
+        docs/guides/disasters.md
+        docs/guides/security.md
+        docs/operations.md, "The peer port"
+        docs/operations.md, "When a member has lost its data"
+        docs/operations.md, "When a member is corrupt"
+        docs/start/moving.md
+        """;
+    assertThat(brokenNames(released)).isEmpty();
+  }
+
   @Test
   void theIndexListsEveryPage() {
     var index = DOCS.resolve("README.md");
