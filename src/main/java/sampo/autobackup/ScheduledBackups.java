@@ -20,6 +20,7 @@ import sampo.backup.archive.MemberFiles;
 import sampo.backup.archive.Restorable.Problem;
 import sampo.backup.archive.SavedBackup;
 import sampo.backup.archive.Stamp;
+import sampo.backup.destination.Encryption;
 import sampo.backup.file.EtcdBackup;
 import sampo.config.BackupSettings;
 import sampo.history.wire.SaveBackupResponse;
@@ -245,7 +246,7 @@ final class ScheduledBackups {
     times.saved(now);
     directory.countAttempt();
     String file = directory + "/" + saved.name();
-    String stored = settings.encryption().fingerprint() == 0 ? file : file + ".age";
+    String stored = settings.encryption().fingerprint() == 0 ? file : file + Encryption.SUFFIX;
     requests.end(SaveBackupResponse.newBuilder().setFile(stored).setRevision(saved.revision()));
     LOGGER.info(
         "saved the backup {} of {} MB; the next one is at {}",

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.backup.bolt.Samples;
+import sampo.backup.destination.Encryption;
+import sampo.backup.destination.Location;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.state.mvcc.ReleasedBackup;
@@ -176,6 +178,30 @@ final class SnapshotCommandTest {
     var ran = run("snapshot", "restore", file + ".none", "--data-dir=" + existing.resolve("a/b"));
     assertThat(ran.err()).contains("there is no file");
     assertThat(existing).isEmptyDirectory();
+  }
+
+  /// The list of a backup directory, and the member's log, name a backup without its suffix.
+  @Test
+  void anEncryptedBackupIsFoundWithAndWithoutItsSuffix() throws Exception {
+    var keys = Encryption.newKey();
+    var backups = Files.createDirectory(folder.resolve("backups"));
+    var encryption = Encryption.to(keys.getPublic().toString());
+    try (var destination = Location.parse(backups.toString()).open(encryption)) {
+      destination.write("m1.db", Files.readAllBytes(file));
+    }
+    var key = Files.writeString(folder.resolve("key.txt"), keys.getPrivate().toString());
+    for (String name : List.of("m1.db.age", "m1.db")) {
+      String backup = backups.resolve(name).toString();
+      assertThat(run("snapshot", "status", backup, "--identity=" + key).out())
+          .as(name)
+          .isEqualTo(status("simple"));
+      String into = "--data-dir=" + folder.resolve("from-" + name);
+      assertThat(run("snapshot", "restore", backup, into, "--identity=" + key).out())
+          .startsWith("restored revision 2");
+    }
+    // A file that has the very name comes first.
+    var other = Files.writeString(backups.resolve("m1.db"), "no backup");
+    assertThat(run("snapshot", "status", other.toString(), "--identity=" + key).exit()).isNotZero();
   }
 
   /// Run books give the same flags to `save`, `status` and `restore`.

@@ -1,5 +1,7 @@
 package sampo.backup.destination;
 
+import static sampo.backup.destination.Encryption.SUFFIX;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,8 +16,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /// Adds an [Encryption] to a destination. An encrypted file is stored as `NAME.age`, and callers
 /// see `NAME`. Both kinds of files may be there, because encryption can be switched on and off.
 final class EncryptingDestination implements Destination {
-
-  private static final String SUFFIX = ".age";
 
   /// The names under which a file is stored.
   private enum Form {

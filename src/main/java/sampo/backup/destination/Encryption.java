@@ -40,6 +40,9 @@ public final class Encryption {
   /// Writes unencrypted files, and reads no others.
   public static final Encryption NONE = new Encryption(List.of(), List.of());
 
+  /// Follows the name of a file that is stored encrypted.
+  public static final String SUFFIX = ".age";
+
   private static final byte[] MAGIC = "age-encryption.org/".getBytes(ISO_8859_1);
   private static final String IDENTITY = "AGE-SECRET-KEY-";
 

@@ -113,7 +113,7 @@ public record BackupArgument(String text, BackupSource source) {
     if (List.of("-", "/dev/stdin").contains(text)) {
       return decrypted(System.in, text.equals("-") ? "the standard input" : text, digest, scratch);
     }
-    Path file = Path.of(text);
+    Path file = localFile();
     boolean isStream =
         Files.isReadable(file)
             && !Files.isDirectory(file)
@@ -121,9 +121,17 @@ public record BackupArgument(String text, BackupSource source) {
     if (!isStream) {
       return BackupFile.open(file, digest, scratch);
     }
-    try (var in = new FileInputStream(text)) {
+    try (var in = new FileInputStream(file.toFile())) {
       return decrypted(in, text, digest, scratch);
     }
+  }
+
+  /// Lists and logs name an encrypted backup without its suffix, and a bucket finds it by that
+  /// name.
+  private Path localFile() {
+    Path named = Path.of(text);
+    Path encrypted = Path.of(text + Encryption.SUFFIX);
+    return Files.notExists(named) && Files.isRegularFile(encrypted) ? encrypted : named;
   }
 
   private BackupFile decrypted(InputStream in, String name, Digest digest, Path scratch)
