@@ -16,8 +16,8 @@ import sampo.backup.destination.Destination;
 import sampo.history.Moment;
 import sampo.storage.MemoryBackend;
 
-/// Measures the costs of the archive in docs/reference/performance.md, and prints them. The member
-/// runs in virtual time, and the restore in real time, with 30 ms added to each request.
+/// Measures the costs of the archive, and prints them. The member runs in virtual time, and the
+/// restore in real time, with 30 ms added to each request.
 /// `-Darchive.minutes=1440` measures the whole day; the default is a short run that is
 /// extrapolated.
 ///
