@@ -17,9 +17,8 @@ import sampo.history.Moment;
 import sampo.storage.MemoryBackend;
 
 /// Measures the costs of the archive, and prints them. The member runs in virtual time, and the
-/// restore in real time, with 30 ms added to each request.
-/// `-Darchive.minutes=1440` measures the whole day; the default is a short run that is
-/// extrapolated.
+/// restore in real time, with 30 ms added to each request. `-Darchive.minutes=1440` measures the
+/// whole day; the default is a short run that is extrapolated.
 ///
 /// Only this class finds an archive that is right but sends too many requests or leaves too many
 /// files.
