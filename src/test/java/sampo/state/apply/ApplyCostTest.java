@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import sampo.etcd.EtcdException;
@@ -50,12 +52,14 @@ final class ApplyCostTest {
   /// The default of `--max-txn-ops`.
   private static final int OPERATIONS = 128;
 
+  private static final int TIMED_PASSES = 5;
   private static final long MAX_ALLOCATED = 512L << 20;
 
-  /// The CPU time of a request, in units of [#sortNanos], so that the machine's speed cancels out.
-  private static final double MAX_SORTS = 40;
+  /// The CPU time of a request, in units of [#passNanos]. The unit is Sampo's own code, so that
+  /// both the speed of the machine and the choice of the JIT compiler cancel out.
+  private static final double MAX_PASSES = 500;
 
-  private static final List<ByteString> SHUFFLED = new ArrayList<>();
+  private static final List<byte[]> SHUFFLED = new ArrayList<>();
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final LeaseTable LEASES = new LeaseTable(LeaseListener.NONE);
@@ -76,18 +80,30 @@ final class ApplyCostTest {
     for (int i = 0; i < KEYS; i++) {
       var key = ByteString.copyFromUtf8(String.format(Locale.ROOT, "%064d", i));
       var _ = batch.put(PutRequest.newBuilder().setKey(key).setValue(key).setLease(1).build());
-      SHUFFLED.add(key);
+      SHUFFLED.add(key.toByteArray());
     }
     Collections.shuffle(SHUFFLED, new Random(1));
     batch.commit(1, 1);
   }
 
-  /// The CPU time in which the JDK sorts a tenth of the keys now.
-  private static long sortNanos() {
+  /// The CPU time that one pass over all keys takes now, for a range that returns none of them.
+  private static long passNanos() {
+    var txn = TxnRequest.newBuilder().addSuccess(put());
+    for (int i = 0; i < TIMED_PASSES; i++) {
+      txn.addSuccess(RequestOp.newBuilder().setRequestRange(all().setMaxModRevision(1)));
+    }
     long began = THREADS.getCurrentThreadCpuTime();
-    new ArrayList<>(SHUFFLED.subList(0, KEYS / 10))
-        .sort(ByteString.unsignedLexicographicalComparator());
-    return THREADS.getCurrentThreadCpuTime() - began;
+    apply(Proposal.newBuilder().setTxn(txn).build());
+    return (THREADS.getCurrentThreadCpuTime() - began) / TIMED_PASSES;
+  }
+
+  private static void apply(Proposal proposal) {
+    var batch = STORE.begin();
+    try {
+      var _ = MACHINE.apply(batch, proposal);
+    } finally {
+      batch.abandon();
+    }
   }
 
   private static Stream<Named<Proposal>> requests() {
@@ -160,22 +176,26 @@ final class ApplyCostTest {
   @MethodSource("requests")
   void aSmallRequestCostsLittle(Proposal request) throws InvalidProtocolBufferException {
     var proposal = ProposalGate.read(ProposalGate.admit(request));
-    long sortBefore = sortNanos();
+    long passBefore = passNanos();
     long bytes = THREADS.getCurrentThreadAllocatedBytes();
     long nanos = THREADS.getCurrentThreadCpuTime();
-    var batch = STORE.begin();
     try {
-      var _ = MACHINE.apply(batch, proposal);
+      apply(proposal);
     } catch (EtcdException refused) {
       assertThat(refused).hasMessageContaining("may read at most");
-    } finally {
-      batch.abandon();
     }
     assertThat(THREADS.getCurrentThreadAllocatedBytes() - bytes).isLessThan(MAX_ALLOCATED);
     long used = THREADS.getCurrentThreadCpuTime() - nanos;
-    long sort = Math.max(sortBefore, sortNanos());
-    assertThat((double) used / sort)
-        .as("CPU time, in sorts of a tenth of the keys")
-        .isLessThan(MAX_SORTS);
+    long pass = Math.max(passBefore, passNanos());
+    assertThat((double) used / pass).as("CPU time, in passes over all keys").isLessThan(MAX_PASSES);
+  }
+
+  /// A slow pass would raise the limit of all requests.
+  @Test
+  void aPassOverAllKeysCostsLessThanSortingThem() {
+    long pass = Math.min(passNanos(), passNanos());
+    long began = THREADS.getCurrentThreadCpuTime();
+    new ArrayList<>(SHUFFLED).sort(Arrays::compareUnsigned);
+    assertThat(pass).isLessThan(THREADS.getCurrentThreadCpuTime() - began);
   }
 }
