@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
@@ -22,7 +23,11 @@ import sampo.fixture.Nodes;
 final class IdleLeasesTest {
 
   private static final String LEASE = "pekko.coordination.lease.sampo";
-  private static final int COUNT = Integer.getInteger("leases", 1000);
+  private static final int COUNT = Integer.getInteger("pekko-leases", 1000);
+
+  /// On a busy machine, many more attempts at once all exceed their timeout.
+  private static final int AT_ONCE = 1000;
+
   private static final int COUNTED_REQUESTS = 8;
 
   @Test
@@ -41,7 +46,9 @@ final class IdleLeasesTest {
               .mapToObj(i -> LeaseProvider.get(node).getLease("shard-" + i, LEASE, "one"))
               .toList();
       // As shards do, the leases try again after a timeout.
-      await().ignoreExceptions().until(() -> acquireAll(leases));
+      for (var some : leases.stream().gather(Gatherers.windowFixed(AT_ONCE)).toList()) {
+        await().ignoreExceptions().until(() -> acquireAll(some));
+      }
       var requests = new AtomicInteger();
       long begun = System.nanoTime();
       ClientSystem.get(node)
