@@ -165,9 +165,6 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
     release();
     compactor.tick(requests, this::release);
     boolean hasRoom = quota.fits(0);
-    if (hasRoom) {
-      lastRoomNanos = member.time().nanoTime();
-    }
     // Writes in flight can take the store above its limit until the compaction is done.
     if (quota.isAlarmed() || !protects || !(hasRoom || mayWait(0, lastRoomNanos))) {
       quota.tick(requests, protects || (quota.isAlarmed() && compactor.mandate() != Mandate.NONE));
@@ -176,6 +173,10 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
 
   /// Continues the writes that have room or may not wait longer.
   private void release() {
+    // Not only at ticks: the released writes can take all room of a compaction before the next one.
+    if (quota.fits(0)) {
+      lastRoomNanos = member.time().nanoTime();
+    }
     var due = new ArrayList<Waiter>();
     synchronized (this) {
       long room = waiters.isEmpty() ? 0 : disk.room();

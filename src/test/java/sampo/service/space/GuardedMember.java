@@ -190,6 +190,10 @@ final class GuardedMember {
         .join();
   }
 
+  void passWithoutTick(Duration duration) {
+    time.advance(duration);
+  }
+
   /// Lets time pass, and waits after each second for the compactions that it has caused.
   void pass(int seconds) {
     pass(seconds, Duration.ofSeconds(1));

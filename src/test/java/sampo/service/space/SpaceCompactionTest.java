@@ -231,6 +231,23 @@ final class SpaceCompactionTest {
     assertThat(guarded.view().compactRevision()).isEqualTo(8);
   }
 
+  /// The puts that bypass the guard stand for those that other members have admitted.
+  @Test
+  void roomBetweenTwoTicksDefersTheAlarm() {
+    var archive = new LaggingArchive();
+    archive.archived.puts(199, _ -> "/big", VALUE);
+    member.kv().put(request("/big", 2 * VALUE)).join();
+    archive.archived.passWithoutTick(Duration.ofSeconds(3));
+    archive.restorable = 8;
+    assertThat(archive.archived.put("/big", VALUE)).isEqualTo(OK);
+
+    member.kv().put(request("/big", 10 * VALUE)).join();
+    assertThat(guarded.view().liveBytes()).isGreaterThan(QUOTA);
+    archive.archived.pass(1);
+
+    assertThat(archive.archived.isAlarmed()).isFalse();
+  }
+
   @Test
   void anArchiveThatFailsCostsTheOldestHistoryAndNoWrite() {
     var archive = new LaggingArchive();
