@@ -139,6 +139,12 @@ final class Life implements Run {
         value, _ -> new LifeWrite(last, Long.parseLong(value.toStringUtf8())));
   }
 
+  /// Takes its place from a write that is lost with its history, because another history can apply
+  /// the same request.
+  void forget(ByteString value) {
+    writes.remove(value);
+  }
+
   /// The write of a value that some store has applied.
   LifeWrite writeOf(ByteString value) {
     return Objects.requireNonNull(writes.get(value));

@@ -26,7 +26,7 @@ import simulation.LifeExcuses.Position;
 /// Checks the properties of an [Installation] against the contents of its disks, never against the
 /// evidence of a member. It grants [LifeExcuses] when a history begins.
 ///
-/// - [Property#ONE_HISTORY] has no excuse.
+/// - [Property#ONE_HISTORY] has no excuse: a write has one place while any directory has it.
 /// - [Property#NEWEST_STATE] for writes and [Property#LINEARIZABILITY] for reads: a response lacks
 ///   no write that an earlier one has shown, as long as that write is kept anywhere.
 /// - [Property#FRESH_REVISIONS] and [Property#OWN_BACKUPS].
@@ -77,6 +77,10 @@ final class LifeChecker {
 
   LifeWrite applied(LifeHost host, LifeWrite last, ByteString value) {
     LifeWrite write = life.applied(value, last);
+    if (write.parent != last && isLostWithItsDisks(write)) {
+      life.forget(value);
+      write = life.applied(value, last);
+    }
     if (write.parent != last) {
       life.fail(
           Property.ONE_HISTORY,
@@ -84,6 +88,12 @@ final class LifeChecker {
               .formatted(host, write, last, write.parent));
     }
     return write;
+  }
+
+  /// The log of a stale survivor may still have its request, or its member may propose it again.
+  private boolean isLostWithItsDisks(LifeWrite write) {
+    return Stream.concat(aside.stream(), directories().map(each -> each.last))
+        .noneMatch(each -> each.contains(write));
   }
 
   void installs(LifeHost host, LifeWrite received) {
@@ -199,7 +209,7 @@ final class LifeChecker {
         .forEach(
             each -> givenWay.put(each.directory, new GivenWay(each.survivor, beginning.state())));
     noteUnknown(host, flags, beginning);
-    if (olderCopies.containsKey(host.directory)) {
+    if (olderCopies.containsKey(host.directory) || continuesOlderCopy(flags.survivor())) {
       grantOlderCopy(beginning);
     }
     if (original != null && !original.checker.isTwin(cluster)) {
@@ -212,6 +222,13 @@ final class LifeChecker {
       excuses.grant(Excuse.GIVEN_UP, beginning);
     }
     noteRevisions(host, beginning);
+  }
+
+  /// The survivor chooses the history, also if another member restores its backups.
+  private boolean continuesOlderCopy(@Nullable Survivor order) {
+    return order != null
+        && cluster.those(each -> each.name.equals(order.name())).stream()
+            .anyMatch(each -> olderCopies.containsKey(each.directory));
   }
 
   private void noteRevisions(LifeHost host, Beginning beginning) {

@@ -71,10 +71,12 @@ final class LifeExcuses {
       return state.contains(common) || (hasLog && common.number < number);
     }
 
-    /// Whether this recovery has given a write its revision, from a bump that was too low.
+    /// Whether this recovery has given a write its revision, from a bump that was too low. A
+    /// watcher resumes after its revision, so only a bump beyond the next one tells it of a
+    /// compaction.
     private boolean reuses(Position now, Position earlier) {
       return firstRevision > 0
-          && firstRevision <= Math.min(earlier.revision, now.revision)
+          && firstRevision <= Math.min(earlier.revision + 1, now.revision)
           && now.revision < firstRevision + LifeStartup.BUMP
           && now.write.contains(state);
     }

@@ -66,7 +66,7 @@ final class LifeOperator {
     lastRemedy = -1;
     pasted.clear();
     printedBefore = Set.of();
-    for (round = 0; !life.await(4, this::serves); round++) {
+    for (round = 0; !life.await(secondsOfRound(), this::serves); round++) {
       var symptoms = symptoms();
       if (round == MAX_ROUNDS) {
         throw Property.ADVICE_HELPS.violation(
@@ -83,6 +83,12 @@ final class LifeOperator {
     cluster.client.watcher.catchUp(probe);
     life.count("--", "episodes");
     cluster.checker.settled();
+  }
+
+  /// Late rounds are shorter. A member that is rejected and restarted in a cycle may otherwise be
+  /// starting in every second round, and so never print its command in two in a row.
+  private int secondsOfRound() {
+    return round < MAX_ROUNDS / 2 ? 4 : 1 + round % 4;
   }
 
   /// As the manual says. All other settings of a recovery stay.
