@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.startup.Decision;
 import simulation.LifeExcuses.Excuse;
 
@@ -83,6 +85,15 @@ final class LifeTest {
 
   private static String[] each(String prefix, Enum<?>[] values) {
     return Stream.of(values).map(value -> prefix + value).toArray(String[]::new);
+  }
+
+  /// Lives beyond the usual seeds in which the advice, or a checker, has been wrong.
+  @ParameterizedTest
+  @ValueSource(longs = {2964, 3145, 4491, 4935, 9818, 10093, 11218, 14090})
+  void aRareLifeKeepsAllRules(long seed) {
+    assertThat(Seeds.run(Focus.LIVES, Climate.MIXED, seed, 1, 1, () -> false).bad())
+        .extracting(bad -> bad.violation().getMessage())
+        .isEmpty();
   }
 
   @Test

@@ -306,33 +306,34 @@ final class Remedies {
       var start = Step.restart(silent, new Setting.ContinueFrom(order.get()));
       return unlessEarly(
           Remedy.of("To start them so", start),
-          Optional.of(withSuffix(GONE + ", and cannot start again", order.get(), false, true)));
+          Stream.of(withSuffix(GONE + ", and cannot start again", order.get(), false, true)));
     }
     return unlessEarly(Remedy.start(silent), withoutSilent(silent));
   }
 
   /// A member that is only starting must not be given up.
-  private Stream<Remedy> unlessEarly(Remedy start, Optional<Remedy> giveUp) {
-    return Stream.concat(Stream.of(start), giveUp.filter(_ -> evidence.isSilenceLong()).stream());
+  private Stream<Remedy> unlessEarly(Remedy start, Stream<Remedy> giveUp) {
+    return Stream.concat(Stream.of(start), giveUp.filter(_ -> evidence.isSilenceLong()));
   }
 
-  private Optional<Remedy> withoutSilent(List<String> silent) {
+  private Stream<Remedy> withoutSilent(List<String> silent) {
+    var naming = Remedy.of("If other members run", Step.restart(self(), new Setting.AllMembers()));
     if (!running.isEmpty() || reports.stream().noneMatch(each -> each.powers().bootstraps())) {
-      return Optional.of(
-          Remedy.of("If other members run", Step.restart(self(), new Setting.AllMembers())));
+      return Stream.of(naming);
     }
     Setting list = list(waiting());
     if (evidence.ownRecord().isEmpty() && silent.stream().allMatch(evidence::isNamed)) {
-      return Optional.of(
-          Remedy.of(GONE + ", to begin without their data", Step.restart(waiting(), list)));
+      // Without a record, the flags may name only members that the cluster has replaced.
+      return Stream.of(
+          Remedy.of(GONE + ", to begin without their data", Step.restart(waiting(), list)), naming);
     }
     var declaring = declaring();
     if (declaring.isEmpty()) {
-      return lastTimeline(GONE + ", to restore the last backups without them");
+      return lastTimeline(GONE + ", to restore the last backups without them").stream();
     }
     var others = new ArrayList<>(waiting());
     others.removeAll(declaring);
-    return Optional.of(
+    return Stream.of(
         Remedy.of(
             GONE,
             Step.restart(declaring, list, new Setting.AcceptLoss()),

@@ -370,7 +370,10 @@ final class Availability {
                 links.silent().values().stream().map(Silence::id))
             .flatMap(id -> links.address(id).stream())
             .toList();
-    return holders.isEmpty() ? "" : links.command(Remedy.continuation(holders, all));
+    // Members that still bootstrap have nothing to continue from, and hide those that have.
+    boolean areBlank =
+        links.members().stream().allMatch(one -> one.term() == 0 && one.commitIndex() == 0);
+    return holders.isEmpty() || areBlank ? "" : links.command(Remedy.continuation(holders, all));
   }
 
   /// Each text has the id of the finding that it replaces, which scripts search for.
