@@ -139,8 +139,7 @@ final class Life implements Run {
         value, _ -> new LifeWrite(last, Long.parseLong(value.toStringUtf8())));
   }
 
-  /// Takes its place from a write that is lost with its history, because another history can apply
-  /// the same request.
+  /// Forgets a write that is lost with its history, so that another history may apply its request.
   void forget(ByteString value) {
     writes.remove(value);
   }

@@ -87,7 +87,7 @@ final class LifeTest {
     return Stream.of(values).map(value -> prefix + value).toArray(String[]::new);
   }
 
-  /// Lives beyond the usual seeds in which the advice, or a checker, has been wrong.
+  /// Lives beyond the usual seeds that need rare advice, or a rare case of a checker.
   @ParameterizedTest
   @ValueSource(longs = {2964, 3145, 4491, 4935, 9818, 10093, 11218, 14090})
   void aRareLifeKeepsAllRules(long seed) {

@@ -323,6 +323,7 @@ final class Availability {
     }
     var newest =
         links.members().stream()
+            .filter(one -> one.hasLostData() || !isBlank(one))
             .max(
                 Comparator.comparing((Health one) -> !one.hasLostData())
                     .thenComparingLong(Health::commitIndex));
@@ -370,10 +371,14 @@ final class Availability {
                 links.silent().values().stream().map(Silence::id))
             .flatMap(id -> links.address(id).stream())
             .toList();
-    // Members that still bootstrap have nothing to continue from, and hide those that have.
-    boolean areBlank =
-        links.members().stream().allMatch(one -> one.term() == 0 && one.commitIndex() == 0);
-    return holders.isEmpty() || areBlank ? "" : links.command(Remedy.continuation(holders, all));
+    return holders.isEmpty() || links.members().stream().allMatch(Availability::isBlank)
+        ? ""
+        : links.command(Remedy.continuation(holders, all));
+  }
+
+  /// Such a member has nothing to continue from, and its cluster id may not be that of the data.
+  private static boolean isBlank(Health member) {
+    return member.term() == 0 && member.commitIndex() == 0;
   }
 
   /// Each text has the id of the finding that it replaces, which scripts search for.

@@ -120,6 +120,15 @@ final class SplitsTest {
         .contains("--continue-from=m1@c ");
   }
 
+  @Test
+  void aMemberThatHasNeverHadDataIsNoSurvivor() {
+    var gone = Silence.Kind.NOT_RUNNING;
+    var silent = Map.of("m2", new Silence("2", gone, ""), "m3", new Silence("3", gone, ""));
+    assertThat(findings(silent, member(1, null, Lineage.NONE)).getFirst().text())
+        .contains("1 of 3 voters can vote")
+        .doesNotContain("--continue-from");
+  }
+
   /// Sampo 0.4 reads the bytes before the record, and writes only those.
   @Test
   void theRecordOfARecoveryOutlivesElectionsAndFollowsTheReleasedBytes() throws IOException {
