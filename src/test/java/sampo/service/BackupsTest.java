@@ -3,10 +3,8 @@ package sampo.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +28,14 @@ final class BackupsTest {
 
   private final JvmMember member = JvmMember.start();
   private final Maintenance maintenance = member.maintenance();
-  private final ExecutorService connection = Executors.newSingleThreadExecutor();
+
+  /// The tasks for the thread of the connection, which the test runs itself.
+  private final Queue<Runnable> connection = new ArrayDeque<>();
 
   @BeforeEach
   void fill() {
+    // No task can tell that the thread for bulk reads is idle: it may overtake those that wait.
+    member.readInline();
     var value = ByteString.copyFrom(new byte[100_000]);
     for (int i = 0; i < 50; i++) {
       var key = ByteString.copyFromUtf8("key" + i);
@@ -43,7 +45,6 @@ final class BackupsTest {
 
   @AfterEach
   void close() {
-    connection.shutdown();
     member.close();
   }
 
@@ -102,18 +103,19 @@ final class BackupsTest {
     }
 
     Client(BiFunction<Client, Caller, RequestListener<SnapshotRequest>> opens) {
-      listener = opens.apply(this, Caller.inside(connection));
-      connection.execute(() -> listener.next(SnapshotRequest.getDefaultInstance()));
+      listener = opens.apply(this, Caller.inside(connection::add));
+      connection.add(() -> listener.next(SnapshotRequest.getDefaultInstance()));
+      runUntilIdle();
     }
 
     void read() {
-      awaitIdle();
-      connection.execute(listener::ready);
-      awaitIdle();
+      runUntilIdle();
+      connection.add(listener::ready);
+      runUntilIdle();
     }
 
     @Nullable Throwable failure() {
-      awaitIdle();
+      runUntilIdle();
       return failure;
     }
 
@@ -137,17 +139,9 @@ final class BackupsTest {
     }
   }
 
-  /// Waits until both threads are idle. A request begins on the thread of the connection, is read
-  /// on the thread for bulk reads, and is sent on the thread of the connection.
-  private void awaitIdle() {
-    for (int i = 0; i < 3; i++) {
-      pass(connection);
-      pass(member.context().bulkReads());
+  private void runUntilIdle() {
+    while (!connection.isEmpty()) {
+      connection.remove().run();
     }
-    pass(connection);
-  }
-
-  private static void pass(Executor thread) {
-    CompletableFuture.runAsync(() -> {}, thread).join();
   }
 }
