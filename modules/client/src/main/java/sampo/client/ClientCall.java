@@ -205,23 +205,44 @@ final class ClientCall<R> {
 
   private void send(MemberConnection connection) {
     if (outcome.enterSent(connection)) {
-      var numbered = write;
-      var id = numbered == null ? null : numbered.id();
       observed.sent();
-      var maxWait = isRetryable() ? deadline.ofAttempt(connection) : deadline.left();
-      var total = isKeyRead() ? deadline.left() : maxWait;
-      var sent =
-          connection.ask(
-              request.kind(),
-              request.bytes(),
-              id,
-              maxWait,
-              total,
-              () -> !outcome.result().isDone());
-      proceed(
-          sent.handle((answer, failure) -> () -> onEnd(connection, answer, failure)),
-          Runnable::run);
+      boolean isRenewal = request.kind() == AskProtocol.Kind.LEASE_KEEP_ALIVE;
+      proceed(isRenewal ? renew(connection) : ask(connection), Runnable::run);
     }
+  }
+
+  /// @return the next step
+  private CompletionStage<Runnable> ask(MemberConnection connection) {
+    var numbered = write;
+    var id = numbered == null ? null : numbered.id();
+    var maxWait = isRetryable() ? deadline.ofAttempt(connection) : deadline.left();
+    var total = isKeyRead() ? deadline.left() : maxWait;
+    return connection
+        .ask(request.kind(), request.bytes(), id, maxWait, total, () -> !outcome.result().isDone())
+        .handle((answer, failure) -> () -> onEnd(connection, answer, failure));
+  }
+
+  /// The attempts of a renewal are short, so that it can try several members before its lease ends.
+  /// All members may be slower than that, as when the leader's disk is. So an attempt stays open
+  /// beside the next ones, and its success still counts.
+  ///
+  /// @return the next step
+  private CompletionStage<Runnable> renew(MemberConnection connection) {
+    var next = new CompletableFuture<Runnable>();
+    var timer =
+        threads.after(
+            deadline.ofAttempt(connection), () -> next.complete(() -> unanswered(connection)));
+    connection
+        .ask(request.kind(), request.bytes(), null, deadline.left())
+        .whenComplete(
+            (answer, failure) -> {
+              timer.cancel();
+              Runnable end = () -> onEnd(connection, answer, failure);
+              if (!next.complete(end) && answer instanceof AskProtocol.Done) {
+                guard(end);
+              }
+            });
+    return next;
   }
 
   private void onEnd(
