@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoublePredicate;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -145,17 +146,19 @@ final class DiagnosisMatrix {
           assertThat(put(1)).isTrue();
           operator.expectPage(member(0), List.of());
           healthy = scrape(Situation.FIRST_START);
-          expectHealthy("sampo_withdrawn", 0);
-          expectHealthy("sampo_disk_stalled", 0);
-          expectHealthy("etcd_server_has_leader", 1);
+          expectHealthy("sampo_withdrawn", value -> value == 0);
+          expectHealthy("sampo_disk_stalled", value -> value == 0);
+          expectHealthy("etcd_server_has_leader", value -> value == 1);
+          // A member that has just started may find a gap after the page was read.
+          expectHealthy("sampo_archive_lag_seconds", seconds -> seconds <= 30);
         });
   }
 
   /// The healthy scrape stands for minutes, so a brief state in it would fire an alert.
-  private void expectHealthy(String metric, double value) {
+  private void expectHealthy(String metric, DoublePredicate isHealthy) {
     assertThat(healthy.keySet())
         .filteredOn(series -> series.startsWith(metric + "{"))
-        .allMatch(series -> healthy.get(series) == value);
+        .allMatch(series -> isHealthy.test(healthy.get(series)));
   }
 
   private static String id(Member member) {
