@@ -32,7 +32,8 @@ import sampo.storage.RowFile.Table;
 ///    record whose tables are all intact gives the beginning; without one it is the empty database.
 /// 2. A log continues these rows if it begins with the next sequence number ([RowFile]). So does a
 ///    contiguous table that the manifest does not name yet, if a log shows that it ends with a
-///    write.
+///    write. Such tables are left from another database if the log that the manifest names has
+///    other changes under the same numbers.
 /// 3. Each manifest leads to a state. That of `CURRENT` counts if none of its files is missing,
 ///    because the others may be left from another database. Otherwise the newest one counts.
 final class WholeRows {
@@ -155,7 +156,34 @@ final class WholeRows {
     }
   }
 
-  private void follow() {
+  private void follow() throws IOException {
+    long begin = end;
+    Log named = logs.get(base.log);
+    followFlushes();
+    followNamed(named);
+    for (Log next = logAfter(end); next != null; next = logAfter(end)) {
+      append(next);
+    }
+    if (named != null && !following.contains(named) && contradicts(named, begin)) {
+      // Any file that the manifest does not name may be of the other database.
+      following.clear();
+      end = begin;
+      followNamed(named);
+    }
+  }
+
+  /// Whether a log and the [#following] files differ in a change after a sequence number.
+  private boolean contradicts(Log log, long after) throws IOException {
+    long from = Math.max(after + 1, log.first());
+    long to = Math.min(end, log.last());
+    long sum = 0;
+    for (RowFile file : following) {
+      sum += file.first() <= to ? file.checksum(from, to) : 0;
+    }
+    return sum != log.checksum(from, to);
+  }
+
+  private void followFlushes() {
     var flushed = new ArrayList<Table>();
     for (Table next = flushedAfter(end); next != null; next = flushedAfter(next.last())) {
       flushed.add(next);
@@ -164,17 +192,16 @@ final class WholeRows {
         flushed.clear();
       }
     }
+  }
+
+  private void followNamed(@Nullable Log named) {
     // The tables can end below their log: a compaction drops deletions, and a power cut leaves
     // numbers unused.
-    Log named = logs.get(base.log);
     if (following.isEmpty()
         && named != null
         && named.first() > end
         && named.first() <= base.sequence + 1) {
       append(named);
-    }
-    for (Log next = logAfter(end); next != null; next = logAfter(end)) {
-      append(next);
     }
   }
 

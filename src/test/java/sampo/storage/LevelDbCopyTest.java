@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import process.fixture.Folders;
 import sampo.storage.LevelDbCopy.Loss;
@@ -288,15 +289,28 @@ final class LevelDbCopyTest {
     assertThat(assemble(Map.of(4, ".*"))).isEqualTo(new Result(3, null));
   }
 
-  /// `rsync` without `--delete` keeps the files of a store that was replaced since.
+  /// `rsync` without `--delete` keeps the files of a store that was replaced since. Its tables are
+  /// compacted, or look like flushes of the new log. With the seed 1 both have the same first rows.
+  @ParameterizedTest
+  @CsvSource({"wrwrwcwww, ww, 2", "wrwrwww, ww, 2", "wwwfw, wd, 1", "wfwww, wd, 1", "dfwww, ww, 1"})
+  void filesOfAnEarlierDatabaseAreNotTakenForNewer(String earlier, String later, int seed)
+      throws IOException {
+    for (boolean isNative : List.of(true, false)) {
+      var copy = new HashMap<String, Copied>();
+      run(earlier, isNative, new Random(1));
+      moments.getLast().files.forEach((name, bytes) -> copy.put(name, new Copied(bytes, -1)));
+      run(later, isNative, new Random(seed));
+      moments.getLast().files.forEach((name, bytes) -> copy.put(name, new Copied(bytes, -1)));
+      Result result = assemble(copy, "two databases");
+      assertThat(result.writes).isEqualTo(2);
+      assertThat(result.hasHole()).as("the later rows of the other are reported").isTrue();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void filesOfAnEarlierDatabaseAreNotTakenForNewer(boolean isNative) throws IOException {
-    run("wrwrwrwrwwwww", isNative, new Random(1));
-    var copy = new HashMap<String, Copied>();
-    moments.getLast().files.forEach((name, bytes) -> copy.put(name, new Copied(bytes, -1)));
-    run("ww", isNative, new Random(2));
-    moments.getLast().files.forEach((name, bytes) -> copy.put(name, new Copied(bytes, -1)));
-    assertThat(assemble(copy, "two databases").writes).isEqualTo(2);
+  void aLogThatWasCopiedEarlyIsContinuedByItsFlush(boolean isNative) throws IOException {
+    run("wdwfw", isNative, new Random(1));
+    assertThat(assemble(Map.of(1, ".*", 4, ".*\\.(sst|log)"))).isEqualTo(new Result(4, null));
   }
 }
