@@ -33,7 +33,8 @@ func TestOperations(t *testing.T) {
 	require.EventuallyWithT(t, func(c *assert.CollectT) { requireLeads(r, c, 1) }, stepTimeout, time.Second)
 	r.step("uninstall and install", 3, func() {
 		r.uninstall()
-		r.helm("install", "disasterRecovery.enabled=true")
+		// With a history of one job, a scheduled backup would make Kubernetes delete the job that restore reads.
+		r.helm("install", "disasterRecovery.enabled=true", "disasterRecovery.cronjob.historyLimit=2")
 	})
 	r.step("lose all volumes, and restore", 3, func() { restore(r) })
 

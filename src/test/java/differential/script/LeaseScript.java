@@ -3,7 +3,6 @@ package differential.script;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import differential.step.Answer;
-import differential.step.IdAliases;
 import differential.step.KeepAlive;
 import differential.step.Ranges;
 import differential.step.Step;
@@ -37,6 +36,10 @@ public final class LeaseScript implements Script {
   private static final int MOST = 30;
   private static final long LONGEST_TTL = 9_000_000_000L;
   private static final long SHORT_TTL = 60;
+
+  /// Transactions compare ids by size, and generated ids differ between systems and runs. So an id
+  /// that the script chooses must be below all of them, or above.
+  private static final long LARGE_ID = Long.MAX_VALUE - 1;
 
   private final Dice dice;
   private final Deque<Step> due = new ArrayDeque<>();
@@ -124,7 +127,7 @@ public final class LeaseScript implements Script {
   private long lease() {
     return !live.isEmpty() && dice.chance(80)
         ? dice.pick(live)
-        : dice.pick(0L, -1L, 59L, 60L, Long.MIN_VALUE, Long.MAX_VALUE, 4711L, IdAliases.alias(999));
+        : dice.pick(0L, -1L, 59L, 60L, Long.MIN_VALUE, Long.MAX_VALUE, 4711L, LARGE_ID);
   }
 
   private Step keepAlive() {
