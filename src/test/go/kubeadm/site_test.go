@@ -208,6 +208,8 @@ func (s *site) requireRuns(c *assert.CollectT, node string, wanted store) {
 	require.Equal(c, len(s.nodes), strings.Count(members, ", started, "), members)
 	require.Equal(c, len(s.nodes), strings.Count(members, ", false"), members)
 	ask("test ! -e /var/lib/etcd/sampo/member/wal") // etcd has never run there
+	// The API server's probe has its own connection to the store. Until it is back, the kubelet may restart the server.
+	ask(curl + "https://$(hostname):6443/livez")
 	require.Equal(c, "True", ask("kubectl --kubeconfig=/etc/kubernetes/admin.conf get node "+node+
 		` -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'`))
 }
