@@ -39,11 +39,12 @@ sealed interface Order permits Stage, Order.InTurn, Order.Together {
             SLOW,
             PACKAGES,
             // The manual's machines have a network of their own, and its operator often waits.
-            new Together(inTurn(PROCESSES, LONG), MANUAL),
+            new Together(PROCESSES, MANUAL),
             TORTURE,
             AOT,
             new Together(inTurn(GO, SAMPLES), SCRIPTS),
-            KUBERNETES);
+            // The nodes have a network of their own too, and mostly wait for Kubernetes' timers.
+            new Together(LONG, KUBERNETES));
     return inTurn(
         SETUP,
         new Together(inTurn(BUILD, UNITS), inTurn(CHECKS, TOOLS)),

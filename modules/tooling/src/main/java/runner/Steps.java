@@ -139,7 +139,8 @@ record Steps(Options options) {
     words.addAll(mavenWords("test -Dbuilt -Dfast -Dsurefire.failIfNoSpecifiedTests=false"));
     words.addAll(List.of("-Dgroups=" + tags, "-DexcludedGroups=" + (withLong ? "none" : "long")));
     // The longest classes begin early, so that no core is idle at the end.
-    String order = stage == Stage.UNITS ? "alphabetical" : "reversealphabetical";
+    boolean longestFromA = stage == Stage.UNITS || stage == Stage.LONG;
+    String order = longestFromA ? "alphabetical" : "reversealphabetical";
     words.addAll(List.of("-DforkCount=" + forks, "-Dsurefire.runOrder=" + order));
     words.addAll(properties(stage));
     words.addAll(options.forMaven);
