@@ -6,7 +6,7 @@
 
   <groupId>sampo</groupId>
   <artifactId>sampo-parent</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Sampo parent</name>
   <description>The versions and the build that the modules of Sampo share.</description>

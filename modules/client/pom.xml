@@ -7,7 +7,7 @@
   <parent>
     <groupId>sampo</groupId>
     <artifactId>sampo-parent</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.7.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sampo-client</artifactId>

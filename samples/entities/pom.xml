@@ -18,7 +18,7 @@
     <dependency>
       <groupId>sampo</groupId>
       <artifactId>sampo-pekko</artifactId>
-      <version>0.6.0-SNAPSHOT</version>
+      <version>0.7.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

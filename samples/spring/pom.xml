@@ -31,7 +31,7 @@
     <dependency>
       <groupId>sampo</groupId>
       <artifactId>sampo-spring-boot-starter</artifactId>
-      <version>0.6.0-SNAPSHOT</version>
+      <version>0.7.0-SNAPSHOT</version>
     </dependency>
 
     <dependency>
@@ -42,7 +42,7 @@
     <dependency>
       <groupId>sampo</groupId>
       <artifactId>sampo-junit</artifactId>
-      <version>0.6.0-SNAPSHOT</version>
+      <version>0.7.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

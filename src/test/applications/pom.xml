@@ -33,7 +33,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <sampo.version>0.6.0-SNAPSHOT</sampo.version>
+    <sampo.version>0.7.0-SNAPSHOT</sampo.version>
   </properties>
 
   <build>

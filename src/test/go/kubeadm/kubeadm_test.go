@@ -12,8 +12,8 @@ import (
 )
 
 var (
-	sampo     = store{"registry.example/sampo/etcd:100.6.0\n", "/var/lib/etcd/sampo", true}
-	nextSampo = store{"registry.example/sampo/etcd:100.7.0\n", "/var/lib/etcd/sampo", true}
+	sampo     = store{"registry.example/sampo/etcd:100.7.0\n", "/var/lib/etcd/sampo", true}
+	nextSampo = store{"registry.example/sampo/etcd:100.8.0\n", "/var/lib/etcd/sampo", true}
 	etcd      = store{"registry.k8s.io/etcd:", "/var/lib/etcd", false}
 )
 
@@ -58,8 +58,8 @@ func TestSampoOutlastsMistakes(t *testing.T) {
 		require.Contains(t, said, "Skipping etcd upgrade")
 	})
 	s.step("upgrade to an image that cannot start", sampo, func() {
-		s.run("m1", s.prepared(`configure '"imageRepository": "registry.example/sampo", "imageTag": "100.8.0"' &&
-			ctr --namespace k8s.io images tag localhost/pause:test registry.example/sampo/etcd:100.8.0 &&
+		s.run("m1", s.prepared(`configure '"imageRepository": "registry.example/sampo", "imageTag": "100.9.0"' &&
+			ctr --namespace k8s.io images tag localhost/pause:test registry.example/sampo/etcd:100.9.0 &&
 			printf '%s\n' 'apiVersion: kubeadm.k8s.io/v1beta4' 'kind: UpgradeConfiguration' 'timeouts: {upgradeManifests: 30s}' >upgrade.yaml`))
 		said, err := s.try("m1", "kubeadm upgrade node phase control-plane --config upgrade.yaml")
 		require.Error(t, err, said)
