@@ -73,7 +73,7 @@ final class MixedClientsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"SAMPO_0_2_0", "SAMPO_0_3_0", "SAMPO_0_4_0", "SAMPO_0_5_0"})
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "SAMPO_(?!0_1_0)\\d.*")
   void oldAndNewClientsTakeTurns(Program release) throws Exception {
     release.missing().ifPresent(Assumptions::abort);
     start(release);

@@ -41,7 +41,7 @@ import process.fixture.ReleasedJar;
 @Tag("long")
 final class ReleasedTestsTest {
 
-  private static final ReleasedJar RELEASE = ReleasedJar.V0_5_0;
+  private static final ReleasedJar RELEASE = ReleasedJar.last();
   private static final Path DIFFERENCES = Path.of("src/test/resources/released-tests.patch");
 
   /// Their tests, fixtures and settings are compiled together with those of `src/test`.
@@ -49,7 +49,14 @@ final class ReleasedTestsTest {
 
   /// Their subpackages test classes that are not public.
   private static final List<String> PACKAGES =
-      List.of("sampo/cli", "sampo/client", "sampo/junit", "sampo/pekko", "sampo/pekko/state");
+      List.of(
+          "sampo/cli",
+          "sampo/client",
+          "sampo/cluster",
+          "sampo/junit",
+          "sampo/pekko",
+          "sampo/pekko/ask",
+          "sampo/pekko/state");
 
   /// It fails for each flag that was added since the release. [NamesTest] guards the released ones.
   private static final String REFERENCES = "sampo.cli.ReferenceTest";

@@ -19,6 +19,7 @@ import process.fixture.Load;
 import process.fixture.Member;
 import process.fixture.Processes;
 import process.fixture.Program;
+import process.fixture.ReleasedJar;
 import process.fixture.ShortLogs;
 import sampo.cli.Main;
 import sampo.config.SampoVersion;
@@ -35,7 +36,7 @@ import sampo.config.SampoVersion;
 @Tag("process")
 final class UpgradeTest {
 
-  private static final Program LAST_RELEASE = Program.SAMPO_0_5_0;
+  private static final Program LAST_RELEASE = Program.of(ReleasedJar.last());
   private static final int SOME_PUTS = 100;
 
   /// No step depends on which member leads or on how long a request takes.
@@ -47,7 +48,6 @@ final class UpgradeTest {
         Cluster.ofRelease(LAST_RELEASE, 3).with("--withdraw-when-impaired=false");
 
     @Test
-    @Tag("smoke")
     void aRollingUpgradeKeepsAllAcknowledgedWrites() {
       cluster.moveLeadership(cluster.member(2));
       underLoad(
@@ -74,14 +74,27 @@ final class UpgradeTest {
   }
 
   @Nested
-  @Tag("slow")
   final class WithTheLastRelease {
     @RegisterExtension
     static final Cluster cluster = ShortLogs.of(Cluster.ofRelease(LAST_RELEASE, 3));
 
     @Test
     void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
-      upgradeAndGoBackWithTransfers(cluster, LAST_RELEASE, "m2 and m3: 0.5.0");
+      upgradeAndGoBackWithTransfers(
+          cluster, LAST_RELEASE, "m2 and m3: " + ReleasedJar.last().version());
+    }
+  }
+
+  /// Members of 0.5.0 keep no ages of revisions and no file `journal-end`.
+  @Nested
+  @Tag("long")
+  final class WithTheFifthRelease {
+    @RegisterExtension
+    static final Cluster cluster = ShortLogs.of(Cluster.ofRelease(Program.SAMPO_0_5_0, 3));
+
+    @Test
+    void aClusterIsUpgradedAndGoesBackAndLosesNothing() {
+      upgradeAndGoBackWithTransfers(cluster, Program.SAMPO_0_5_0, "m2 and m3: 0.5.0");
     }
   }
 
