@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
-import java.nio.file.Path;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,6 @@ import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
@@ -44,9 +44,9 @@ import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
+import sampo.storage.Backend;
 import sampo.storage.BackendException;
 import sampo.storage.MemoryBackend;
-import sampo.storage.NativeLevelDb;
 
 /// The order of effects and responses, and failures of one entry, one client, or one disk.
 final class ApplierTest implements Applier.Listener {
@@ -54,7 +54,7 @@ final class ApplierTest implements Applier.Listener {
   private static final ByteString GARBAGE = ByteString.copyFromUtf8("no proposal");
 
   private final LeaseTable leases = new LeaseTable(LeaseListener.NONE);
-  private final Store store = Store.open(new MemoryBackend(), StoreLimits.defaults(), leases);
+  private final Store store = Store.open(disk(), StoreLimits.defaults(), leases);
   private final PendingReplies replies =
       new PendingReplies(
           new RequestIds(1, 1), 100, Duration.ofHours(1), TimeoutCause.UNKNOWN, System::nanoTime);
@@ -62,6 +62,23 @@ final class ApplierTest implements Applier.Listener {
   private final List<EntryId> refused = new ArrayList<>();
   private final List<Throwable> failures = new ArrayList<>();
   private final BehaviorTestKit<Applier.Message> applier = applier(store);
+
+  /// The method of the [Backend] that fails; null while the disk works.
+  private @Nullable String failingCall;
+
+  private Backend disk() {
+    var rows = new MemoryBackend();
+    InvocationHandler calls =
+        (_, method, arguments) -> {
+          if (method.getName().equals(failingCall)) {
+            throw new BackendException("Input/output error");
+          }
+          return method.invoke(rows, arguments);
+        };
+    return (Backend)
+        Proxy.newProxyInstance(
+            Backend.class.getClassLoader(), new Class<?>[] {Backend.class}, calls);
+  }
 
   private BehaviorTestKit<Applier.Message> applier(Store to) {
     var machine =
@@ -159,19 +176,46 @@ final class ApplierTest implements Applier.Listener {
     assertThat(RefusedEntries.last(store)).isEqualTo(120);
   }
 
-  // The other members have applied the entry. This one must apply it after its next start.
+  /// The other members have applied the entry. This one must apply it after its next start.
   @Test
-  void aFailureOfTheDiskEndsTheMember(@TempDir Path directory) {
-    var onDisk = Store.open(NativeLevelDb.open(directory), StoreLimits.defaults(), leases);
-    var member = applier(onDisk);
+  void aFailureOfTheDiskEndsTheMember() {
+    apply(put("k").build().toByteString());
+    var proposal = put("k");
+    proposal.getPutBuilder().setIgnoreValue(true);
+    CompletableFuture<Long> reply = replies.register(proposal, this::revisionAt);
+    failingCall = "get";
+
+    assertThatThrownBy(() -> apply(proposal.build().toByteString()))
+        .isInstanceOf(BackendException.class);
+
+    assertThat(refused).isEmpty();
+    assertThat(store.appliedIndex()).isEqualTo(1);
+    assertThat(reply).isNotDone();
+  }
+
+  @Test
+  void aBatchThatCannotBeWrittenGetsNoResponse() {
     var proposal = put("k");
     CompletableFuture<Long> reply = replies.register(proposal, this::revisionAt);
-    onDisk.close();
-    var entry = Entry.proposal(1, 1, proposal.build().toByteString());
-    assertThatThrownBy(() -> member.run(new Applier.Apply(List.of(entry), true)))
+    failingCall = "write";
+
+    assertThatThrownBy(() -> apply(proposal.build().toByteString()))
         .isInstanceOf(BackendException.class);
-    assertThat(refused).isEmpty();
+
     assertThat(reply).isNotDone();
+    assertThat(raft.getAllReceived()).isEmpty();
+  }
+
+  /// The entries of an abandoned batch are applied again, each in a batch of its own. A response
+  /// from the first attempt would be sent with the first of them.
+  @Test
+  void anAbandonedBatchSendsNoResponse() {
+    var second = put("b");
+    CompletableFuture<Long> seen = replies.register(second, this::revisionAt);
+
+    apply(put("a").build().toByteString(), second.build().toByteString(), GARBAGE);
+
+    assertThat(seen).isCompletedWithValue(3L);
   }
 
   /// The queue is not swept here, so that each read that the applier has kept is served.

@@ -2,8 +2,10 @@ package actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import sampo.state.lease.LeaseAnswer;
+import sampo.state.lease.LeaseQuestion;
 
 /// How a lessor renews and expires leases while its member is the leader.
 final class LessorStateTest extends LeaseSteps {
@@ -121,6 +123,23 @@ final class LessorStateTest extends LeaseSteps {
     assertThat(late).isCompletedWithValue(new LeaseAnswer.Alive(10, 10));
     pass(9.8);
     assertThat(rounds).isEmpty();
+  }
+
+  @Test
+  void aWaitingRenewalOfAFollowerPreventsTheExpiry() {
+    lead(1);
+    confirm();
+    grant(5, 10);
+    grant(6, 10);
+    pass(10.2);
+    var renewal = new LeaseQuestion(LeaseQuestion.Kind.RENEW, 5);
+    var timeToLive = new LeaseQuestion(LeaseQuestion.Kind.TIME_TO_LIVE, 6);
+    tell(new Lessor.Questions(OTHER, 9, List.of(renewal, timeToLive)));
+    confirm();
+    assertThat(ended()).containsExactly(6L);
+    confirm();
+    assertThat(((Lessor.Answers) sent.getLast().message()).answers())
+        .startsWith(new LeaseAnswer.Alive(10, 10));
   }
 
   @Test

@@ -23,7 +23,7 @@ final class MembershipChangesTest {
 
   private static final MemberId D = new MemberId(4);
 
-  private final TestMember leader = TestMember.establishedLeader(3, 4);
+  private TestMember leader = TestMember.establishedLeader(3, 4);
 
   private void propose(MemberChange.Kind kind, ClusterMember.Builder member) {
     var change =
@@ -123,16 +123,33 @@ final class MembershipChangesTest {
     assertThat(one.applier()).hasAtLeastOneElementOfType(Applier.ReadAt.class);
   }
 
-  /// The correction of 2015 to the thesis.
+  /// The correction of 2015 to the thesis. The members are committed already, so that the change
+  /// has nothing else to wait for.
   @Test
   void aChangeWaitsUntilTheLeaderHasCommittedAnEntryOfItsTerm() {
-    var fresh = TestMember.leader(3, 4);
-    var change = MemberChange.newBuilder().setKind(MemberChange.Kind.REMOVE).setMember(member(B));
-    var proposal = Proposal.newBuilder().setId(1).setMemberChange(change).build();
-    fresh.tell(TestMember.propose(ProposalGate.admit(proposal)));
-    fresh.journal();
-    fresh.fire(LeaderTimer.HEARTBEAT_TICK);
-    assertThat(fresh.journal()).isEmpty();
+    leader = TestMember.establishedLeader(3, 2);
+    leader.tell(new Raft.Committed(C, 3, 1));
+    leader.lead(4);
+    propose(MemberChange.Kind.REMOVE, member(B));
+    assertThat(appended()).isEmpty();
+
+    leader.tell(new Raft.AppendEntriesAccepted(C, 4, leader.lastIndex()));
+
+    assertThat(Membership.of(appended().getFirst()).voters()).containsExactly(SELF, C);
+  }
+
+  /// The leader and a learner are two members, but no quorum of three voters.
+  @Test
+  void theReadOfALearnerWaitsForAQuorumOfVoters() {
+    propose(MemberChange.Kind.ADD, member(D).setIsLearner(true));
+    commit(appended().getFirst());
+
+    leader.tell(new Raft.ReadIndex(D, 4, 77));
+    leader.tell(new Raft.HeartbeatReply(D, 4, 1));
+    assertThat(leader.sentTo(D)).doesNotHaveAnyElementsOfTypes(Raft.ReadIndexReply.class);
+
+    leader.tell(new Raft.HeartbeatReply(B, 4, 1));
+    assertThat(leader.sentTo(D)).containsExactly(new Raft.ReadIndexReply(SELF, 4, 77, 2));
   }
 
   @Test

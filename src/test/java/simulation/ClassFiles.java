@@ -29,7 +29,7 @@ final class ClassFiles {
   private static final Pattern NAME =
       Pattern.compile("(?:actors|checkers|simulation|sampo)(?:/[a-z]\\w*)*/[A-Z][\\w$]*");
 
-  /// The classes that run in a [Mutant].
+  /// The classes that run the seeds of a [Mutant].
   static final ClassFiles OF_SIMULATION = new ClassFiles(FirstNoticed.class.getName());
 
   private final Map<String, byte[]> classes = new HashMap<>();
@@ -37,7 +37,7 @@ final class ClassFiles {
   /// For each package, the packages that its classes refer to.
   private final Map<String, Set<String>> imports = new HashMap<>();
 
-  private ClassFiles(String root) {
+  ClassFiles(String root) {
     var unread = new ArrayDeque<>(List.of(root));
     while (!unread.isEmpty()) {
       var name = unread.remove();

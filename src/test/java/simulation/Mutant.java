@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ import simulation.Mutation.Edit;
 /// 1. The changed sources are compiled in memory.
 /// 2. This class loader loads the packages that depend on a changed class. All other packages are
 ///    shared with the tests, together with their machine code, which saves most of the time.
-/// 3. [FirstNoticed] runs in the copy.
+/// 3. [FirstNoticed] or a unit test runs in the copy.
 final class Mutant extends ClassLoader {
 
   private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
@@ -40,26 +41,52 @@ final class Mutant extends ClassLoader {
   private static final ThreadLocal<StandardJavaFileManager> FILES =
       ThreadLocal.withInitial(() -> COMPILER.getStandardFileManager(null, null, null));
 
+  private final ClassFiles files;
   private final Map<String, byte[]> changed;
   private final Set<String> packages;
 
   /// @param roots the classes that are loaded again, with all that depend on them
-  private Mutant(Map<String, byte[]> changed, Set<String> roots) {
+  private Mutant(ClassFiles files, Map<String, byte[]> changed, Set<String> roots) {
     super(Mutant.class.getClassLoader());
+    this.files = files;
     this.changed = changed;
-    this.packages = ClassFiles.OF_SIMULATION.packagesThatDependOn(roots);
+    this.packages = files.packagesThatDependOn(roots);
   }
 
   /// A copy with a bug.
   static Mutant with(List<Edit> edits) {
     var changed = compile(edits);
-    return new Mutant(changed, changed.keySet());
+    return new Mutant(ClassFiles.OF_SIMULATION, changed, changed.keySet());
   }
 
   /// A copy without a bug. A seed runs differently in a copy than outside of one (see
   /// [SimulatedFences#omitTags]), so only this is a control for a seed that has found a bug.
   static Mutant unchanged() {
-    return new Mutant(Map.of(), Set.of(FirstNoticed.class.getName()));
+    return new Mutant(ClassFiles.OF_SIMULATION, Map.of(), Set.of(FirstNoticed.class.getName()));
+  }
+
+  /// The failures of a unit test in two copies that differ only in the bug; null where it passes.
+  record Failures(@Nullable Throwable withBug, @Nullable Throwable withoutBug) {}
+
+  static Failures failuresOf(UnitMutation mutation) throws ReflectiveOperationException {
+    var files = new ClassFiles(mutation.testClass());
+    var changed = compile(List.of(mutation.edit()));
+    return new Failures(
+        new Mutant(files, changed, changed.keySet()).runTest(mutation),
+        new Mutant(files, Map.of(), changed.keySet()).runTest(mutation));
+  }
+
+  private @Nullable Throwable runTest(UnitMutation mutation) throws ReflectiveOperationException {
+    var test = mutation.testIn(this);
+    var constructor = test.getDeclaringClass().getDeclaredConstructor();
+    constructor.setAccessible(true);
+    test.setAccessible(true);
+    try {
+      test.invoke(constructor.newInstance());
+      return null;
+    } catch (InvocationTargetException failed) {
+      return failed.getCause();
+    }
   }
 
   /// A failed check.
@@ -103,7 +130,7 @@ final class Mutant extends ClassLoader {
   }
 
   private Class<?> define(String name) throws ClassNotFoundException {
-    var bytes = changed.getOrDefault(name, ClassFiles.OF_SIMULATION.bytes(name));
+    var bytes = changed.getOrDefault(name, files.bytes(name));
     if (bytes == null) {
       throw new ClassNotFoundException(name);
     }
@@ -123,14 +150,14 @@ final class Mutant extends ClassLoader {
   }
 
   private static Map<String, byte[]> compile(List<Edit> edits) {
-    var files = new InMemory(FILES.get());
+    var output = new InMemory(FILES.get());
     var units = new ArrayList<JavaFileObject>();
     sources(edits).forEach((type, text) -> units.add(new SourceText(type, text)));
     var options = List.of("-proc:none", "-nowarn", "-Xlint:none", "-classpath", classPath());
-    if (!COMPILER.getTask(null, files, null, options, null, units).call()) {
+    if (!COMPILER.getTask(null, output, null, options, null, units).call()) {
       throw new IllegalStateException("these edits do not compile: " + edits);
     }
-    return files.classes();
+    return output.classes();
   }
 
   private static String source(String type) {

@@ -32,6 +32,7 @@
 ///   requests come from a [simulation.Workload] of [simulation.Capability]s
 /// - scenarios: [simulation.Scenario] runs the files in `src/test/resources/scenarios`
 /// - tests of the checks: [simulation.MutationTest] compiles known bugs into the shipped classes
-///   ([simulation.Mutant]) and expects that some seed finds them
+///   ([simulation.Mutant]) and expects that some seed finds them; [simulation.UnitMutationTest]
+///   does the same for bugs that a unit test must find
 @org.jspecify.annotations.NullMarked
 package simulation;

@@ -87,21 +87,19 @@ final class ReadRoundsTest {
     assertThat(rounds.confirm(C, 2, THREE).reads()).containsExactly("y");
   }
 
+  /// Many rounds, because a fault may depend on the number of the round.
   @Test
   void confirmationsOfOneRoundDoNotCountForTheNext() {
-    var members = Membership.of(LongStream.rangeClosed(1, 5).mapToObj(MemberId::new).toList());
-    var five = new ReadRounds<String>();
-    five.add("x");
-    five.begin(7);
-    five.confirm(A, 1, members);
-    five.confirm(B, 1, members);
-    five.confirm(C, 1, members);
-    five.add("y");
-    five.begin(8);
-    five.confirm(A, 2, members);
-
-    assertThat(five.confirm(B, 2, members).reads()).isEmpty();
-    assertThat(five.confirm(C, 2, members).reads()).containsExactly("y");
+    var five = Membership.of(LongStream.rangeClosed(1, 5).mapToObj(MemberId::new).toList());
+    for (long round = 1; round <= 10_000; round++) {
+      rounds.add("x");
+      rounds.begin(round + 7);
+      assertThat(rounds.confirm(A, round, five).reads()).isEmpty();
+      assertThat(rounds.confirm(B, round, five).reads()).isEmpty();
+      assertThat(rounds.confirm(C, round - 1, five).reads()).isEmpty();
+      assertThat(rounds.confirm(C, round, five))
+          .isEqualTo(new ReadRounds.Confirmed<>(round + 7, List.of("x")));
+    }
   }
 
   @Test
