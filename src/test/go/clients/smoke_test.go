@@ -24,7 +24,7 @@ import (
 // Only a hung test reaches this limit.
 const smokeTimeout = 3 * time.Minute
 
-// TestSmoke is the short run of etcd's client in ops/test. Its cluster has one voter, which cannot lose its leadership
+// TestSmoke is the shortest run of etcd's client. Its cluster has one voter, which cannot lose its leadership
 // however slow the machine is. The member that withdraws is a learner that serves.
 func TestSmoke(t *testing.T) {
 	c := members.New(t)

@@ -101,14 +101,14 @@ final class LibraryInternalsTest {
     assertThat(areOfGate(List.of(tags.split(" ", -1)))).isEqualTo(isInGate);
   }
 
-  /// As the stages of the gate select tests (`runner.Steps`).
+  /// As the stages of the gate select tests (`runner.Stage`).
   private static boolean areOfGate(List<String> tags) {
     return Collections.disjoint(tags, Set.of("slow", "long"))
         && (tags.contains("smoke") || Collections.disjoint(tags, Set.of("process", "torture")));
   }
 
   private static boolean isInGate(String test) {
-    if (test.startsWith("TestSmoke")) {
+    if (test.startsWith("TestSmoke")) { // the gate needs no Go
       return TESTS.stream()
           .filter(file -> file.toString().endsWith("_test.go"))
           .anyMatch(file -> text(file).contains("func " + test + "("));

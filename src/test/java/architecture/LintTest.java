@@ -1,7 +1,6 @@
 package architecture;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -55,9 +54,11 @@ final class LintTest {
         .contains(planted.toString(), "SC2086");
   }
 
+  /// Only Go installs actionlint, so the stage `vet` runs it.
   @Test
+  @Tag("vet")
   void workflowsPassActionlint() throws IOException {
-    assumeTrue(Program.onPath("actionlint"), "actionlint is not on the PATH: use ops/test");
+    assumeTrue(Program.onPath("actionlint"), "actionlint is not installed: it needs Go");
     var workflows =
         checkedFiles().stream().filter(file -> file.startsWith(".github/workflows")).toList();
     assertThat(workflows).isNotEmpty();
@@ -72,8 +73,7 @@ final class LintTest {
 
   @Test
   void javaScriptPassesEslintAndTheTypeChecker() throws IOException {
-    assumeTrue(Program.onPath("npm"), "npm is not installed");
-    install();
+    assumeTrue(Files.exists(TOOLS.resolve("npm-installed")), "ops/dev/test-linters needs npm");
     var planted = plant("planted.js", "const unused = 1;\nexport const size = (1).length;\n");
     var modules =
         Stream.concat(Stream.of(planted), checkedFiles().stream())
@@ -95,21 +95,9 @@ final class LintTest {
   /// The client libraries are not installed for this, so mypy does not know their types.
   @Test
   void pythonPassesRuffAndMypy() throws IOException {
-    assumeTrue(Program.onPath("python3"), "python3 is not installed");
-    var environment = TOOLS.resolve("python");
-    if (!Files.exists(environment.resolve("bin/pip"))) {
-      var created = run(List.of(environment), "python3", "-m", "venv");
-      assumeTrue(created.exitCode() == 0, "python3-venv is not installed");
-    }
-    var bin = environment + "/bin/";
-    var pip =
-        run(
-            List.of(SETTINGS.resolve("requirements.txt")),
-            bin + "pip",
-            "install",
-            "--no-compile",
-            "-r");
-    assertThat(pip.exitCode()).as(pip.err()).isZero();
+    assumeTrue(
+        Files.exists(TOOLS.resolve("pip-installed")), "ops/dev/test-linters needs python3-venv");
+    var bin = TOOLS.resolve("python") + "/bin/";
     var files =
         Stream.concat(
                 Stream.of(plant("planted.py", "import os\n\nsize: int = ''\n")),
@@ -139,23 +127,6 @@ final class LintTest {
         .filter(line -> !line.startsWith(" "))
         .filter(line -> exempt.stream().noneMatch(file -> line.startsWith(file + "(")))
         .toList();
-  }
-
-  private static void install() throws IOException {
-    Files.createDirectories(TOOLS);
-    for (String name : List.of("package.json", "eslint.config.js")) {
-      Files.copy(SETTINGS.resolve(name), TOOLS.resolve(name), REPLACE_EXISTING);
-    }
-    var npm =
-        run(
-            List.of(),
-            "npm",
-            "install",
-            "--prefix=" + TOOLS,
-            "--ignore-scripts",
-            "--no-audit",
-            "--prefer-offline");
-    assertThat(npm.exitCode()).as(npm.err()).isZero();
   }
 
   private static String tool(String name) {

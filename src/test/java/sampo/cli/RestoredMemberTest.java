@@ -85,9 +85,8 @@ final class RestoredMemberTest {
         if (ETCDUTL.isEmpty()) {
           Etcdctl.assumeInstalled();
         }
-        String onPath = Program.onPath("etcdutl") ? "etcdutl" : "etcdctl";
-        words.addFirst(ETCDUTL.isEmpty() ? onPath : ETCDUTL);
-        var ran = Processes.run(Map.of("ETCDCTL_API", "3"), "", words);
+        words.addFirst(ETCDUTL.isEmpty() ? Program.restorerOfEtcd() : ETCDUTL);
+        var ran = Processes.run(Map.of(), "", words);
         assertThat(ran.exitCode()).as("%s", ran).isZero();
       }
     }

@@ -1,92 +1,132 @@
 package runner;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.stream.Stream;
 
 /// The results of the stages that have run to their end, from which `--continue` goes on.
 ///
-/// Results count only for the commit and the options that they were found with. So none are kept if
-/// the checkout differs from that commit when the run begins, or when the stage ends. They are
-/// apart from the logs, so that a run of a single test, in search of a fault, does not delete them.
+/// A result counts only for the [Inputs] of its stage, the options and the JDK that it was found
+/// with. In a release, all files are inputs of every stage. No result is kept if one of its inputs
+/// has changed during the run. Results are apart from the logs, so that a run of a single test, in
+/// search of a fault, does not delete them.
 final class FinishedStages {
 
   private final Path checkout;
   private final Path directory;
-  private final String variant;
-  private final Optional<String> commit;
+  private final Options options;
+  private final Optional<Digests> atStart;
 
-  /// @param variant the options that change what a stage does
-  FinishedStages(Path checkout, Path directory, String variant) {
+  FinishedStages(Path checkout, Path directory, Options options) {
     this.checkout = checkout;
     this.directory = directory;
-    this.variant = UUID.nameUUIDFromBytes(variant.getBytes(UTF_8)).toString();
-    this.commit = cleanCommit();
+    this.options = options;
+    this.atStart = Snapshot.of(checkout).map(Digests::new);
   }
 
-  /// Whether the files of the checkout are those of a commit.
-  boolean hasCommit() {
-    return commit.isPresent();
+  /// @throws IllegalArgumentException with a message for the user
+  void requireContinuable() {
+    if (atStart.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--continue needs Git, a repository, and permission to read all files that git ls-files"
+              + " lists: leave it out");
+    }
+    if (options.isRelease() && !Snapshot.isCommitted(checkout)) {
+      throw new IllegalArgumentException(
+          "a release is of one commit: commit or remove the changes that git status lists");
+    }
   }
 
-  /// Empty if the stage has not finished with this commit and these options.
-  Optional<List<Result>> resultsOf(Stage stage) throws IOException {
-    return hasCommit() && Files.exists(file(stage))
-        ? Optional.of(Result.read(file(stage)))
-        : Optional.empty();
+  /// Empty if the stage has not finished with today's inputs.
+  synchronized Optional<List<Result>> resultsOf(Stage stage) throws IOException {
+    var file = atStart.map(digests -> digests.file(stage)).filter(Files::exists);
+    return file.isPresent() ? Optional.of(Result.read(file.orElseThrow())) : Optional.empty();
   }
 
-  /// Replaces the results of a stage in one step, and deletes those of other commits.
+  /// Replaces the results of a stage in one step, and deletes those of other inputs.
   synchronized void keep(Stage stage, List<Result> results) throws IOException {
-    if (!hasCommit() || !commit.equals(cleanCommit())) {
+    var file = atStart.filter(digests -> digests.stillHold(stage)).map(one -> one.file(stage));
+    if (file.isEmpty()) {
       return;
     }
-    try (var files = Files.newDirectoryStream(Files.createDirectories(directory))) {
-      for (Path file : files) {
-        if (!file.getFileName().toString().startsWith(commit.orElseThrow())) {
+    Path next = Files.writeString(Files.createDirectories(directory).resolve("next"), "");
+    results.forEach(result -> result.appendTo(next));
+    Files.move(next, file.orElseThrow(), StandardCopyOption.ATOMIC_MOVE);
+    try (var all = Files.newDirectoryStream(directory, stage + "-*")) {
+      for (Path other : all) {
+        if (!other.equals(file.orElseThrow())) {
+          Files.delete(other);
+        }
+      }
+    }
+  }
+
+  /// Deletes the results of a stage unless it has failed, so that a pass does not outlast a later
+  /// run that is interrupted or leaves something behind.
+  synchronized void forgetPass(Stage stage) throws IOException {
+    try (var all = Files.newDirectoryStream(Files.createDirectories(directory), stage + "-*")) {
+      for (Path file : all) {
+        if (Result.read(file).stream().noneMatch(Result::isFailure)) {
           Files.delete(file);
         }
       }
     }
-    Path next = Files.createFile(directory.resolve("next"));
-    results.forEach(result -> result.appendTo(next));
-    Files.move(next, file(stage), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  void forget(Stage stage) throws IOException {
-    if (hasCommit()) {
-      Files.deleteIfExists(file(stage));
+  /// Names the file of each stage by a digest of all that its results count for.
+  private final class Digests {
+
+    private final Snapshot snapshot;
+    private final Inputs inputs;
+    private final Map<Stage, Path> files = new EnumMap<>(Stage.class);
+
+    Digests(Snapshot snapshot) {
+      this.snapshot = snapshot;
+      this.inputs = new Inputs(snapshot);
     }
-  }
 
-  private Path file(Stage stage) {
-    return directory.resolve("%s-%s-%s.tsv".formatted(commit.orElseThrow(), variant, stage));
-  }
+    boolean stillHold(Stage stage) {
+      return Snapshot.of(checkout)
+          .filter(now -> now.equals(snapshot) || new Digests(now).file(stage).equals(file(stage)))
+          .isPresent();
+    }
 
-  private Optional<String> cleanCommit() {
-    return git("status", "--porcelain", "--untracked-files=normal")
-        .filter(String::isEmpty)
-        .flatMap(_ -> git("rev-parse", "HEAD"));
-  }
+    Path file(Stage stage) {
+      return files.computeIfAbsent(
+          stage,
+          _ -> {
+            var paths = options.isRelease() ? snapshot.files().keySet() : inputs.of(stage);
+            return directory.resolve(stage + "-" + digestOf(paths) + ".tsv");
+          });
+    }
 
-  /// Empty if the command fails, as it does without Git or a repository.
-  private Optional<String> git(String... arguments) {
-    var words = Stream.concat(Stream.of("git", "--no-optional-locks"), Stream.of(arguments));
-    var command = new ProcessBuilder(words.toList()).directory(checkout.toFile());
-    try {
-      var process = Children.start(command.redirectError(Redirect.DISCARD));
-      String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-      return Optional.of(output).filter(_ -> process.onExit().join().exitValue() == 0);
-    } catch (IOException notInstalled) {
-      return Optional.empty();
+    private String digestOf(Collection<String> paths) {
+      try {
+        var digest = MessageDigest.getInstance("SHA-256");
+        digest.update((options.variant() + Runtime.version()).getBytes(UTF_8));
+        for (String path : paths) {
+          var file = Objects.requireNonNull(snapshot.files().get(path));
+          var heading = "\0" + path + "\0" + file.type() + file.content().length() + "\0";
+          digest.update(heading.getBytes(UTF_8));
+          digest.update(file.content().getBytes(ISO_8859_1));
+        }
+        return HexFormat.of().formatHex(digest.digest());
+      } catch (NoSuchAlgorithmException inEveryJdk) {
+        throw new IllegalStateException(inEveryJdk);
+      }
     }
   }
 }

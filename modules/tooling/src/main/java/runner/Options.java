@@ -25,7 +25,8 @@ final class Options {
         ops/test --stage A,B   only these stages; gate names all stages of the gate
         ops/test -Dtest=NAME   only these test classes, whatever their tags are
 
-        --continue      leaves out the stages that have passed with this commit and these options
+        --continue      leaves out the stages that have passed, unless a file that they read has
+                        changed since. In a release, every stage reads every file
         --may-skip A,B  any other skipped test fails the run; names as in the summary, or none.
                         A run with --release may skip none unless it names them
 
@@ -37,8 +38,9 @@ final class Options {
         --suspend       suspends the JVMs of units, simulator and -Dtest for 2 s at random
 
       Without a selection, --suspend runs units and simulator, and the others units and slow.
-      Other options are for Maven. Logs are in target/test-logs. For root, a run first installs
-      the programs that tests use. Tests that lack root or a program are skipped and listed.
+      Other options are for Maven. Logs are in target/test-logs. A run first installs the programs
+      that tests use, some of them only for root. Tests that lack root or a program are skipped
+      and listed.
       The stages and their tiers; setup, build, tools and aot run when a stage needs them:
 
       """;

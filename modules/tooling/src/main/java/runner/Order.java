@@ -21,6 +21,7 @@ import static runner.Stage.SMOKE;
 import static runner.Stage.TOOLS;
 import static runner.Stage.TORTURE;
 import static runner.Stage.UNITS;
+import static runner.Stage.VET;
 
 import java.util.List;
 
@@ -48,7 +49,7 @@ sealed interface Order permits Stage, Order.InTurn, Order.Together {
     return inTurn(
         SETUP,
         new Together(inTurn(BUILD, UNITS), inTurn(CHECKS, TOOLS)),
-        new Together(SIMULATOR, inTurn(LINT, SMOKE)),
+        new Together(inTurn(SIMULATOR, VET), inTurn(LINT, SMOKE)),
         new Together(SEEDS, inRealTime));
   }
 

@@ -32,6 +32,10 @@ record Result(Kind kind, String name, String detail) {
     INCONCLUSIVE
   }
 
+  boolean isFailure() {
+    return kind == Kind.FAILED || kind == Kind.VIOLATION;
+  }
+
   /// Uses one write, so that the lines of concurrent processes stay whole.
   void appendTo(Path file) {
     String line = kind + "\t" + field(name) + "\t" + field(detail) + "\n";

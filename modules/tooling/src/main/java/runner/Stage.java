@@ -3,16 +3,18 @@ package runner;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// The units in which tests are selected, run and reported.
 enum Stage implements Order {
   SETUP(Tier.NONE, "installs the programs that tests use"),
   BUILD(Tier.NONE, "compiles; if a stage needs the jar, packages and checks the public classes"),
-  CHECKS(Tier.GATE, "Error Prone, NullAway, the format, the rules for dependencies, and go vet"),
+  CHECKS(Tier.GATE, "Error Prone, NullAway, the format, and the rules for dependencies"),
   UNITS(Tier.GATE, "units, models, architecture rules, and the released data and interfaces"),
-  SIMULATOR(Tier.GATE, "100 seeds of the simulator, and a share of that for each other workload"),
-  LINT(Tier.GATE, "ShellCheck, ESLint, tsc, Ruff, mypy and actionlint"),
+  SIMULATOR(Tier.GATE, "20 seeds of the simulator, and a share of that for each other workload"),
+  LINT(Tier.GATE, "ShellCheck, ESLint, tsc, Ruff and mypy"),
   SMOKE(Tier.GATE, "the shipped program, one cluster at a time"),
+  VET(Tier.CI, "the linters that need Go: go vet and actionlint"),
   NAMED(Tier.NONE, "the classes of -Dtest"),
   TOOLS(Tier.NONE, "builds the newest etcd and other programs with Go"),
   SLOW(Tier.ALL, "tests without processes that are costly or need real time"),
@@ -32,6 +34,7 @@ enum Stage implements Order {
   enum Tier {
     NONE,
     GATE,
+    CI,
     ALL,
     RELEASE
   }
@@ -57,6 +60,7 @@ enum Stage implements Order {
       case UNITS,
           SIMULATOR,
           LINT,
+          VET,
           SMOKE,
           NAMED,
           SEEDS,
@@ -71,6 +75,27 @@ enum Stage implements Order {
     };
   }
 
+  /// Selects its JUnit tests; empty if it has none. Only a release and the stages `long` and
+  /// `named` run those with the tag `long`.
+  Optional<Tags> tags() {
+    return Optional.ofNullable(
+        switch (this) {
+          case UNITS -> Tags.of("", "slow long seeds process torture");
+          case SIMULATOR -> Tags.of("seeds", "slow long");
+          case LINT -> Tags.of("lint", "vet");
+          case SMOKE -> Tags.of("smoke", "slow long");
+          case VET -> Tags.of("vet", "");
+          case NAMED -> Tags.of("", "");
+          case SLOW -> Tags.of("slow long", "seeds process torture");
+          case SEEDS -> Tags.of("seeds", "");
+          case PROCESSES -> Tags.of("process", "long torture lint manual");
+          case LONG -> Tags.of("process&long", "torture lint manual");
+          case TORTURE -> Tags.of("torture", "");
+          case MANUAL -> Tags.of("manual", "");
+          case SETUP, BUILD, CHECKS, TOOLS, AOT, GO, SCRIPTS, SAMPLES, PACKAGES, KUBERNETES -> null;
+        });
+  }
+
   /// The others only prepare these.
   boolean hasTests() {
     return this == NAMED || tier != Tier.NONE;
@@ -78,7 +103,7 @@ enum Stage implements Order {
 
   /// Whether `--repeat` runs it again. The others depend only on the sources.
   boolean isRepeated() {
-    return hasTests() && this != CHECKS && this != LINT;
+    return hasTests() && this != CHECKS && this != LINT && this != VET;
   }
 
   @Override

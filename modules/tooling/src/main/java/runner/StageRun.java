@@ -76,6 +76,8 @@ final class StageRun {
     Files.writeString(log, "$ " + String.join(" ", words) + "\n", StandardOpenOption.APPEND);
     var builder = new ProcessBuilder(words).redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    builder.environment().clear();
+    builder.environment().putAll(Environment.forCommands(System.getenv()));
     builder.environment().put("SAMPO_VERDICTS", results.toString());
     try (var output = Files.newInputStream(log)) {
       output.skipNBytes(Files.size(log));

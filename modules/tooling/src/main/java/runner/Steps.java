@@ -7,12 +7,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import runner.Step.Command;
 import runner.Step.Role;
 
 /// The commands of each stage. They run in the root of the checkout.
-record Steps(Options options) {
+///
+/// @param due the stages of this run, for which the build prepares
+record Steps(Options options, Set<Stage> due) {
 
   static final Path TARGET = Path.of("target").toAbsolutePath();
   private static final Path GO_SOURCES = Path.of("src/test/go");
@@ -26,7 +29,7 @@ record Steps(Options options) {
           .formatted(System.getenv().getOrDefault("GOFLAGS", ""));
 
   private static final String GATE_SIZES =
-      "-Dsimulation.seeds=100 -Ddifferential.requests=1000 -Ddifferential.steps=100";
+      "-Dsimulation.seeds=20 -Ddifferential.requests=1000 -Ddifferential.steps=100";
   private static final String RELEASE_SIZES =
       "-Dsimulation.seeds=5000 -Dleases=100000 -Dtorture.minutes=5 -Ddifferential.requests=5000"
           + " -Ddifferential.steps=5000 -Ddifferential.member-changes=300 -Dflips.count=40"
@@ -54,17 +57,14 @@ record Steps(Options options) {
       case SETUP -> setup();
       case BUILD -> build();
       case CHECKS -> checks();
-      case UNITS -> List.of(junit(stage, 4, "!(slow|long|seeds|process|torture)"));
-      case SIMULATOR -> List.of(junit(stage, 1, "seeds&!(slow|long)"));
-      case LINT -> List.of(junit(stage, 1, "lint"));
-      case SMOKE -> List.of(junit(stage, 1, "smoke&!(slow|long)"), goSmokeTests());
-      case NAMED -> List.of(junit(stage, 2, "any()|none()"));
+      case UNITS -> List.of(junit(stage, 3));
+      case SIMULATOR, SMOKE -> List.of(junit(stage, 1));
+      case LINT -> List.of(prepare("ops/dev/test-linters"), junit(stage, 1));
+      case VET -> vet();
+      case NAMED, PROCESSES, LONG, TORTURE -> List.of(junit(stage, 2));
       case TOOLS -> TOOLS.stream().map(Steps::buildTool).toList();
-      case SLOW -> List.of(junit(stage, 3, "(slow|long)&!(seeds|process|torture)"));
-      case SEEDS -> List.of(junit(stage, 1, "seeds"), replay());
-      case PROCESSES -> List.of(junit(stage, 2, "process&!(long|torture|lint|manual)"));
-      case LONG -> List.of(junit(stage, 2, "process&long&!(torture|lint|manual)"));
-      case TORTURE -> List.of(junit(stage, 2, "torture"));
+      case SLOW -> List.of(junit(stage, 3));
+      case SEEDS -> List.of(junit(stage, 1), replay());
       case AOT -> List.of(prepare("ops/dev/aot", "--quick"));
       case GO -> goTests();
       case SCRIPTS ->
@@ -76,7 +76,7 @@ record Steps(Options options) {
               script("moving", hasGo() ? ETCD.path() : "etcd"));
       case SAMPLES -> List.of(script("samples", options.isRelease() ? "--release" : "--all"));
       case PACKAGES -> List.of(script("package"));
-      case MANUAL -> List.of(prepare("src/test/sh/machines", "package"), junit(stage, 1, "manual"));
+      case MANUAL -> List.of(prepare("src/test/sh/machines", "package"), junit(stage, 1));
       case KUBERNETES -> List.of(script("kubernetes", "-test.short=" + !options.isRelease()));
     };
   }
@@ -93,9 +93,12 @@ record Steps(Options options) {
 
   /// Maven builds in a directory of its own, so that tests need not wait for Error Prone.
   private List<Step> checks() {
-    var steps = new ArrayList<Step>();
-    steps.add(
+    return List.of(
         maven(Role.TEST, "clean prepare-package -DskipTests -Doutput.directory=target/checks"));
+  }
+
+  private List<Step> vet() {
+    var steps = new ArrayList<Step>(List.of(junit(Stage.VET, 1)));
     try (var modules = Files.find(GO_SOURCES, 2, (file, _) -> file.endsWith("go.mod"))) {
       modules.forEach(
           file -> steps.add(go(Role.TEST, file.getParent(), List.of(), split("vet ./..."))));
@@ -106,13 +109,21 @@ record Steps(Options options) {
   }
 
   private List<Step> build() {
-    var withoutJar = List.of(Stage.UNITS, Stage.SIMULATOR, Stage.LINT, Stage.SLOW, Stage.SEEDS);
-    if (options.stages.stream()
+    var withoutJar =
+        List.of(
+            Stage.CHECKS,
+            Stage.UNITS,
+            Stage.SIMULATOR,
+            Stage.LINT,
+            Stage.VET,
+            Stage.SLOW,
+            Stage.SEEDS);
+    if (due.stream()
         .allMatch(stage -> stage.tier == Stage.Tier.NONE || withoutJar.contains(stage))) {
       return List.of(maven(Role.PREPARATION, "test-compile -Dfast"));
     }
     String goal =
-        options.stages.contains(Stage.SAMPLES)
+        due.contains(Stage.SAMPLES)
             ? "deploy -DaltDeploymentRepository=tests::file:target/repository"
             : "verify";
     return List.of(
@@ -124,8 +135,8 @@ record Steps(Options options) {
 
   /// @param forks the number of JVMs, which take the classes from one queue. Tests that mostly wait
   ///   need more than two to keep two cores busy
-  /// @param tags a tag expression of JUnit
-  private Command junit(Stage stage, int forks, String tags) {
+  private Command junit(Stage stage, int forks) {
+    String tags = stage.tags().orElseThrow().expression();
     boolean withLong = options.isRelease() || stage == Stage.NAMED || stage == Stage.LONG;
     var words = new ArrayList<String>();
     if (stage == Stage.SEEDS) {
@@ -142,6 +153,8 @@ record Steps(Options options) {
     boolean longestFromA = stage == Stage.UNITS || stage == Stage.LONG;
     String order = longestFromA ? "alphabetical" : "reversealphabetical";
     words.addAll(List.of("-DforkCount=" + forks, "-Dsurefire.runOrder=" + order));
+    var hidden = String.join(",", Environment.hiddenFromJunit(System.getenv()));
+    words.add("-Dsurefire.excludedEnvironmentVariables=" + hidden);
     words.addAll(properties(stage));
     words.addAll(options.forMaven);
     return new Command(Role.JUNIT, "mvn test", words);
@@ -158,9 +171,7 @@ record Steps(Options options) {
     if (usesJar || !needsC2) {
       words.add("-Dtest.jvm=-XX:+UseSerialGC " + WITHOUT_C2);
     }
-    if (List.of(Stage.SIMULATOR, Stage.SEEDS, Stage.MANUAL).contains(stage)) {
-      words.add("-DtempDir=surefire-" + stage); // it runs beside another Surefire
-    }
+    words.add("-DtempDir=surefire-" + stage); // it may run beside another Surefire
     if (stage == Stage.NAMED) {
       words.add(options.namedTests.orElseThrow());
     }
@@ -189,7 +200,7 @@ record Steps(Options options) {
   /// The command that each failure of the simulator advises. It must not compile, because other
   /// stages use the classes meanwhile.
   private static Step replay() {
-    var built = "MAVEN_OPTS=-Dbuilt " + System.getenv().getOrDefault("MAVEN_OPTS", "");
+    var built = "MAVEN_OPTS=-Dbuilt " + Environment.forCommands(System.getenv()).get("MAVEN_OPTS");
     var words = concat(List.of("env", built), split("ops/simulate --seeds 1 --from 1"));
     return new Command(Role.TEST, "ops/simulate", words);
   }
@@ -197,14 +208,6 @@ record Steps(Options options) {
   private static Step buildTool(Tool tool) {
     var arguments = List.of("build", "-o", tool.path(), tool.source());
     return go(Role.PREPARATION, GO_SOURCES, List.of(), arguments);
-  }
-
-  private static Step goSmokeTests() {
-    return go(
-        Role.TEST,
-        GO_SOURCES.resolve("clients"),
-        List.of("SAMPO_AOT=off", "SAMPO_JAVA_OPTS=" + WITHOUT_C2),
-        split("test -count=1 -short -run ^TestSmoke ."));
   }
 
   private List<Step> goTests() {

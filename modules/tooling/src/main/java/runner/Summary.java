@@ -21,7 +21,7 @@ final class Summary {
   record Row(String name, Optional<Duration> took, List<Result> results) {
 
     boolean hasFailed() {
-      return count(results, Kind.FAILED) + count(results, Kind.VIOLATION) > 0;
+      return results.stream().anyMatch(Result::isFailure);
     }
 
     @Override
@@ -62,7 +62,7 @@ final class Summary {
     section(out, "skipped", counted(all, Kind.SKIPPED));
     section(out, "inconclusive", counted(all, Kind.INCONCLUSIVE));
     section(out, "violations", counted(all, Kind.VIOLATION));
-    section(out, "failed in an earlier run of this commit", counted(all, Kind.FAILED_EARLIER));
+    section(out, "failed in an earlier run with these files", counted(all, Kind.FAILED_EARLIER));
     section(out, "failed", counted(all, Kind.FAILED));
     section(out, "stages, with logs in " + logs, rows.stream().map(Row::toString));
     var verdicts = List.of(Kind.PASS, Kind.VIOLATION, Kind.INCONCLUSIVE);

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import runner.Result.Kind;
 
 /// A run of `ops/test`. A failure stops only the stages that depend on it, and nothing is retried.
@@ -22,7 +22,7 @@ final class TestRun {
   private static final Set<Stage> SUSPENDED = Set.of(Stage.UNITS, Stage.SIMULATOR, Stage.NAMED);
 
   private final Options options;
-  private final Function<Stage, List<Step>> steps;
+  private final BiFunction<Stage, Set<Stage>, List<Step>> steps;
   private final Path target;
   private final Path memory;
   private final Path logs;
@@ -32,10 +32,11 @@ final class TestRun {
   private final Summary summary = new Summary();
   private final Set<Stage> failed = ConcurrentHashMap.newKeySet();
 
+  /// @param steps those of a stage, in a run of some stages
   /// @param target the directory of that name in the root of the checkout
   TestRun(
       Options options,
-      Function<Stage, List<Step>> steps,
+      BiFunction<Stage, Set<Stage>, List<Step>> steps,
       Path target,
       Path memory,
       PrintStream out) {
@@ -46,8 +47,7 @@ final class TestRun {
     this.logs = target.resolve("test-logs");
     this.out = out;
     this.finished =
-        new FinishedStages(
-            target.getParent(), target.resolve("finished-stages"), options.variant());
+        new FinishedStages(target.getParent(), target.resolve("finished-stages"), options);
   }
 
   static void main(String[] arguments) throws Exception {
@@ -63,7 +63,13 @@ final class TestRun {
         Children.start(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done"));
       }
       var memory = Path.of("/dev/shm");
-      var run = new TestRun(options, new Steps(options)::of, Steps.TARGET, memory, System.out);
+      var run =
+          new TestRun(
+              options,
+              (stage, due) -> new Steps(options, due).of(stage),
+              Steps.TARGET,
+              memory,
+              System.out);
       System.exit(run.passes() ? 0 : 1);
     } catch (IllegalArgumentException wrong) {
       System.err.println("test: " + wrong.getMessage());
@@ -81,7 +87,7 @@ final class TestRun {
     }
   }
 
-  /// @throws IllegalArgumentException if `--continue` has no commit to continue
+  /// @throws IllegalArgumentException if `--continue` cannot tell which files have changed
   boolean passes() throws IOException {
     long begun = System.nanoTime();
     if (options.continues) {
@@ -104,7 +110,7 @@ final class TestRun {
     if (!left.isEmpty()) {
       summary.add(new Summary.Row("leftovers", Optional.of(Duration.ZERO), left));
       for (var stage : due) {
-        finished.forget(stage);
+        finished.forgetPass(stage);
       }
     }
     summary.print(out, since(begun), logs.toString());
@@ -121,10 +127,7 @@ final class TestRun {
 
   /// A stage that has found a violation stays failed: another attempt might not meet it again.
   private void takeOverFinishedStages() throws IOException {
-    if (!finished.hasCommit()) {
-      throw new IllegalArgumentException(
-          "--continue is for one commit: commit or remove the changes that git status lists");
-    }
+    finished.requireContinuable();
     for (var stage : options.stages) {
       var earlier = finished.resultsOf(stage);
       var row = rowOf(stage.toString(), Optional.empty(), earlier.orElse(List.of()));
@@ -183,8 +186,11 @@ final class TestRun {
     out.println(name + ": " + stage.description);
     try {
       var results = new ArrayList<>(options.continues ? earlierFailures(stage) : List.of());
+      if (stage.tier != Stage.Tier.NONE) {
+        finished.forgetPass(stage);
+      }
       boolean suspends = options.suspends && SUSPENDED.contains(stage);
-      results.addAll(new StageRun(name, logs, suspends, out).run(steps.apply(stage)));
+      results.addAll(new StageRun(name, logs, suspends, out).run(steps.apply(stage, due)));
       if (stage.tier != Stage.Tier.NONE && options.rounds == 1) {
         finished.keep(stage, results);
       }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The steps of a release, in a small repository whose build only copies the pom. Its versions are
 /// older than Sampo's, so that no real release replaces them in this file.
+@Tag("slow")
 final class ReleaseTest {
 
   private static final String POM = "<project>\n  <version>0.0.10-SNAPSHOT</version>\n</project>\n";

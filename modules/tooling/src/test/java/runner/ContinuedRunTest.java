@@ -13,14 +13,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import runner.Step.Role;
 
-/// `--continue` repeats all that has not passed with the same commit and options, and nothing else.
+/// `--continue` repeats all that has not passed with the same inputs and options, and nothing else.
 /// The stages are shell commands in a small repository.
+@Tag("slow")
 final class ContinuedRunTest {
 
   private static final String COMMIT =
@@ -36,7 +39,10 @@ final class ContinuedRunTest {
   @BeforeEach
   void createRepository() throws Exception {
     Programs.assumeOnPath("git");
-    shell("git init --quiet && echo target >.gitignore && git add . && " + COMMIT);
+    shell(
+        "git init --quiet && echo target >.gitignore && mkdir docs && touch old docs/page.md && git"
+            + " add . && "
+            + COMMIT);
   }
 
   private List<String> words(String script) {
@@ -57,7 +63,8 @@ final class ContinuedRunTest {
     output.reset();
     var target = Files.createDirectories(checkout.resolve("target"));
     var out = new PrintStream(output, true, UTF_8);
-    return new TestRun(new Options(arguments.split(" ")), this::stepsOf, target, target, out)
+    return new TestRun(
+            new Options(arguments.split(" ")), (stage, _) -> stepsOf(stage), target, target, out)
         .passes();
   }
 
@@ -71,7 +78,7 @@ final class ContinuedRunTest {
     assertThat(passes("--all --continue")).isTrue();
     assertThat(ran).isEmpty();
     assertThat(output.toString(UTF_8))
-        .contains("failed in an earlier run of this commit:\n  sh: exit code 1")
+        .contains("failed in an earlier run with these files:\n  sh: exit code 1")
         .containsPattern("units +ok +earlier +1 passed");
   }
 
@@ -99,27 +106,56 @@ final class ContinuedRunTest {
     assertThat(ran).containsExactly(Stage.CHECKS);
   }
 
-  @Test
-  void resultsOfAnotherCommitDoNotCount() throws Exception {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        COMMIT + " | []",
+        "echo new >docs/page.md | [setup, build, units]",
+        "touch docs/new.md | [setup, build, units]",
+        "touch new | [setup, build, checks, units]",
+        "echo new >old | [setup, build, checks, units]",
+        "mv old new | [setup, build, checks, units]",
+        "rm old | [setup, build, checks, units]",
+        "chmod +x old | [setup, build, checks, units]"
+      })
+  void aChangeRepeatsTheStagesThatReadIt(String change, String stages) throws Exception {
+    assertThat(passes("--stage checks,units")).isTrue();
+    shell(change);
+    assertThat(passes("--stage checks,units --continue")).isTrue();
+    assertThat(ran.stream().sorted().toList()).hasToString(stages);
+    assertThat(checkout.resolve("target/finished-stages").toFile().list()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"old, [checks]", "docs/page.md, []"})
+  void aResultDoesNotCountIfAnInputHasChangedMeanwhile(String file, String stages)
+      throws Exception {
+    scripts.put(Stage.CHECKS, "echo new >" + file);
     assertThat(passes("--stage checks")).isTrue();
-    shell(COMMIT);
+    shell("git checkout --quiet .");
     assertThat(passes("--stage checks --continue")).isTrue();
-    assertThat(ran).containsExactly(Stage.CHECKS);
-    assertThat(checkout.resolve("target/finished-stages").toFile().list()).hasSize(1);
+    assertThat(ran).hasToString(stages);
   }
 
   @Test
-  void resultsOfEditedFilesDoNotCount() throws Exception {
-    shell("touch edited");
-    assertThat(passes("--stage checks")).isTrue();
+  void aReleaseIsOfOneCommitAndRepeatsEverythingAfterAnyChange() throws Exception {
+    assertThat(passes("--stage checks --release")).isTrue();
+    shell("echo new >docs/page.md");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> passes("--continue"))
+        .isThrownBy(() -> passes("--release --continue"))
         .withMessageContaining("git status");
-    shell("rm edited");
-    scripts.put(Stage.CHECKS, "touch edited");
-    assertThat(passes("--stage checks --continue")).isTrue();
+    shell("git add . && " + COMMIT);
+    assertThat(passes("--stage checks --release --continue")).isTrue();
     assertThat(ran).containsExactly(Stage.CHECKS);
-    shell("rm edited");
+  }
+
+  @Test
+  void aPassDoesNotOutlastARunThatHasNotEnded() throws Exception {
+    assertThat(passes("--stage checks")).isTrue();
+    scripts.put(Stage.CHECKS, "echo broken >>\"$SAMPO_VERDICTS\"");
+    assertThat(passes("--stage checks")).isFalse();
+    scripts.clear();
     assertThat(passes("--stage checks --continue")).isTrue();
     assertThat(ran).containsExactly(Stage.CHECKS);
   }

@@ -18,6 +18,7 @@ final class OptionsTest {
           """
           -o                      | [setup, build, checks, units, simulator, lint, smoke]
           --stage gate --busy     | [setup, build, checks, units, simulator, lint, smoke]
+          --stage gate,vet        | [setup, build, checks, units, simulator, lint, smoke, vet]
           --stage checks          | [checks]
           --all --stage=Go,units  | [setup, build, units, tools, aot, go]
           --repeat 2              | [setup, build, units, tools, slow]

@@ -11,8 +11,10 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import runner.Step.Role;
 
 /// Runs whose stages are short shell commands.
+@Tag("slow")
 final class TestRunTest {
 
   private Path target;
@@ -47,7 +50,7 @@ final class TestRunTest {
     var out = new PrintStream(output, true, UTF_8);
     return new TestRun(
             new Options(arguments),
-            stage -> steps.getOrDefault(stage, List.of()),
+            (stage, _) -> steps.getOrDefault(stage, List.of()),
             target,
             target,
             out)
@@ -56,6 +59,13 @@ final class TestRunTest {
 
   private static String verdict(String kind) {
     return "printf '" + kind + "\\tkills\\ta reason\\n' >>\"$SAMPO_VERDICTS\";";
+  }
+
+  @Test
+  void withoutARepositoryNothingIsContinued() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> passes("--continue"))
+        .withMessageContaining("Git");
   }
 
   @Test
@@ -141,7 +151,8 @@ final class TestRunTest {
   @CsvSource({"--all --may-skip none, true", "--release, false"})
   void testsThatOnlyAReleaseRunsAreNotSkippedBeforeIt(String arguments, boolean passes)
       throws Exception {
-    var real = new Steps(new Options(arguments.split(" "))).of(Stage.KUBERNETES).getFirst();
+    var real =
+        new Steps(new Options(arguments.split(" ")), Set.of()).of(Stage.KUBERNETES).getFirst();
     var script = Stream.of("sh", "-c", "echo '--- SKIP: TestDisasters (0.00s)'");
     var words = Stream.concat(script, ((Step.Command) real).words().stream()).toList();
     steps.put(Stage.KUBERNETES, List.of(new Step.Command(Role.TEST, "kubernetes", words)));
