@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,6 +44,7 @@ import sampo.storage.MemoryBackend;
 /// that the status shows. `-Darchive.seeds=N` runs more seeds.
 ///
 /// Only this class finds an entry that is lost or archived twice at a border between segments.
+@Tag("slow")
 final class ArchiveModelTest {
 
   private static final long BEGIN = Instant.parse("2030-01-01T00:00:00Z").toEpochMilli();

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,7 @@ final class BackupHealthTest {
         "--backup-continuous|07T18 14T18 18T18 19T18 20T18 21T18 22T00 22T06 22T12 22T18 23T00"
             + " 23T06 23T12 23T18 24T00"
       })
+  @Tag("slow")
   void theFlagsOfRetentionKeepWhatTheManualSays(String flags, String kept) throws Exception {
     start(flags == null ? "" : flags);
     pass(23 * 4, Duration.ofHours(6), true);

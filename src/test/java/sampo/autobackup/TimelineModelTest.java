@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,6 +51,7 @@ import sampo.storage.MemoryBackend;
 ///
 /// Only this class finds a cluster that takes the files of another one for its own after an unusual
 /// order of these steps.
+@Tag("slow")
 final class TimelineModelTest {
 
   private enum Step {

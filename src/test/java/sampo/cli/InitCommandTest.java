@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -166,6 +167,7 @@ final class InitCommandTest extends InitFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"rsa:2048", "ed25519", "ec -pkeyopt ec_paramgen_curve:P-384"})
+  @Tag("slow")
   void anIntermediateCaSignsAndItsKeyIsNotCopied(String kind) {
     ca("root", "ed25519", CA);
     ca("own", kind, CA + " -CA ../root.pem -CAkey ../root.key -addext subjectKeyIdentifier=0102");

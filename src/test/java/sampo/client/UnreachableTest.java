@@ -17,6 +17,7 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +119,7 @@ final class UnreachableTest {
   }
 
   @Test
+  @Tag("slow")
   void anotherSecret() throws IOException {
     useSecret(Files.writeString(folder.resolve("other"), "1e".repeat(32)));
     failureAt(memberWithSecret().address())

@@ -10,6 +10,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.management.javadsl.PekkoManagement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import process.fixture.Ports;
@@ -26,6 +27,7 @@ final class HealthCheckTest {
   }
 
   @Test
+  @Tag("slow")
   void anApplicationIsReadyWhileTheClusterServes() {
     int management = Ports.free();
     try (var http = HttpClient.newHttpClient();

@@ -27,6 +27,7 @@ import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.Leave;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -170,6 +171,7 @@ final class SingletonLeaseTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"typed", "classic"})
+  @Tag("slow")
   void aNodeThatLeavesKeepsTheLeaseUntilItsSingletonHasStopped(String api) {
     stopsSlowly = true;
     var east = alone(api);

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ final class DiskCompactionTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void filesOfMostlyDeletedRevisionsShrink(boolean isNative) {
     try (var backend = isNative ? NativeLevelDb.open(folder) : JavaLevelDb.open(folder)) {
       var store = Store.open(backend, StoreLimits.defaults());
@@ -63,6 +65,7 @@ final class DiskCompactionTest {
 
   @ParameterizedTest
   @CsvSource({"true,true", "true,false", "false,true"})
+  @Tag("slow")
   void theSpaceThatAReaderKeptReturnsAfterItWithoutAnotherCompaction(
       boolean isNative, boolean isCursor) {
     try (var backend = isNative ? NativeLevelDb.open(folder) : JavaLevelDb.open(folder)) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +69,7 @@ final class PrefixLimitsTest {
   /// Each job has some twentieths of a percent of the quota.
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5, 7, 10, 11, 13, 20, 50})
+  @Tag("slow")
   void aRunawayThatCreatesPrefixesIsNamedByTheirParent(int keys) {
     store.put(LEASE, 100);
 
@@ -114,6 +116,7 @@ final class PrefixLimitsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 5, 10, 11, 12})
+  @Tag("slow")
   void manySteadyPrefixesAreNoRunaway(int keys) {
     store.puts(1500, i -> "/users/" + i / keys + "/" + i, VALUE / 10);
 
@@ -124,6 +127,7 @@ final class PrefixLimitsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {30, 60, 84})
+  @Tag("slow")
   void aLargerPrefixThatIsSteadyGoesOn(int percent) {
     store.puts(2 * percent, i -> "/registry/pods/" + i, VALUE);
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
@@ -53,6 +54,7 @@ final class RunawaysPropertyTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void runawaysAreStoppedAndSteadyPrefixesAreNot(int seed) {
     var random = new SplittableRandom(seed);
     String parent = PARENTS.get(seed % PARENTS.size());

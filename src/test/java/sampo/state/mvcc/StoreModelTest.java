@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.CompactionRequest;
@@ -61,6 +62,7 @@ class StoreModelTest {
   }
 
   @Example
+  @Tag("slow")
   void aLargeStoreAgreesOnLevelDbInJava() throws IOException {
     inDirectory(directory -> new Run(1, () -> JavaLevelDb.open(directory)).largeRounds());
   }

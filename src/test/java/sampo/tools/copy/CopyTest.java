@@ -165,6 +165,7 @@ final class CopyTest extends ImportFixture {
   }
 
   @Test
+  @Tag("slow")
   void leasesKeepTheirGrantedTtl() {
     source.grant(1, 600);
     source.put("leased", "1", 1);
@@ -202,6 +203,7 @@ final class CopyTest extends ImportFixture {
 
   /// So many entries do not fit into the marker.
   @Test
+  @Tag("slow")
   void manyLeasesAreRecordedAndRevoked() {
     int count = Ledger.MAX_INLINE + 110;
     LongStream.rangeClosed(1, count).forEach(id -> source.grant(id, 600 + id));

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sampo.cli.RunInJvm;
 
 /// Locks and elections have the same queue after an import, and the command says what it loses.
+@Tag("slow")
 final class CreationOrderTest extends ImportFixture {
 
   @BeforeEach

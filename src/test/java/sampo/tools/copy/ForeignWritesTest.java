@@ -64,6 +64,7 @@ final class ForeignWritesTest extends ImportFixture {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void stopsTheComparisonAndEveryLaterRun(Write write) {
     fillSource();
     try (var copy = begin(false)) {
