@@ -21,6 +21,7 @@ import java.time.LocalDateTime;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.regex.MatchResult;
@@ -36,7 +37,7 @@ import org.objectweb.asm.Opcodes;
 
 /// Compares the public classes of a jar with those of each release, and fails if a program that
 /// uses them would not compile or run any more. The table in `docs/reference/compatibility.md` says
-/// which classes are public.
+/// which classes are public. The jar must have them all, whichever module they are in.
 ///
 /// `mvn verify` passes the jar of this build. `--keep RELEASE JAR` keeps the classes of a new
 /// release, without their code, in the test resources.
@@ -71,9 +72,7 @@ final class PublicClasses {
 
     /// Whether this row names a class, its outermost class or its package.
     boolean has(String internalName) {
-      var outermost = internalName.replaceFirst("\\$.*", "");
-      return names.contains(outermost)
-          || names.contains(outermost.substring(0, outermost.lastIndexOf('/') + 1) + "*");
+      return namesOf(internalName).stream().anyMatch(names::contains);
     }
   }
 
@@ -135,9 +134,11 @@ final class PublicClasses {
     var rows =
         Files.readString(Path.of("docs", "reference", "compatibility.md"))
             .lines()
-            .filter(line -> line.startsWith("| `"))
+            .filter(line -> line.startsWith("| `sampo."))
             .map(Row::of)
             .toList();
+    var missing = new TreeSet<String>();
+    rows.forEach(row -> missing.addAll(row.names()));
     var bytes = new ByteArrayOutputStream();
     try (FileSystem from = FileSystems.newFileSystem(jar);
         Stream<Path> files = Files.walk(from.getPath("/"));
@@ -148,6 +149,7 @@ final class PublicClasses {
         if (row.isPresent() && !INTERNAL.matcher(name).matches()) {
           var source = new ClassReader(Files.readAllBytes(file));
           if (isOpen(source.getAccess())) {
+            missing.removeAll(namesOf(name));
             var copy = new JarEntry(name + ".class");
             copy.setTimeLocal(TIME);
             to.putNextEntry(copy);
@@ -156,7 +158,16 @@ final class PublicClasses {
         }
       }
     }
+    if (!missing.isEmpty()) {
+      throw new IOException("%s lacks these public classes: %s".formatted(jar, missing));
+    }
     return bytes.toByteArray();
+  }
+
+  /// The names that a row can have for a class: that of its outermost class, and of its package.
+  private static List<String> namesOf(String internalName) {
+    var outermost = internalName.replaceFirst("\\$.*", "");
+    return List.of(outermost, outermost.substring(0, outermost.lastIndexOf('/') + 1) + "*");
   }
 
   private static boolean isOpen(int access) {

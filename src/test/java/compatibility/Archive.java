@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,18 +21,20 @@ record Archive(Path folder) {
   /// Files that a member makes anew. The first one takes 64 MiB.
   private static final Set<String> MADE_ANEW = Set.of("reserve", "native", "lock");
 
-  /// The files of all releases.
+  /// The files of all releases, the oldest first.
   static List<Archive> all() throws IOException {
     try (Stream<Path> folders = Files.list(RELEASES)) {
-      return folders.sorted().map(Archive::new).toList();
+      return folders.map(Archive::new).sorted(Comparator.comparingInt(Archive::number)).toList();
     }
+  }
+
+  private int number() {
+    return Integer.parseInt(folder.getFileName().toString());
   }
 
   /// The files of a release and of the later ones.
   static List<Archive> since(int release) throws IOException {
-    return all().stream()
-        .filter(each -> Integer.parseInt(each.folder.getFileName().toString()) >= release)
-        .toList();
+    return all().stream().filter(each -> each.number() >= release).toList();
   }
 
   /// Packs a folder.

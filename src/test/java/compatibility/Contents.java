@@ -10,11 +10,15 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import sampo.config.ApplicationConf;
+import sampo.datadir.StoreFiles;
+import sampo.datadir.StoredAges;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.AuthGrpc;
@@ -33,6 +37,9 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.MemberListRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.mvccpb.KeyValue;
+import sampo.service.space.Expiries;
+import sampo.state.mvcc.Store;
+import sampo.state.mvcc.StoreLimits;
 
 /// Everything that a member holds, as lines of text, read through etcd's API: the keys at each
 /// revision, and the leases, users, roles, members and alarms.
@@ -61,6 +68,14 @@ final class Contents {
     contents.addUsers();
     contents.addMembers();
     return contents.lines;
+  }
+
+  /// When the revisions in the data directory of a stopped member expire: see [Expiries].
+  static List<String> expiries(Path data) {
+    try (var backend = new StoreFiles(data.resolve("member/store")).open(ApplicationConf.load())) {
+      var view = Store.open(backend, StoreLimits.defaults()).view();
+      return Expiries.of(new StoredAges(data.resolve("member")), view);
+    }
   }
 
   private static Channel authenticated(Channel member) {

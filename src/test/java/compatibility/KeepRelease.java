@@ -39,6 +39,7 @@ import process.fixture.Program;
 import process.fixture.ReleasedJar;
 import sampo.cli.Commands;
 import sampo.client.SampoClient;
+import sampo.datadir.StoredAges;
 import sampo.etcd.authpb.Permission;
 import sampo.etcd.authpb.UserAddOptions;
 import sampo.etcd.etcdserverpb.AlarmRequest;
@@ -106,9 +107,9 @@ final class KeepRelease {
     Folders.delete(folder);
   }
 
-  /// A member that is a cluster of its own.
+  /// A member that is a cluster of its own. Its passwords are cheap to check.
   private Member alone(String name, String... more) {
-    var flags = flags("m1", name).with(more);
+    var flags = flags("m1", name).with("--bcrypt-cost=4").with(more);
     return start(
         flags.inCluster("m1=" + PEER_URL).with("--initial-advertise-peer-urls=" + PEER_URL));
   }
@@ -403,6 +404,42 @@ final class KeepRelease {
         .until(() -> Contents.of(member.channel()), lines -> lines.getLast().contains(" m1 at "));
   }
 
+  /// Each write waits until the file has it, so that the revisions have different ages.
+  @Test
+  void keepTheAgesOfRevisions() throws IOException {
+    var member = alone("ages", "--auto-compaction-retention=30s");
+    member.awaitServing();
+    Path data = member.flags().dataDir();
+    for (int i = 0; i < 3; i++) {
+      long revision = member.kv(Member.TIMEOUT).put(put("a", "", 0)).getHeader().getRevision();
+      Awaitility.await()
+          .until(() -> new StoredAges(data.resolve("member")).read().endsWith(revision + "\n"));
+    }
+    member.terminate();
+    member.awaitExit();
+    archive.pack("ages", data);
+    archive.describe("ages", Contents.expiries(data));
+  }
+
+  @Test
+  void keepALocationWithATimelineThatIsGivenUp() throws Exception {
+    var kept = new KeptRival(folder.resolve(KeptRival.NAME));
+    for (String name : List.of("trial", KeptRival.NAME + "/m1")) {
+      var member = alone(name, kept.flag(), "--initial-cluster-token=" + name);
+      member.awaitServing();
+      succeed(member, List.of("put", "cluster", name));
+      var saved = Commands.output(member.endpoint(), List.of("snapshot", "now", "--make-current"));
+      assertThat(saved.exitCode()).as("%s", saved).isZero();
+      member.terminate();
+      member.awaitExit();
+    }
+    archive.pack(KeptRival.NAME, kept.directory());
+    archive.describe(KeptRival.NAME + "-marks", kept.marks());
+    var member = alone(KeptRival.NAME + "/m1", kept.flag());
+    member.awaitServing();
+    archive.describe(KeptRival.NAME + "-outputs", kept.outputs(member.endpoint()));
+  }
+
   @Test
   void keepAnInstallationOfInit() throws Exception {
     String name = KeptInstallation.NAME;
@@ -428,6 +465,7 @@ final class KeepRelease {
     }
     member.terminate();
     member.awaitExit();
+    kept.removeOwnPath();
     archive.pack(name, kept.directory());
     archive.describe(name + "-terms", kept.termMarks());
     archive.describe(name + "-members", kept.members());

@@ -55,6 +55,9 @@ record KeptInstallation(Path directory) {
       init
       init m4=10.0.0.4 --password-client gateway
       init --renew
+      init --change-ca trust
+      init --change-ca switch
+      init --change-ca drop
       """;
 
   Path expired() {
@@ -92,6 +95,15 @@ record KeptInstallation(Path directory) {
     Files.writeString(admin.resolve("ca.pem"), ca.certificates());
     Files.writeString(admin.resolve("client-ca.pem"), ca.certificate());
     var _ = ClusterDirectory.update(request(lasting(), true, CENTURIES), CREATED);
+  }
+
+  /// Removes the directory from the files `env`, which would tell of the machine that wrote them.
+  void removeOwnPath() throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      for (Path env : all.filter(file -> file.endsWith("env")).toList()) {
+        Files.writeString(env, Files.readString(env).replace(directory.toString(), "/" + NAME));
+      }
+    }
   }
 
   private static InitRequest request(Path files, boolean renews, Duration validity) {

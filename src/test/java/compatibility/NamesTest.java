@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Scripts and files that were written for a release find the settings, commands, options,
 /// variables, metrics and HTTP routes that they name.
@@ -17,17 +17,22 @@ final class NamesTest {
 
   @RegisterExtension static final SingleMember member = new SingleMember();
 
-  static List<Archive> releases() throws IOException {
-    return Archive.all();
+  /// The lines that any release has in a file.
+  private static Set<String> released(String name, int least) throws IOException {
+    var all = new TreeSet<String>();
+    for (var release : Archive.all()) {
+      var lines = release.description(name);
+      assertThat(lines).hasSizeGreaterThan(least);
+      all.addAll(lines);
+    }
+    return all;
   }
 
-  @ParameterizedTest
-  @MethodSource("releases")
-  void noNameOfAReleaseDisappears(Archive release) throws IOException {
-    var names = release.description("names");
-    assertThat(names).hasSizeGreaterThan(600);
-    var now = Names.ofThisBuild();
-    assertThat(names.stream().filter(name -> !now.contains(name))).as("missing now").isEmpty();
+  @Test
+  void noNameOfAReleaseDisappears() throws IOException {
+    var missing = released("names", 600);
+    missing.removeAll(Names.ofThisBuild());
+    assertThat(missing).as("missing now").isEmpty();
   }
 
   /// Sends a request again if the member has just closed the connection that it was sent on.
@@ -41,13 +46,10 @@ final class NamesTest {
   }
 
   /// The body is no JSON, so that nothing happens behind the route.
-  @ParameterizedTest
-  @MethodSource("releases")
-  void noRouteOfAReleaseDisappears(Archive release) throws Exception {
-    var routes = release.description("routes");
-    assertThat(routes).hasSizeGreaterThan(50);
+  @Test
+  void noRouteOfAReleaseDisappears() throws Exception {
     try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      for (var route : routes) {
+      for (var route : released("routes", 50)) {
         var request = HttpRequest.newBuilder(member.resolve(route));
         if (route.startsWith("/v3/")) {
           request.POST(HttpRequest.BodyPublishers.ofString("?"));

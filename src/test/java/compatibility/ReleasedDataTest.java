@@ -18,11 +18,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import sampo.SampoNode;
@@ -34,37 +35,47 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.fixture.Nodes;
 import sampo.node.MemberStartup;
 
-/// Data that a release has stored opens whole. [KeepRelease] has written it.
-final class ReleasedDataTest {
+/// Data that the last release has stored opens whole. [KeepRelease] has written it. [OlderDataTest]
+/// runs these tests for the other releases.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+sealed class ReleasedDataTest permits OlderDataTest {
 
   @TempDir private Path folder;
   private final List<SampoNode> nodes = new ArrayList<>();
 
-  static List<Archive> releases() throws IOException {
-    return Archive.all();
+  List<Archive> releases() throws IOException {
+    return List.of(Archive.all().getLast());
   }
 
-  static List<Archive> releasesWithStates() throws IOException {
-    return Archive.since(3);
+  private Stream<Archive> since(int release) throws IOException {
+    return releases().stream().filter(Archive.since(release)::contains);
   }
 
-  static Stream<Arguments> continuousArchives() throws IOException {
-    return Archive.since(3).stream()
-        .flatMap(
-            each -> Stream.of(arguments(each, "archive"), arguments(each, "encrypted-archive")));
+  Stream<Archive> releasesWithStates() throws IOException {
+    return since(3);
   }
 
-  static List<Archive> releasesWithTimelines() throws IOException {
-    return Archive.since(4);
+  /// The archive with two timelines is not encrypted, so the gate opens both kinds.
+  Stream<Arguments> continuousArchives() throws IOException {
+    return since(3).map(each -> arguments(each, "encrypted-archive"));
   }
 
-  static Stream<Arguments> archivesWithTwoTimelines() throws IOException {
-    return releasesWithTimelines().stream().map(each -> arguments(each, KeptHistory.TIMELINES));
+  Stream<Archive> releasesWithTimelines() throws IOException {
+    return since(4);
+  }
+
+  Stream<Arguments> archivesWithTwoTimelines() throws IOException {
+    return releasesWithTimelines().map(each -> arguments(each, KeptHistory.TIMELINES));
+  }
+
+  Stream<Archive> releasesFromTheSixthOn() throws IOException {
+    return since(6);
   }
 
   @AfterEach
   void close() {
     nodes.forEach(SampoNode::close);
+    nodes.clear();
   }
 
   private MemberFlags flags(String name) {
@@ -73,11 +84,13 @@ final class ReleasedDataTest {
     return flags.inCluster(name + "=" + flags.peerUrl());
   }
 
-  /// The flags of a member of the archive, which listens at another port than it says.
+  /// The flags of a member of the archive, which listens at another port than it says. It is the
+  /// only voter, so a short election timeout only makes it ready sooner.
   private MemberFlags flags(String name, String peerUrl) {
     return flags(name)
         .inCluster(name + "=" + peerUrl)
-        .with("--initial-advertise-peer-urls=" + peerUrl);
+        .with("--initial-advertise-peer-urls=" + peerUrl)
+        .with("--heartbeat-interval=20", "--election-timeout=100");
   }
 
   private SampoNode start(MemberFlags flags) throws InterruptedException {
@@ -108,6 +121,75 @@ final class ReleasedDataTest {
     assertThat(flags.dataDir().resolve("member/reserve")).doesNotExist();
     var unused = start(flags);
     assertThat(ask(flags, Contents::of)).isEqualTo(release.description("folder"));
+  }
+
+  private static List<String> withoutMembers(List<String> lines) {
+    return lines.stream().filter(line -> !line.matches("(member|alarm) .*")).toList();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theKeysLeasesAndUsersOfADirectoryAreRestored(Archive release) throws Exception {
+    Path old = folder.resolve("old");
+    release.unpack("folder", old);
+    var flags = flags("m1");
+    String data = "--data-dir=" + flags.dataDir();
+    assertThat(Commands.run("snapshot", "restore", old.toString(), "--bump-revision=0", data))
+        .doesNotContain("warning");
+    var _ = start(flags);
+    assertThat(withoutMembers(ask(flags, Contents::of)))
+        .isEqualTo(withoutMembers(release.description("folder")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theStoreOfAKilledMemberHasEveryAcknowledgedWrite(Archive release) throws Exception {
+    release.unpack("killed", folder);
+    long last =
+        release.description("killed").stream()
+            .skip(1)
+            .mapToLong(put -> Long.parseLong(put.substring(put.indexOf(' ') + 1)))
+            .max()
+            .orElseThrow();
+    String status = Commands.run("snapshot", "status", folder.toString(), "--write-out=fields");
+    long revision = Long.parseLong(status.replaceAll("(?s).*\"Revision\" : (\\d+).*", "$1"));
+    assertThat(revision).isGreaterThanOrEqualTo(last);
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("releasesFromTheSixthOn")
+  void revisionsKeepTheirAges(Archive release) throws Exception {
+    release.unpack("ages", folder);
+    assertThat(Contents.expiries(folder))
+        .hasSizeGreaterThan(2)
+        .isEqualTo(release.description("ages"));
+  }
+
+  /// Only the files `journal/id` and `journal-end` tell of the loss.
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("releasesFromTheSixthOn")
+  void theLostEndOfAJournalIsNoticed(Archive release) throws Exception {
+    var flags = flags("m1", KeepRelease.PEER_URL);
+    release.unpack("ages", flags.dataDir());
+    try (Stream<Path> files = Files.walk(flags.dataDir().resolve("member/journal"))) {
+      for (Path log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
+        Files.write(log, new byte[0]);
+      }
+    }
+    assertThatThrownBy(() -> start(flags)).hasStackTraceContaining("were written");
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("releasesFromTheSixthOn")
+  void aTimelineStaysGivenUpAndNoOutputAboutBackupsDisappears(Archive release) throws Exception {
+    release.unpack(KeptRival.NAME, folder);
+    var kept = new KeptRival(folder);
+    assertThat(kept.marks()).isNotEmpty().isEqualTo(release.description("rival-marks"));
+    var flags = flags("m1", KeepRelease.PEER_URL).with(kept.flag());
+    var _ = start(flags);
+    assertThat(kept.outputs(flags.endpoint()))
+        .containsSubsequence(release.description("rival-outputs"));
   }
 
   @ParameterizedTest
@@ -152,11 +234,8 @@ final class ReleasedDataTest {
   /// The contents of a member that starts from the archive.
   private List<String> restored(KeptHistory kept, String... to) throws Exception {
     var data = Files.createTempDirectory(folder, "restored");
-    var flags =
-        new MemberFlags("m1", data, Ports.free(), Ports.free(), "", List.of())
-            .inCluster("m1=" + KeepRelease.PEER_URL)
-            .with("--initial-advertise-peer-urls=" + KeepRelease.PEER_URL);
-    assertThat(run(kept.restore(flags.dataDir(), to))).isNotBlank();
+    var flags = flags("m1", KeepRelease.PEER_URL).with("--data-dir=" + data);
+    assertThat(run(kept.restore(data, to))).isNotBlank();
     try (var _ = start(flags)) {
       return ask(flags, Contents::of);
     }
@@ -180,6 +259,7 @@ final class ReleasedDataTest {
     assertThat(kept.outputs(program)).containsSubsequence(release.description(name + "-outputs"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("continuousArchives")
   void anUpgradedMemberContinuesItsArchiveWithoutAGap(Archive release, String name)
@@ -187,17 +267,17 @@ final class ReleasedDataTest {
     var kept = unpackHistory(release, name);
     var flags = flags("m1", KeepRelease.PEER_URL).with(kept.flags());
     var _ = start(flags);
-    var put = kept.expand(List.of("put", "app/e", "after the upgrade", "ROOT"));
-    assertThat(Commands.output(flags.endpoint(), put).exitCode()).isZero();
+    // A compaction of revisions that the archive lacks makes the member write a segment at once.
+    long last = KeptHistory.LAST_REVISION + 2;
+    for (String command : List.of("put app/e 1", "put app/e 2", "compaction " + last)) {
+      var words = kept.expand(List.of((command + " ROOT").split(" ")));
+      assertThat(Commands.output(flags.endpoint(), words).exitCode()).isZero();
+    }
     var status = kept.expand(List.of("snapshot", "status", "SAVED"));
     var oneSpan = "restorable: \\S+ \\(revision 1\\) to \\S+ \\(revision %d\\)";
     Awaitility.await()
-        .atMost(Member.TIMEOUT)
-        .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () ->
-                assertThat(run(status))
-                    .containsPattern(oneSpan.formatted(KeptHistory.LAST_REVISION + 1)));
+        .pollInterval(Duration.ofMillis(250))
+        .untilAsserted(() -> assertThat(run(status)).containsPattern(oneSpan.formatted(last)));
   }
 
   @ParameterizedTest
@@ -208,6 +288,7 @@ final class ReleasedDataTest {
         .isEqualTo(release.description("timelines-parent"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("releasesWithTimelines")
   void anUpgradedMemberSavesBackupsOnItsTimeline(Archive release) throws Exception {
@@ -274,13 +355,21 @@ final class ReleasedDataTest {
   /// The data of a removed member must not take part in any cluster.
   @ParameterizedTest
   @MethodSource("releases")
-  void aRemovedMemberIsRefusedOrJoinsAnew(Archive release) throws Exception {
+  void aRemovedMemberIsRejected(Archive release) throws Exception {
     var removed = flags("m2");
     release.unpack("removed", removed.dataDir());
     assertThatThrownBy(() -> start(removed))
         .isInstanceOf(InvalidSettings.class)
         .hasMessageContaining("removed");
+  }
 
+  /// The startup waits for the silent peer in the data, in real time.
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aRemovedMemberJoinsAnew(Archive release) throws Exception {
+    var removed = flags("m2");
+    release.unpack("removed", removed.dataDir());
     var other = flags("m1");
     var key = ByteString.copyFromUtf8("key of another cluster");
     var put = PutRequest.newBuilder().setKey(key).build();

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import process.fixture.Folders;
@@ -51,11 +52,14 @@ final class ReleasedInstallationTest {
     assertThat(kept.members()).hasSize(2).isEqualTo(release.description(NAME + "-members"));
   }
 
-  @ParameterizedTest
-  @MethodSource("releases")
-  void noOutputOfInitDisappears(Archive release) throws Exception {
-    assertThat(KeptInstallation.outputs(directory.resolve("cluster")))
-        .containsSubsequence(release.description(NAME + "-outputs"));
+  /// Each command creates keys, which is costly.
+  @Tag("slow")
+  @Test
+  void noOutputOfInitDisappears() throws Exception {
+    var now = KeptInstallation.outputs(directory.resolve("cluster"));
+    for (var release : releases()) {
+      assertThat(now).as("%s", release).containsSubsequence(release.description(NAME + "-outputs"));
+    }
   }
 
   /// A member that could not read its file `peer-secrets` would take the comment for a secret.

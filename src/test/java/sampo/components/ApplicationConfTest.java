@@ -18,7 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import process.fixture.ReleasedJar;
 import sampo.config.ApplicationConf;
 
 /// A member inside an application that runs Pekko itself.
@@ -72,9 +73,10 @@ final class ApplicationConfTest {
 
   /// Users copy the file, or parts of it, into their application.
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5})
-  void theFileOfAReleaseNamesTodaysClasses(int release) throws Exception {
-    var copy = Path.of("src/test/resources/released/%d/application.conf".formatted(release));
+  @EnumSource
+  void theFileOfAReleaseNamesTodaysClasses(ReleasedJar release) throws Exception {
+    var copy =
+        Path.of("src/test/resources/released/%d/application.conf".formatted(release.ordinal() + 1));
     Files.writeString(resources.resolve("application.conf"), Files.readString(copy));
     var names =
         Pattern.compile("\"((?:actors|sampo)[a-z.]*\\.[A-Z][\\w$]*)\"")

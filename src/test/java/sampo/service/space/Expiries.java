@@ -1,0 +1,34 @@
+package sampo.service.space;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import sampo.config.AutoCompaction;
+import sampo.state.mvcc.View;
+
+/// What [Retention] makes of a file of ages, in virtual time, for tests of other packages.
+public final class Expiries {
+
+  private static final Duration RETENTION = Duration.ofMinutes(2);
+
+  private Expiries() {}
+
+  /// When each revision expires after a restart, to a tenth of a second. It changes no file.
+  public static List<String> of(Compactor.AgesFile file, View view) {
+    String text = file.read();
+    var setting = new AutoCompaction.Periodic(RETENTION);
+    var lines = new ArrayList<String>();
+    long last = 0;
+    for (var time = RETENTION.dividedBy(10);
+        time.compareTo(RETENTION) <= 0;
+        time = time.plusMillis(100)) {
+      var retention = new Retention(setting, () -> text, Runnable::run, view, 0);
+      retention.tick(view, time.toNanos());
+      if (retention.expired() > last) {
+        last = retention.expired();
+        lines.add("revision %d expires after %d ms".formatted(last, time.toMillis()));
+      }
+    }
+    return lines;
+  }
+}
