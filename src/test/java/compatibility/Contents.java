@@ -70,7 +70,7 @@ final class Contents {
     return contents.lines;
   }
 
-  /// When the revisions in the data directory of a stopped member expire: see [Expiries].
+  /// The expiry of the revisions in the data directory of a stopped member: see [Expiries].
   static List<String> expiries(Path data) {
     try (var backend = new StoreFiles(data.resolve("member/store")).open(ApplicationConf.load())) {
       var view = Store.open(backend, StoreLimits.defaults()).view();

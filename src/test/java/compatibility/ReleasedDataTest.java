@@ -166,7 +166,7 @@ sealed class ReleasedDataTest permits OlderDataTest {
         .isEqualTo(release.description("ages"));
   }
 
-  /// Only the files `journal/id` and `journal-end` tell of the loss.
+  /// The number of written records is in the file `journal-end`.
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("releasesFromTheSixthOn")
   void theLostEndOfAJournalIsNoticed(Archive release) throws Exception {

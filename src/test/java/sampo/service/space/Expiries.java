@@ -6,14 +6,14 @@ import java.util.List;
 import sampo.config.AutoCompaction;
 import sampo.state.mvcc.View;
 
-/// What [Retention] makes of a file of ages, in virtual time, for tests of other packages.
+/// Runs [Retention] with a file of ages, in virtual time, for tests of other packages.
 public final class Expiries {
 
   private static final Duration RETENTION = Duration.ofMinutes(2);
 
   private Expiries() {}
 
-  /// When each revision expires after a restart, to a tenth of a second. It changes no file.
+  /// The time after a restart at which each revision expires, to 100 ms. No file changes.
   public static List<String> of(Compactor.AgesFile file, View view) {
     String text = file.read();
     var setting = new AutoCompaction.Periodic(RETENTION);
