@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnknownFieldSet;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
+import sampo.raft.TermMark;
 import sampo.raft.proposal.DeferredRead;
 import sampo.raft.proposal.PendingReplies;
 import sampo.raft.proposal.ReadBatch;
@@ -35,6 +37,7 @@ import sampo.raft.proposal.TimeoutCause;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.apply.AlarmMachine;
 import sampo.state.apply.AuthMachine;
+import sampo.state.apply.LaterRelease;
 import sampo.state.apply.MemberTable;
 import sampo.state.apply.RefusedEntries;
 import sampo.state.apply.StateMachine;
@@ -54,6 +57,8 @@ final class ApplierTest implements Applier.Listener {
   private static final ByteString GARBAGE = ByteString.copyFromUtf8("no proposal");
 
   private final LeaseTable leases = new LeaseTable(LeaseListener.NONE);
+  private final MemberTable members = new MemberTable();
+  private final MemoryBackend rows = new MemoryBackend();
   private final Store store = Store.open(disk(), StoreLimits.defaults(), leases);
   private final PendingReplies replies =
       new PendingReplies(
@@ -67,7 +72,6 @@ final class ApplierTest implements Applier.Listener {
   private @Nullable String failingCall;
 
   private Backend disk() {
-    var rows = new MemoryBackend();
     InvocationHandler calls =
         (_, method, arguments) -> {
           if (method.getName().equals(failingCall)) {
@@ -85,7 +89,7 @@ final class ApplierTest implements Applier.Listener {
         new StateMachine(
             leases,
             new AlarmMachine(),
-            new MemberTable(),
+            members,
             AuthMachine.restore(to, AuthStore.fresh()),
             WriterTable.of(to));
     return BehaviorTestKit.create(
@@ -133,6 +137,22 @@ final class ApplierTest implements Applier.Listener {
     CompletableFuture<Long> seen = replies.register(proposal, this::revisionAt);
     apply(proposal.build().toByteString());
     assertThat(seen).isCompletedWithValue(2L);
+  }
+
+  @Test
+  void eachOfManyReadsWaitsForItsIndexAndSeesItsWrite() {
+    var seen = new ArrayList<Long>();
+    ReadBatch read = () -> seen.add(store.view().revision());
+    for (long index = 2; index < LongRunTest.TIMES; index += 2) {
+      applier.run(new Applier.ReadAt(index, List.of(read)));
+      apply(put("k").build().toByteString());
+      applier.run(new Applier.ReadAt(index, List.of(read)));
+      assertThat(seen).isEmpty();
+      apply(put("k").build().toByteString());
+      applier.run(new Applier.ReadAt(index, List.of(read)));
+      assertThat(seen).containsExactly(index + 1, index + 1, index + 1);
+      seen.clear();
+    }
   }
 
   @Test
@@ -218,6 +238,99 @@ final class ApplierTest implements Applier.Listener {
     assertThat(seen).isCompletedWithValue(3L);
   }
 
+  @Test
+  void anAbandonedBatchLeavesNoLeaseThatItHasGranted() {
+    var grant = Proposal.newBuilder();
+    grant.getLeaseGrantBuilder().setID(5).setTTL(60);
+    var reply = replies.register(grant, response -> response);
+
+    apply(grant.build().toByteString(), GARBAGE);
+
+    assertThat(reply).isCompleted();
+    assertThat(store.rows(LeaseTable.TABLE)).hasSize(1);
+  }
+
+  @Test
+  void anEntryChangesTheMembersUnlessItIsRefused() {
+    var change = Proposal.newBuilder();
+    change.getMemberChangeBuilder().addMembersBuilder().setId(1);
+    var valid = Entry.membership(1, 1, change.build().toByteString());
+    change.getMemberChangeBuilder().setRefusal("no error of etcd");
+    var failing = Entry.membership(2, 1, change.build().toByteString());
+
+    applier.run(new Applier.Apply(List.of(valid, failing), true));
+
+    assertThat(refused).containsExactly(failing.id());
+    assertThat(members.membership()).isEqualTo(valid);
+  }
+
+  /// The members with that release apply the entry, so it must not be refused.
+  @Test
+  void aRequestOfALaterReleaseEndsTheMember() {
+    var request = UnknownFieldSet.Field.newBuilder().addLengthDelimited(GARBAGE).build();
+    var later = UnknownFieldSet.newBuilder().addField(999, request).build();
+
+    assertThatThrownBy(() -> apply(later.toByteString())).isInstanceOf(LaterRelease.class);
+
+    assertThat(store.appliedIndex()).isZero();
+  }
+
+  @Test
+  void noEntryIsAppliedTwice() {
+    var entries = List.of(Entry.proposal(1, 1, put("k").build().toByteString()));
+    applier.run(new Applier.Apply(entries, true));
+
+    assertThatThrownBy(() -> applier.run(new Applier.Apply(entries, true)))
+        .isInstanceOf(IllegalStateException.class);
+
+    assertThat(store.view().revision()).isEqualTo(2);
+  }
+
+  /// The log is compacted up to the reported index.
+  @Test
+  void aSyncIsReportedOnlyOnceTheStoreIsDurable() {
+    apply(put("k").build().toByteString());
+    applier.run(new Applier.Sync(_ -> {}));
+    assertThat(rows.unsyncedWrites()).isZero();
+    assertThat(raft.getAllReceived()).containsExactly(new Raft.Applied(1), new Raft.StoreSynced(1));
+
+    apply(put("k").build().toByteString());
+    failingCall = "write";
+    assertThatThrownBy(() -> applier.run(new Applier.Sync(_ -> {})))
+        .isInstanceOf(BackendException.class);
+    assertThat(raft.getAllReceived()).containsExactly(new Raft.Applied(2));
+  }
+
+  /// The first attempt went to another member, so no client of this one waited for it.
+  @Test
+  void aRetriedWriteGetsTheWholeResponseOfItsFirstAttempt() {
+    var register = Proposal.newBuilder();
+    register.getRegisterWriterBuilder().setWriter(7);
+    var write = put("k");
+    write.getPutBuilder().setPrevKv(true);
+    write.getWriteBuilder().setWriter(7).setSequence(1);
+    apply(register.build().toByteString(), put("k").build().toByteString());
+    apply(write.build().toByteString());
+
+    var reply = replies.register(write, PutResponse.class::cast);
+    apply(write.build().toByteString());
+
+    assertThat(reply).isCompletedWithValueMatching(put -> put.getPrevKv().getModRevision() == 2);
+  }
+
+  /// They tell this history from another one with the same indexes and terms.
+  @Test
+  void theStoreRecordsTheTermsAndEpochsOfItsEntries() {
+    var proposal = put("k").setProposerLife(9).build().toByteString();
+    applier.run(new Applier.Apply(List.of(Entry.proposal(1, 1, proposal)), true));
+    assertThat(store.lineage().open()).isNotNull();
+
+    applier.run(new Applier.Apply(List.of(Entry.noOp(2, 3)), true));
+
+    assertThat(store.lineage().open()).isNull();
+    assertThat(store.termMarks().all()).map(TermMark::term).containsExactly(1L, 3L);
+  }
+
   /// The queue is not swept here, so that each read that the applier has kept is served.
   @Test
   void forgetsReadsThatHaveTimedOutWhileNoEntryArrives() {
@@ -261,6 +374,7 @@ final class ApplierTest implements Applier.Listener {
     var empty = Proposal.newBuilder();
     CompletableFuture<Long> reply = replies.register(empty, this::revisionAt);
     apply(empty.build().toByteString());
+    assertThat(reply).isDone();
     assertThatThrownBy(reply::join)
         .hasCauseInstanceOf(EtcdException.class)
         .hasMessageContaining(EtcdError.ENTRY_REFUSED.text());

@@ -59,6 +59,25 @@ final class JournalTest {
   }
 
   @Test
+  void eachOfManyWritesIsStoredBeforeItsMessagesAreSent() {
+    for (int index = 1; index < LongRunTest.TIMES; index++) {
+      var vote = new HardState(index, PEER);
+      var entries = entries(index, index, index);
+      run(new Write(vote, List.of(), List.of(toSelf(index))));
+      run(new Write(null, entries, List.of(accepted(index))));
+      run(new Write(null, List.of(), List.of(accepted(index))));
+      assertThat(((JournalStore.Persist) store.receiveMessage()).hardState()).isEqualTo(vote);
+      assertThat(sent).isEmpty();
+      run(new Journal.Stored());
+      assertThat(persisted()).containsExactly(entries);
+      assertThat(sent).containsExactly(toSelf(index));
+      run(new Journal.Stored());
+      assertThat(sent).endsWith(accepted(index), accepted(index));
+      sent.clear();
+    }
+  }
+
+  @Test
   void sendsWrittenToTheRaftActorBeforeTheWaitingMessages() {
     run(write(1, 2, 1, accepted(1), toSelf(2), accepted(2)));
     run(new Journal.Stored());

@@ -177,11 +177,15 @@ abstract class LeaseSteps {
   void applyProposed() {
     Batch batch = store.begin();
     for (var one : proposed) {
-      one.proposals()
-          .forEach(entry -> table.expire(batch, parse(entry).getLeaseExpiries().getLeasesList()));
+      for (var entry : one.proposals()) {
+        table.expire(batch, parse(entry).getLeaseExpiries().getLeasesList());
+        table.checkpoint(batch, parse(entry).getLeaseCheckpoints().getCheckpointsList());
+      }
     }
     batch.commit(++index, 1);
-    tell(new Lessor.Changed(Set.copyOf(ended())));
+    proposed.clear();
+    table.onChange(ids -> tell(new Lessor.Changed(ids)));
+    table.committed();
   }
 
   private static Proposal parse(ByteString proposal) {

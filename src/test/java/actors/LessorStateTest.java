@@ -2,6 +2,7 @@ package actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import sampo.state.lease.LeaseAnswer;
@@ -172,5 +173,90 @@ final class LessorStateTest extends LeaseSteps {
     pass(0.3);
     confirm();
     assertThat(ended()).containsExactly(5L);
+  }
+
+  /// The lessor reads the status only with its next message, so it can miss the term in between.
+  @Test
+  void theDeadlinesOfAnEarlierTermDoNotCount() {
+    lead(1);
+    confirm();
+    grant(5, 10);
+    pass(9);
+    lead(3);
+    confirm();
+    pass(10.8);
+    assertThat(rounds).isEmpty();
+  }
+
+  @Test
+  void aRoundFromBeforeARestartConfirmsNoRenewal() {
+    lead(1);
+    grant(5, 10);
+    restart();
+    var renewal = renew(5);
+    rounds.removeFirst().complete(true);
+    drain();
+    assertThat(renewal).isNotDone();
+    confirm();
+    assertThat(renewal).isCompletedWithValue(new LeaseAnswer.Alive(10, 10));
+  }
+
+  @Test
+  void aRenewalResetsTheCheckpointOfItsLeaseThroughTheLog() {
+    lead(1);
+    confirm();
+    grant(5, 900);
+    pass(300.1);
+    applyProposed();
+    assertThat(table.get(5).remaining()).isEqualTo(600);
+    var renewal = renew(5);
+    confirm();
+    assertThat(renewal).isNotDone();
+    applyProposed();
+    confirm();
+    assertThat(table.get(5).remaining()).isZero();
+    assertThat(renewal).isCompletedWithValue(new LeaseAnswer.Alive(900, 900));
+  }
+
+  /// Otherwise they would take the room of the renewals in a later term.
+  @Test
+  void aFormerLeaderRefusesAndForgetsTheQuestionsThatWait() {
+    var full = Collections.nCopies(4, new LeaseQuestion(LeaseQuestion.Kind.RENEW, 5));
+    lead(1);
+    tell(new Lessor.Questions(OTHER, 8, full));
+    follow(THIRD, 2);
+    fail();
+    lead(3);
+    confirm();
+    tell(new Lessor.Questions(OTHER, 9, full));
+    confirm();
+    assertThat(sent)
+        .extracting(Sent::message)
+        .containsExactly(
+            new Lessor.NotLeading(SELF, 8),
+            new Lessor.Answers(SELF, 9, Collections.nCopies(4, GONE)));
+  }
+
+  @Test
+  void eachOfManyRenewalsWaitsForItsRoundAndExtendsTheLease() {
+    lead(1);
+    confirm();
+    grant(5, 2);
+    var alive = new LeaseAnswer.Alive(2, 2);
+    var questions = List.of(new LeaseQuestion(LeaseQuestion.Kind.RENEW, 5));
+    for (int i = 0; i < LongRunTest.TIMES; i++) {
+      pass(1.9);
+      var renewal = renew(5);
+      assertThat(renewal).isNotDone();
+      confirm();
+      assertThat(renewal).isCompletedWithValue(alive);
+      pass(1.9);
+      tell(new Lessor.Questions(OTHER, i, questions));
+      assertThat(sent).isEmpty();
+      confirm();
+      assertThat(sent.removeLast().message())
+          .isEqualTo(new Lessor.Answers(SELF, i, List.of(alive)));
+    }
+    assertThat(proposed).isEmpty();
   }
 }

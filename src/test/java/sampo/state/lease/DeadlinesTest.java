@@ -46,6 +46,17 @@ final class DeadlinesTest {
     assertThat(expire()).containsExactly(5L);
   }
 
+  @Test
+  void aLeaseThatIsRenewedWhileItIsDueEndsAWholeTtlLater() {
+    grant(5, 10);
+    pass(10.1);
+    assertThat(renew(5)).isEqualTo(new LeaseAnswer.Alive(10, 10));
+    pass(9.9);
+    assertThat(expire()).isEmpty();
+    pass(0.2);
+    assertThat(expire()).containsExactly(5L);
+  }
+
   /// The clock counts nanoseconds and deadlines are in milliseconds. Rounding must not shorten a
   /// lease.
   @Test
@@ -91,7 +102,7 @@ final class DeadlinesTest {
     pass(1.9);
     assertThat(expire()).isEmpty();
     pass(0.3);
-    assertThat(expire()).containsExactly(5L);
+    assertThat(ids(deadlines.expire(_ -> true))).as("despite a renewal").containsExactly(5L);
   }
 
   @Test
@@ -235,6 +246,43 @@ final class DeadlinesTest {
     assertThat(renew(5)).isEqualTo(LeaseAnswer.Busy.BUSY);
     write(reset);
     assertThat(renew(5)).isEqualTo(new LeaseAnswer.Alive(900, 900));
+  }
+
+  /// The checkpoint may be lost, or may still be applied before the reset.
+  @Test
+  void renewalsWaitExactlyUntilTheResetOfAProposedCheckpointIsApplied() {
+    grant(5, 900);
+    pass(300.1);
+    assertThat(deadlines.checkpoints(10)).hasSize(1);
+    assertThat(renew(5)).isEqualTo(LeaseAnswer.Busy.BUSY);
+    assertThat(renew(5)).isEqualTo(LeaseAnswer.Busy.BUSY);
+    write(deadlines.checkpoints(10));
+    assertThat(renew(5)).isEqualTo(new LeaseAnswer.Alive(900, 900));
+  }
+
+  /// It would outlast the renewal, and the next leader would end the lease too early.
+  @Test
+  void noCheckpointFollowsAProposedReset() {
+    grant(5, 900);
+    pass(300.1);
+    write(deadlines.checkpoints(10));
+    pass(299.9);
+    renew(5);
+    pass(0.2);
+    assertThat(deadlines.checkpoints(10))
+        .extracting(LeaseCheckpoint::getRemainingTtl)
+        .containsExactly(0L);
+  }
+
+  @Test
+  void aLongLeaseIsCheckpointedInEachInterval() {
+    grant(5, 900);
+    pass(300);
+    write(deadlines.checkpoints(10));
+    pass(300);
+    write(deadlines.checkpoints(10));
+    lead();
+    assertThat(timeToLive(5)).isEqualTo(new LeaseAnswer.Alive(301, 900));
   }
 
   @Test

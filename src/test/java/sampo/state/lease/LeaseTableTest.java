@@ -110,6 +110,38 @@ final class LeaseTableTest {
   }
 
   @Test
+  void anExpiryPassesOverALeaseThatWasRevokedMeanwhile() {
+    Batch batch = store.begin();
+    table.grant(batch, 2, 6, 60);
+    table.expire(batch, List.of(grant(5, 1), grant(6, 2)));
+    assertThat(table.all()).isEmpty();
+  }
+
+  @Test
+  void aSecondGrantDoesNotReplaceALease() {
+    Batch batch = store.begin();
+    table.grant(batch, 1, 5, 60);
+    assertThatThrownBy(() -> table.grant(batch, 2, 5, 2)).isInstanceOf(EtcdException.class);
+    assertThat(table.get(5)).isEqualTo(new Lease(5, 1, 60, 0));
+  }
+
+  @Test
+  void anAbandonedBatchLeavesTheLeasesAndTheirKeysAsTheyWere() {
+    Batch first = store.begin();
+    table.grant(first, 1, 5, 60);
+    put(first, "a", 5);
+    first.commit(++index, 1);
+    Batch batch = store.begin();
+    table.revoke(batch, 5);
+    table.grant(batch, 2, 6, 60);
+    put(batch, "b", 6);
+    batch.abandon();
+    assertThat(table.all()).containsExactly(new Lease(5, 1, 60, 0));
+    assertThat(table.keys(5)).containsExactly(utf8("a"));
+    assertThat(table.keys(6)).isEmpty();
+  }
+
+  @Test
   void leasesCheckpointsAndKeysSurviveARestart() {
     Batch batch = store.begin();
     table.grant(batch, 1, -5, 600);
