@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
@@ -85,6 +86,79 @@ final class BootstrappingTest {
   void aMemberThatHasLostItsDataBeginsALaterTermThanAllOthers() {
     assertThat(afterLoss().journal())
         .containsExactly(new Journal.Write(new HardState(1007, SELF, 1007), List.of(), List.of()));
+  }
+
+  /// The silent member may have the highest term.
+  @Test
+  void aMemberThatLearnsOfItsLossAfterAQuorumHasAnsweredWaitsForAll() {
+    var five = List.of(SELF, B, C, TestMember.D, new MemberId(5));
+    var member = TestMember.recoveringAfterLoss(5);
+    member.tell(nothing());
+    member.tell(no(B, 4));
+    member.tell(no(C, 4));
+    member.tell(new Raft.IsBootstrappedReply(TestMember.D, 4, 0, true, five));
+    assertThat(member.role()).isEqualTo("bootstrapping");
+    assertThat(member.timers()).containsOnlyKeys(BootstrapTimer.ASK_TICK);
+  }
+
+  /// The store has entries of a leader, but the journal has no term.
+  private static Raft.Recovered onlyAStore() {
+    var base = new EntryId(9, 3);
+    return new Raft.Recovered(
+        HardState.INITIAL, base, base, List.of(base), List.of(), List.of(), 9);
+  }
+
+  /// It may have voted, and its log may have had committed entries after those of the store.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberWhoseStoreHasOutlivedItsJournalIsNotNewEvenIfItIsForced(boolean isForced) {
+    var rejoining = new RaftContext.Bootstrap(false, true, false, isForced, _ -> false);
+    var member = TestMember.recoveringWith(3, rejoining);
+    member.tell(onlyAStore());
+    member.tell(no(B, 7));
+    member.tell(no(C, 4));
+    assertThat(member.writes())
+        .map(Journal.Write::hardState)
+        .containsExactly(new HardState(1007, SELF, 1007));
+  }
+
+  @Test
+  void aMemberWithoutItsJournalEndsIfItIsAloneOrMayNotRejoin() {
+    for (var member : List.of(TestMember.recoveringAfterLoss(1), TestMember.recovering(3))) {
+      assertThatThrownBy(() -> member.tell(onlyAStore())).isInstanceOf(LostData.class);
+    }
+  }
+
+  /// The leader of that term may have been elected with the vote from before the loss.
+  @Test
+  void anEntryOfTheTermAfterALossDoesNotRestoreTheVote() {
+    var member = TestMember.restarted(3, new HardState(1007, SELF, 1007), 1007);
+    member.tell(new Raft.RequestPreVote(B, 1008, new EntryId(9, 1007)));
+    assertThat(member.sentTo(B)).containsExactly(new Raft.RequestPreVoteReply(SELF, 1007, false));
+  }
+
+  /// The store knows a member only once that has published itself.
+  @Test
+  void aMemberThatWasSeenToVoteOrToAcknowledgeIsKnown() {
+    var signs =
+        List.<Raft.Rpc>of(
+            new Raft.Committed(C, 3, 0),
+            new Raft.AppendEntriesAccepted(C, 3, 0),
+            new Raft.RequestVote(C, 3, EntryId.ZERO, false),
+            new Raft.RequestVoteReply(C, 3, true));
+    for (var sign : signs) {
+      var member = TestMember.restarted(3, new HardState(3, B));
+      assertThat(knows(member, B)).as("the candidate of its vote").isTrue();
+      member.tell(new Raft.RequestVoteReply(C, 3, false));
+      assertThat(knows(member, C)).isFalse();
+      member.tell(sign);
+      assertThat(knows(member, C)).as("after %s", sign).isTrue();
+    }
+  }
+
+  private static boolean knows(TestMember member, MemberId peer) {
+    member.tell(new Raft.IsBootstrapped(peer, 0, 7));
+    return ((Raft.IsBootstrappedReply) member.sentTo(peer).getLast()).bootstrapped();
   }
 
   /// The flags of the member are older than the last change of the members.

@@ -175,6 +175,18 @@ final class FollowerCompactionTest {
     assertThat(member.journal()).containsExactly(new Journal.Compact(11, 0));
   }
 
+  /// Only the store has these entries then, so it must have them durably.
+  @Test
+  void givesLostEventsUpOnlyOnceItsStoreIsSynced() {
+    member.tell(new Raft.EventsLost(7));
+    assertThat(member.journal()).isEmpty();
+    assertThat(member.applier()).hasAtLeastOneElementOfType(Applier.Sync.class);
+
+    member.tell(new Raft.StoreSynced(11));
+
+    assertThat(member.journal()).containsExactly(new Journal.Compact(11, 7));
+  }
+
   @Test
   void keepsTheEntriesAfterEachSnapshotInUse() {
     member.tell(new Raft.SnapshotBegun(B, 11));

@@ -3,12 +3,14 @@ package actors;
 import static actors.JournalNode.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,28 @@ final class JournalStoreTest {
                   List.of(),
                   List.of(),
                   0));
+    }
+  }
+
+  /// [JournalCompactionTest] has the cases with crashes.
+  @Test
+  void aSnapshotReplacesALogThatLacksItsLastEntryButNotTheVoteOrTheMembers() {
+    var vote = new HardState(4, new MemberId(2));
+    var members = Entry.membership(1, 2, ByteString.copyFromUtf8("members"));
+    var last = new EntryId(2, 2);
+    try (var node = JournalNode.start(directory, 0)) {
+      node.recovered();
+      node.write(vote, entries(1, 3, 1));
+    }
+    var contained = new JournalStore.Applied(new EntryId(2, 1), true, null);
+    try (var node = JournalNode.start(directory, contained, Map.of())) {
+      assertThat(node.recovered().entries()).isEqualTo(entries(1, 3, 1));
+    }
+    var other = new JournalStore.Applied(last, true, members);
+    try (var node = JournalNode.start(directory, other, Map.of())) {
+      assertThat(node.recovered())
+          .isEqualTo(
+              new Raft.Recovered(vote, last, last, List.of(last), List.of(members), List.of(), 2));
     }
   }
 

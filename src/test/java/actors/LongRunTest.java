@@ -28,11 +28,13 @@ final class LongRunTest {
   }
 
   @Test
-  void aLeaderCommitsEachEntryOnlyOnceAQuorumHasItDurably() {
+  void aLeaderAppendsEachProposalOnceAndCommitsItOnlyOnceAQuorumHasItDurably() {
     var leader = TestMember.establishedLeader(5, TERM);
     appliedBy(leader);
     for (long index = 2; index < TIMES; index++) {
-      leader.tell(TestMember.propose(TestMember.put("k")));
+      var forward = new Raft.ForwardProposals(B, TERM, index, List.of(TestMember.put("any key")));
+      leader.tell(forward);
+      leader.tell(forward);
       leader.tell(new Raft.AppendEntriesAccepted(B, TERM, index));
       leader.tell(new Raft.AppendEntriesAccepted(C, TERM, index));
       leader.tell(new Raft.AppendEntriesAccepted(D, TERM, index - 1));
@@ -40,6 +42,7 @@ final class LongRunTest {
       assertThat(leader.applier()).isEmpty();
       leader.flush();
       assertThat(appliedBy(leader)).map(Entry::index).containsExactly(index);
+      assertThat(leader.lastIndex()).isEqualTo(index);
     }
   }
 

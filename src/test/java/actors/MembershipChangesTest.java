@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdError;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
+import sampo.raft.HardState;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
 import sampo.raft.proposal.ProposalGate;
@@ -93,6 +94,113 @@ final class MembershipChangesTest {
     assertThat(appended()).isEmpty();
     propose(MemberChange.Kind.PROMOTE, member(D));
     assertThat(Membership.of(appended().getFirst()).voters()).contains(D);
+  }
+
+  @Test
+  void aLearnerCountsForNeitherCommitsNorElections() {
+    propose(MemberChange.Kind.ADD, member(D).setIsLearner(true));
+    var added = appended().getFirst();
+    leader.tell(new Raft.Written(added.id()));
+    accept(D, added);
+    assertThat(leader.commitIndex()).isLessThan(added.index());
+    leader.tell(new Raft.TransferLeadership(D));
+    assertThat(leader.sentTo(D)).doesNotHaveAnyElementsOfTypes(Raft.TimeoutNow.class);
+
+    leader.tell(new Raft.Committed(B, 5, 0));
+    leader.stand();
+    leader.flush();
+    leader.tell(new Raft.RequestVoteReply(D, 6, true));
+
+    assertThat(leader.role()).isEqualTo("candidate");
+  }
+
+  @Test
+  void aLearnerNeverStandsForElection() {
+    propose(MemberChange.Kind.ADD, member(D).setIsLearner(true));
+    var added = appended().getFirst();
+    var learner = TestMember.peer(D, 3, new HardState(4, null), 4);
+    learner.tell(new Raft.AppendEntries(SELF, 4, new EntryId(1, 4), List.of(added), 2));
+
+    learner.tell(new Raft.TimeoutNow(SELF, 4));
+    learner.stand();
+
+    assertThat(learner.role()).isEqualTo("follower");
+  }
+
+  /// As a voter it would hold commits up until it has caught up.
+  @Test
+  void aMemberThatAnswersButLacksMuchOfTheLogGetsNoVote() throws Exception {
+    propose(MemberChange.Kind.ADD, member(D));
+    var added = appended().getFirst();
+    commit(added);
+    accept(D, added);
+    for (int i = 0; i < 8; i++) {
+      leader.tell(TestMember.propose(TestMember.put("k")));
+    }
+    assertThat(appended()).isEmpty();
+
+    commit(Entry.noOp(leader.lastIndex(), 4));
+    propose(MemberChange.Kind.PROMOTE, member(D));
+
+    assertThat(change(appended().getFirst()).getRefusal())
+        .isEqualTo(EtcdError.LEARNER_NOT_READY.name());
+  }
+
+  @Test
+  void aRemovedMemberCountsForNeitherCommitsNorReads() {
+    propose(MemberChange.Kind.REMOVE, member(B));
+    var removal = appended().getFirst();
+    leader.tell(new Raft.Written(removal.id()));
+    leader.applier();
+
+    accept(B, removal);
+    leader.tell(TestReads.read("x"));
+    leader.tell(new Raft.HeartbeatReply(B, 4, 1));
+    leader.tell(new Raft.ReadIndex(B, 4, 77));
+
+    assertThat(leader.commitIndex()).isLessThan(removal.index());
+    assertThat(leader.applier()).isEmpty();
+    assertThat(leader.sentTo(B)).doesNotHaveAnyElementsOfTypes(Raft.ReadIndexReply.class);
+  }
+
+  @Test
+  void aRemovedMemberGetsTheLogUntilItKnowsOfItsRemoval() {
+    propose(MemberChange.Kind.REMOVE, member(B));
+    var removal = appended().getFirst();
+    leader.tell(new Raft.Written(removal.id()));
+    accept(C, removal);
+    leader.fire(LeaderTimer.QUORUM_TIMEOUT);
+    leader.sent();
+
+    commit(removal);
+    assertThat(leader.sentTo(B)).contains(new Raft.Committed(SELF, 4, removal.index()));
+
+    leader.fire(LeaderTimer.QUORUM_TIMEOUT);
+    leader.tell(TestMember.propose(TestMember.put("k")));
+    assertThat(leader.sent()).map(TestMember.Sent::to).containsOnly(C);
+  }
+
+  @Test
+  void aChangeWaitsWhileLeadershipIsTransferred() {
+    propose(MemberChange.Kind.REMOVE, member(B));
+    leader.tell(new Raft.TransferLeadership(B));
+    assertThat(appended()).isEmpty();
+  }
+
+  @Test
+  void anUpdateChangesOnlyTheUrlsOfAMember() throws Exception {
+    propose(MemberChange.Kind.ADD, member(D).setIsLearner(true).addPeerUrls("http://d:1"));
+    commit(appended().getFirst());
+    propose(MemberChange.Kind.UPDATE, member(SELF).addPeerUrls("http://d:1"));
+    assertThat(change(appended().getFirst()).getRefusal())
+        .isEqualTo(EtcdError.PEER_URL_EXISTS.name());
+
+    propose(
+        MemberChange.Kind.UPDATE, member(D).addPeerUrls("http://d:1").addPeerUrls("http://d:2"));
+
+    var updated = Membership.of(appended().getFirst());
+    assertThat(updated.learners()).containsExactly(D);
+    assertThat(updated.urlsOf(D)).containsExactly("http://d:1", "http://d:2");
   }
 
   /// Two changes at once could lead to majorities without a common voter (thesis §4.1).
@@ -186,9 +294,12 @@ final class MembershipChangesTest {
 
   @Test
   void refusesWhatContradictsTheMembers() throws Exception {
-    propose(MemberChange.Kind.REMOVE, member(D));
-    assertThat(change(appended().getFirst()).getRefusal())
-        .isEqualTo(EtcdError.MEMBER_NOT_FOUND.name());
+    for (var kind :
+        List.of(MemberChange.Kind.REMOVE, MemberChange.Kind.PROMOTE, MemberChange.Kind.UPDATE)) {
+      propose(kind, member(D));
+      assertThat(change(appended().getFirst()).getRefusal())
+          .isEqualTo(EtcdError.MEMBER_NOT_FOUND.name());
+    }
     propose(MemberChange.Kind.PROMOTE, member(B));
     assertThat(change(appended().getFirst()).getRefusal())
         .isEqualTo(EtcdError.MEMBER_NOT_LEARNER.name());

@@ -12,13 +12,16 @@ import actors.Raft.ElectionTimer;
 import actors.Raft.FollowerTimer;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
+import sampo.raft.Membership;
 
 /// A member whose journal is being read.
 final class RecoveringTest {
@@ -170,5 +173,38 @@ final class RecoveringTest {
             2);
 
     assertThatThrownBy(() -> member.tell(lost)).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void aForcedMemberKeepsItsLogAndMakesItselfTheOnlyVoterDurably() {
+    var forced =
+        TestMember.recoveringWith(3, new RaftContext.Bootstrap(true, true, true, true, _ -> true));
+    var log = entries(1, 2, 2);
+    forced.tell(
+        new Raft.Recovered(
+            new HardState(3, B), EntryId.ZERO, EntryId.ZERO, List.of(), List.of(), log, 0));
+    var write = forced.writes().getFirst();
+    assertThat(write.entries()).map(Entry::id).containsExactly(new EntryId(3, 2));
+    assertThat(Membership.of(write.entries().getFirst()).members()).containsExactly(SELF);
+
+    forced.makeDurable(write);
+    forced.stand();
+    forced.flush();
+
+    assertThat(forced.handedToApplier()).startsWith(log.getFirst(), log.getLast()).hasSize(4);
+  }
+
+  /// The response to a request of an earlier process may still arrive, with an old read index.
+  @Test
+  void eachProcessHasOtherIdsForItsReads() {
+    var requests = new ArrayList<Raft.Rpc>();
+    for (var process : List.of(member, TestMember.recovering(3))) {
+      process.draw(Duration.ofMillis(requests.size()));
+      process.tell(nothing());
+      process.tell(new Raft.Committed(B, 1, 0));
+      process.tell(TestReads.read("x"));
+      requests.addAll(process.sentTo(B));
+    }
+    assertThat(requests).hasSize(2).doesNotHaveDuplicates();
   }
 }
