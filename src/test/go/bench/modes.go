@@ -14,6 +14,7 @@ const usageText = `Compares Sampo with etcd under the same loads, in turn, and p
   ops/bench [--quick] [--rounds N] [--seconds S] [--warm MINUTES] [--keys N] [--only TEXT]
   ops/bench --kubernetes [--help]   the everyday load of Kubernetes; needs kube-apiserver or micromamba
   ops/bench --counts [--help]       what one lone request costs, in counts; two of them need iproute2 and perf
+  ops/bench --check-perf [--help]   the verdict of etcdctl check perf after a warm-up; exits with 1 if Sampo fails it
   ops/bench --large [--help]        stores of 2 GB and 6 GB, or of any size
   ops/bench --neighbours [--help]   a modest client beside heavy ones
   ops/bench --sites [--help]        slow and failing networks, and small containers; needs iproute2
@@ -69,6 +70,7 @@ var (
 		{"neighbours", neighbours, besideEtcd(pairsWithCPU)},
 		{"sites", sites, besideEtcd("")},
 		{"counts", counts, besideEtcd(pairs)},
+		{"check-perf", checkPerf, prepareCheckPerf},
 		{"full", full, withAPIServer("")},
 		{"kubernetes", everydayLoad, withAPIServer(pairs)},
 		{"impaired", impaired, prepareImpaired},

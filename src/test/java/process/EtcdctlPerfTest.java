@@ -10,7 +10,7 @@ import process.fixture.Cluster;
 import process.fixture.Etcdctl;
 
 /// `etcdctl check perf`, which lasts a minute: 50 clients make 150 writes a second. Its verdicts on
-/// speed depend on the tests that run beside it, so they are left to `ops/bench`.
+/// speed depend on the tests that run beside it, so they are left to `ops/bench --check-perf`.
 @Tag("process")
 @Tag("long")
 final class EtcdctlPerfTest {
