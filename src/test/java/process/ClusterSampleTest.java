@@ -12,9 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,8 +24,8 @@ import process.shop.ShopRun;
 import torture.Sandbox;
 
 /// `samples/cluster` as processes, through the faults of [ShopRun]. Only this class finds an entity
-/// that runs twice or loses its state, and a warning at a normal restart, in a Pekko cluster whose
-/// store fails together with its nodes.
+/// that runs twice or loses its state, a node that is downed needlessly, and a warning at a normal
+/// restart, in a Pekko cluster whose store fails together with its nodes.
 @Tag("process")
 final class ClusterSampleTest {
 
@@ -41,7 +40,7 @@ final class ClusterSampleTest {
   void nothingRunsTwiceAndNoAcknowledgedStateIsLost() throws IOException {
     Assumptions.assumeTrue(Sandbox.isAllowed(), "no network namespaces on this machine");
     Path directory = Folders.create("ClusterSample-");
-    var classPath = compile(Files.createDirectory(directory.resolve("classes")));
+    var classPath = compile(directory);
 
     var command = Sandbox.command(ShopRun.class, List.of(directory.toString(), classPath));
     var run = Processes.run(Map.of(), "", command, Duration.ofMinutes(15));
@@ -52,21 +51,34 @@ final class ClusterSampleTest {
   }
 
   /// @return the class path of the sample, which has no class or setting of the tests
-  private static String compile(Path classes) throws IOException {
-    var libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator));
-    var classPath =
-        Stream.of(
-                Stream.of(classes, SAMPLE.resolve("resources")).map(Path::toString),
-                Modules.CLASSES.stream().map(own -> own.toAbsolutePath().toString()),
-                libraries.filter(Modules::isLibrary).filter(UNUSED.asPredicate().negate()))
-            .flatMap(entries -> entries)
-            .collect(Collectors.joining(File.pathSeparator));
-    var words = new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-d", classes.toString()));
+  private static String compile(Path directory) throws IOException {
+    var paths = new ArrayList<>(List.of(jar(SAMPLE.resolve("resources"), directory)));
+    for (Path own : Modules.CLASSES) {
+      paths.add(jar(own, directory));
+    }
+    Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(Modules::isLibrary)
+        .filter(UNUSED.asPredicate().negate())
+        .forEach(paths::add);
+    String libraries = String.join(File.pathSeparator, paths);
+    Path classes = directory.resolve("classes");
+    var words = new ArrayList<>(List.of("-proc:none", "-cp", libraries, "-d", classes.toString()));
     try (var sources = Files.list(SAMPLE.resolve("java/sample"))) {
       sources.forEach(source -> words.add(source.toString()));
     }
-    var compiler = ToolProvider.getSystemJavaCompiler();
-    assertThat(compiler.run(null, null, null, words.toArray(String[]::new))).isZero();
-    return classPath;
+    run("javac", words.toArray(String[]::new));
+    return jar(classes, directory) + File.pathSeparator + libraries;
+  }
+
+  /// The JVM archives only the classes of jars.
+  private static String jar(Path content, Path directory) throws IOException {
+    String jar = Files.createTempFile(directory, "", ".jar").toString();
+    run("jar", "--create", "--no-compress", "--file", jar, "-C", content.toString(), ".");
+    return jar;
+  }
+
+  private static void run(String tool, String... words) {
+    assertThat(ToolProvider.findFirst(tool).orElseThrow().run(System.out, System.err, words))
+        .isZero();
   }
 }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import torture.Namespaces;
 
-/// One node of the sample, on a host of its own. Only its addresses and its secret differ from
-/// those of the sample's `application.conf`.
+/// One node of the sample, on a host of its own. Only its addresses, its secret and the time after
+/// which it warns of a stalled disk differ from the sample's `application.conf`.
 final class ShopNode {
 
   static final int MEMBERS = 3;
@@ -24,6 +24,8 @@ final class ShopNode {
 
     /// The time of a kill, which the log cannot show.
     @Nullable Instant killed;
+
+    private boolean mayEnd;
 
     private Life(Process process, Path log) {
       this.process = process;
@@ -67,7 +69,10 @@ final class ShopNode {
   void start() throws IOException {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // The first process that stops leaves its classes, so that the later startups cost less.
+    boolean isFirst = index == 0 && lives.isEmpty();
     Stream.of(
+            (isFirst ? "-XX:ArchiveClassesAtExit=" : "-XX:SharedArchiveFile=") + "classes.jsa",
             "-Xmx384m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
@@ -75,6 +80,7 @@ final class ShopNode {
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-Djava.io.tmpdir=" + directory,
+            "-Dsampo.journal.stall-after=3m",
             "-Dsampo.cluster.peer-secret-file=" + directory.resolve("secret"),
             "-Dpekko.remote.artery.canonical.hostname=" + host())
         .forEach(command::add);
@@ -96,12 +102,27 @@ final class ShopNode {
     return !lives.isEmpty() && lives.getLast().process.isAlive();
   }
 
+  /// Says that the current process has a reason to end.
+  void allowEnd() {
+    lives.getLast().mayEnd = true;
+  }
+
+  /// A node of the sample exits when it is downed, and when its member fails.
+  void requireNoNeedlessEnd() {
+    if (!lives.isEmpty() && !isRunning() && !lives.getLast().mayEnd) {
+      throw new AssertionError("a healthy node has ended: " + lives.getLast().log);
+    }
+  }
+
   /// Sends SIGTERM.
   void beginStop() {
+    allowEnd();
     lives.getLast().process.destroy();
   }
 
   void kill() throws InterruptedException {
+    requireNoNeedlessEnd();
+    allowEnd();
     lives.getLast().process.destroyForcibly().waitFor();
     lives.getLast().killed = Instant.now();
   }

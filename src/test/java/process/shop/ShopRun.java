@@ -17,16 +17,22 @@ import torture.Network;
 import torture.Sandbox;
 
 /// The life of the sample's cluster, under load. Runs in a [Sandbox], whose end is the end of all
-/// nodes. After each step all counters must go on, and the singleton must run.
+/// nodes. After each step all counters must go on, and the singleton must run. No node may end,
+/// unless a step ends it or cuts it off from the quorum.
 ///
-/// 1. Three nodes start, each with a member. A fourth, which is only a client, joins them.
-/// 2. The nodes with members are restarted in turn. Sampo may log no warning up to here. From here
-///    to the end of step 4, the network between the nodes is slow.
-/// 3. The node of the singleton is killed, and starts again with its data.
-/// 4. One node with a member and the client are cut off from the other two, which is half of the
-///    Pekko cluster. The side with the quorum survives.
-/// 5. A node with a member is killed, and replaced by one without data.
-/// 6. All nodes are killed at once, and start again.
+/// 1. Three nodes start, each with a member. A fourth, which is only a client, joins them. From
+///    here to the end of step 5, the network between the nodes is slow.
+/// 2. The nodes with members are restarted in turn, so the client is the oldest node, and has the
+///    singleton. Sampo may log no warning in this step, except that something was slow.
+/// 3. The third node is killed, and replaced by one without data.
+/// 4. The client is killed, and starts again. The singleton moves to the first node.
+/// 5. The first node and the client are cut off from the other two, which is half of the Pekko
+///    cluster. The side with the quorum survives, when the resolver's lease of step 4 has expired.
+/// 6. All nodes are killed at once, and two start again with their data.
+///
+/// The order matters. The first node leads the Pekko cluster, so up to step 5 no other one has the
+/// resolver's lease. After step 5 the second node keeps it for 40 s. The first would be refused it
+/// at another crash in that time, and down the healthy nodes: a known fault that no step checks.
 public final class ShopRun {
 
   private static final Duration STEP = Duration.ofMinutes(3);
@@ -37,13 +43,16 @@ public final class ShopRun {
   private static final Pattern WARNING_OF_SAMPO =
       Pattern.compile("\\S+ (WARN|ERROR) ((sampo|actors)\\.|\\S+ \\[(sampo|shop-sampo)]).*");
 
+  /// The only warnings of these loggers are a slow apply and a slow request.
+  private static final Pattern WARNING_OF_TIME =
+      Pattern.compile("\\S+ WARN sampo\\.\\S+\\.(ApplyMetrics|SlowCalls) .*");
+
   private final Namespaces network = new Namespaces(ShopNode.MEMBERS + 1);
   private final List<ShopNode> nodes;
   private final List<ShopNode> members;
   private final Customers customers;
   private final List<String> violations = new ArrayList<>();
   private final long begun = System.nanoTime();
-  private boolean hasFaults;
 
   private ShopRun(Path directory, String classPath) {
     nodes =
@@ -63,7 +72,7 @@ public final class ShopRun {
       run.restartGracefully();
       run.fail();
       run.checkRuns();
-    } catch (IOException | InterruptedException | RuntimeException failure) {
+    } catch (IOException | InterruptedException | RuntimeException | AssertionError failure) {
       run.violations.add(failure.toString());
     }
     run.violations.addAll(run.customers.violations);
@@ -93,21 +102,30 @@ public final class ShopRun {
           .flatMap(life -> life.lines().stream())
           .skip(marks.get(node.index))
           .filter(line -> WARNING_OF_SAMPO.matcher(line).matches())
+          .filter(line -> !WARNING_OF_TIME.matcher(line).matches())
           .forEach(line -> violations.add("node %d has logged: %s".formatted(node.index, line)));
     }
   }
 
   private void fail() throws IOException, InterruptedException {
-    hasFaults = true;
-    var owner = reporterAmong(nodes);
-    owner.kill();
-    awaitService("the kill of the singleton's node", without(List.of(owner)));
-    owner.start();
+    var first = members.getFirst();
+    var replaced = members.getLast();
+    var client = nodes.getLast();
+    replaced.kill();
+    Folders.delete(replaced.data());
+    replaced.start();
+    awaitService("the replacement", nodes);
+
+    awaitReporterOn(client);
+    client.kill();
+    awaitService("the kill of the singleton's node", members);
+    client.start();
     awaitService("its restart", nodes);
 
-    var next = reporterAmong(nodes);
-    var minority = List.of(members.contains(next) ? next : members.getFirst(), nodes.getLast());
+    awaitReporterOn(first);
+    var minority = List.of(first, client);
     for (var one : minority) {
+      one.allowEnd();
       for (var other : without(minority)) {
         network.cut(one.index, other.index);
         network.cut(other.index, one.index);
@@ -121,18 +139,12 @@ public final class ShopRun {
     start(minority);
     awaitService("its end", nodes);
 
-    var lost = members.getLast();
-    lost.kill();
-    Folders.delete(lost.data());
-    lost.start();
-    awaitService("the replacement", nodes);
-
     for (var node : nodes) {
       node.kill();
     }
     // The replaced member and one more are a quorum.
-    start(List.of(members.getFirst(), lost));
-    awaitService("the kill of all", List.of(members.getFirst(), lost));
+    start(List.of(first, replaced));
+    awaitService("the kill of all", List.of(first, replaced));
   }
 
   private List<ShopNode> without(List<ShopNode> some) {
@@ -147,65 +159,50 @@ public final class ShopRun {
 
   /// Waits until these nodes are ready, and counters and singleton work.
   private void awaitService(String after, List<ShopNode> serving) {
-    await(
-        "ready nodes after " + after,
-        () -> {
-          supervise(serving);
-          for (var node : serving) {
-            if (customers.send(node, "GET", "/ready").isEmpty()) {
-              return false;
-            }
-          }
-          return true;
-        });
+    await("ready nodes after " + after, () -> areReady(serving));
     var before = customers.values();
+    // A node that is downed meanwhile is not ready, long before its process ends.
     await(
         "working counters and a singleton after " + after,
-        () -> {
-          supervise(serving);
-          return customers.areBeyond(before)
-              && runs().of("reporter").stream().anyMatch(run -> run.to().equals(Instant.MAX));
-        });
+        () -> customers.areBeyond(before) && !reporters().isEmpty() && areReady(serving));
     System.out.printf(
         "%3d s: all serve after %s%n", (System.nanoTime() - begun) / 1_000_000_000, after);
   }
 
-  /// After a fault on a busy machine, the resolver may down more nodes than it must. Before the
-  /// first fault, no node may end unasked.
-  private void supervise(List<ShopNode> serving) throws IOException {
-    var ended = serving.stream().filter(node -> !node.isRunning()).toList();
-    if (!ended.isEmpty() && !hasFaults) {
-      throw new IllegalStateException("a node has ended: " + ended.getFirst().lives.getLast().log);
+  private boolean areReady(List<ShopNode> some) throws InterruptedException {
+    for (var node : some) {
+      if (customers.send(node, "GET", "/ready").isEmpty()) {
+        return false;
+      }
     }
-    start(ended);
+    return true;
   }
 
-  /// Asks the store, through the ask pattern, until it names the node on which the singleton runs.
-  private ShopNode reporterAmong(List<ShopNode> some) {
-    var found = new ArrayList<ShopNode>();
+  /// Asks the store, through the ask pattern, until the singleton has reported from this node.
+  private void awaitReporterOn(ShopNode node) {
     await(
-        "the report of the singleton",
+        "the report of the singleton from node " + node.index,
         () -> {
-          var said = customers.send(some.getFirst(), "GET", "/reporter").orElse("");
-          var running =
-              runs().of("reporter").stream()
-                  .filter(run -> run.to().equals(Instant.MAX))
-                  .map(Runs.Run::process)
-                  .toList();
-          some.stream()
-              .filter(node -> said.contains("@" + node.host() + ":"))
-              .filter(node -> running.contains(node.lives.getLast().log.toString()))
-              .forEach(found::add);
-          return !found.isEmpty();
+          var said = customers.send(members.getFirst(), "GET", "/reporter").orElse("");
+          return said.contains("@" + node.host() + ":")
+              && reporters().contains(node.lives.getLast().log.toString());
         });
-    return found.getFirst();
   }
 
-  private static void await(String what, Callable<Boolean> condition) {
+  /// The logs of the processes in which the singleton runs now.
+  private List<String> reporters() {
+    return runs().of("reporter").stream()
+        .filter(run -> run.to().equals(Instant.MAX))
+        .map(Runs.Run::process)
+        .toList();
+  }
+
+  private void await(String what, Callable<Boolean> condition) {
     Awaitility.await(what)
         .pollInterval(Duration.ofMillis(500))
         .pollInSameThread()
         .atMost(STEP)
+        .failFast(() -> nodes.forEach(ShopNode::requireNoNeedlessEnd))
         .until(condition);
   }
 
