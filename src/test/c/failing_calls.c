@@ -3,6 +3,7 @@
 // The kernel hands each file call to a thread of this library (seccomp's user notification), so it sees the calls of the JVM,
 // of the native LevelDB and of the foreign function interface alike. That thread begins before the filter, and is free of it.
 #define _GNU_SOURCE
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/filter.h>
@@ -22,6 +23,10 @@
 
 #define PATH 4096
 #define CALL(name, kind, argument) {SYS_##name, #name, kind, argument}
+
+// From Linux 6.6 on, a caller and the thread of this library can take turns on one CPU. Older headers lack the names.
+#define SET_FLAGS SECCOMP_IOW(4, __u64)
+#define SYNC_WAKE_UP 1UL
 
 // How an argument names the file. AT is a descriptor and a path, either of which may name it.
 enum kind { NAME, DESCRIPTOR, AT, ADDRESS };
@@ -53,7 +58,8 @@ static sem_t listening;
 static int listener = -1;
 
 // Guarded by the lock. No call fails while the directory is empty.
-static char directory[PATH], failed[2 * PATH];
+static char directory[PATH], chosen[2 * PATH], failed[2 * PATH], seen[1 << 22];
+static size_t seen_length;
 static long remaining;
 static int lasts;
 static pid_t exempt;
@@ -91,15 +97,28 @@ static void path_of(const struct call *call, const __u64 *arguments, char *path)
   }
 }
 
+// The call and its file, with N for each number, as in diskfaults.Fault.
+static void describe(const struct call *call, const char *file, char *text) {
+  text += sprintf(text, "%s .", call->name);
+  for (; *file; file++) {
+    if (!isdigit(*file)) *text++ = *file;
+    else if (!isdigit(file[1])) *text++ = 'N';
+  }
+  *text = 0;
+}
+
 static int fails(const struct seccomp_notif *request) {
-  char path[PATH];
+  char path[PATH], text[2 * PATH];
   const struct call *call = CALLS;
   while (call->number != request->data.nr) call++;
   // A child process has the filter too, but its own memory.
   if (!directory[0] || (pid_t)request->pid == exempt || syscall(SYS_tgkill, getpid(), request->pid, 0)) return 0;
   path_of(call, request->data.args, path);
-  if (strncmp(path, directory, strlen(directory)) || remaining-- > 0) return 0;
+  if (strncmp(path, directory, strlen(directory))) return 0;
   if (failed[0]) return lasts;
+  describe(call, path + strlen(directory), text);
+  if (seen_length + strlen(text) + 2 < sizeof seen) seen_length += sprintf(seen + seen_length, "%s\n", text);
+  if (strcmp(text, chosen) || remaining-- > 0) return 0;
   snprintf(failed, sizeof failed, "%s %s", call->name, path + strlen(directory));
   return 1;
 }
@@ -133,15 +152,17 @@ __attribute__((constructor)) static void install(void) {
   pthread_create(&thread, NULL, supervise, NULL);
   prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   listener = syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &program);
+  ioctl(listener, SET_FLAGS, SYNC_WAKE_UP);
   sem_post(&listening);
 }
 
-// Lets a file call below a directory fail after so many others, and if `for_good` all later ones too. The calls of this thread do
-// not count. Returns 0 if the kernel does not allow it.
-int failing_calls_begin(const char *below, long after, int for_good) {
+// Lets the described call below a directory fail after so many others with that description, and if `for_good` all later file
+// calls too. The calls of this thread do not count. Returns 0 if the kernel does not allow it.
+int failing_calls_begin(const char *below, const char *description, long after, int for_good) {
   pthread_mutex_lock(&lock);
   snprintf(directory, sizeof directory, "%s", below);
-  failed[0] = 0, remaining = after, lasts = for_good, exempt = gettid();
+  snprintf(chosen, sizeof chosen, "%s", description);
+  failed[0] = 0, seen[0] = 0, seen_length = 0, remaining = after, lasts = for_good, exempt = gettid();
   pthread_mutex_unlock(&lock);
   return listener >= 0;
 }
@@ -153,6 +174,9 @@ const char *failing_calls_first(int ends) {
   pthread_mutex_unlock(&lock);
   return failed;
 }
+
+// Returns the descriptions of the calls up to the first that has failed, one a line. To be called when no more calls fail.
+const char *failing_calls_seen(void) { return seen; }
 
 // The native LevelDB sleeps for seconds before it retries a compaction.
 int usleep(useconds_t microseconds) {

@@ -12,6 +12,9 @@ import sampo.storage.Directories;
 /// Copies of directories, as `cp -r` makes them.
 final class Copies {
 
+  /// A member that finds this file does not have to allocate its 64 MiB again.
+  private static final String RESERVE = "member/reserve";
+
   private Copies() {}
 
   static void delete(Path directory) {
@@ -46,6 +49,9 @@ final class Copies {
     Path old = directory.resolveSibling(directory.getFileName() + ".locked");
     Files.move(directory, old);
     replace(directory, old);
+    if (Files.exists(old.resolve(RESERVE))) {
+      Files.move(old.resolve(RESERVE), directory.resolve(RESERVE));
+    }
     Folders.delete(old);
   }
 

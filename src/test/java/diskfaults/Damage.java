@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +35,21 @@ record Damage(Act act, String name, List<Path> files, @Nullable Path directory) 
     REPLACE
   }
 
-  /// One of all possible damages of the directory `member`; null after the last one.
-  static @Nullable Damage of(Path member, int number) throws IOException {
-    Act act = Act.values()[number % Act.values().length];
+  /// All possible damages of the directory `member`.
+  static Map<Fault, Damage> all(Path member) throws IOException {
+    var all = new HashMap<Fault, Damage>();
+    var counts = new HashMap<String, Integer>();
+    for (Act act : Act.values()) {
+      for (Damage damage : all(member, act)) {
+        String file = damage.name.replaceAll("\\d+", "N");
+        int ordinal = counts.merge(act + file, 1, Integer::sum) - 1;
+        all.put(new Fault(act.name(), file, ordinal, false), damage);
+      }
+    }
+    return all;
+  }
+
+  private static List<Damage> all(Path member, Act act) throws IOException {
     var all = new ArrayList<Damage>();
     var bySuffix = new TreeMap<String, List<Path>>();
     List<Path> files = filesBelow(member);
@@ -56,8 +70,7 @@ record Damage(Act act, String name, List<Path> files, @Nullable Path directory) 
     }
     files.forEach(
         file -> all.add(new Damage(act, "" + member.relativize(file), List.of(file), null)));
-    int index = number / Act.values().length;
-    return index < all.size() ? all.get(index) : null;
+    return all;
   }
 
   private static List<Path> filesBelow(Path directory) throws IOException {
@@ -113,10 +126,5 @@ record Damage(Act act, String name, List<Path> files, @Nullable Path directory) 
     try (var open = FileChannel.open(file, WRITE)) {
       open.truncate(length);
     }
-  }
-
-  @Override
-  public String toString() {
-    return act + " " + name;
   }
 }

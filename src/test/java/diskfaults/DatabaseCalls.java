@@ -30,7 +30,6 @@ final class DatabaseCalls implements Trials {
   private final Path initial;
   private final Path data;
   private final boolean isNative;
-  private final boolean isForGood;
   private final Map<String, String> initialRows;
   private final long initialRecords;
 
@@ -41,12 +40,11 @@ final class DatabaseCalls implements Trials {
   private long records;
   private @Nullable BackendException failure;
 
-  DatabaseCalls(Path directory, boolean isNative, boolean isForGood) throws IOException {
+  DatabaseCalls(Path directory, boolean isNative) throws IOException {
     this.calls = new FailingCalls(directory);
     this.initial = directory.resolve("initial");
     this.data = directory.resolve("data");
     this.isNative = isNative;
-    this.isForGood = isForGood;
     try (var store = openStore();
         var journal = openJournal()) {
       write(store, "a", "b", true);
@@ -71,13 +69,13 @@ final class DatabaseCalls implements Trials {
   }
 
   @Override
-  public @Nullable Result run(int number) throws Exception {
+  public @Nullable Result run(Fault fault) throws Exception {
     Copies.replace(data, initial);
     rows = initialRows;
     triedRows = rows;
     records = initialRecords;
     failure = null;
-    calls.during(data, number, isForGood, this::workUntilAFailure);
+    calls.during(data, fault, this::workUntilAFailure);
     var found = failure;
     Copies.unlock(data);
     try (var store = openStore();
@@ -87,7 +85,7 @@ final class DatabaseCalls implements Trials {
       requireRecords(journal, VOLUME_BYTES / 1000 + 1);
     }
     if (found == null) {
-      return fault().isEmpty() ? null : new Result(Outcome.ALL_DATA, "");
+      return calls.first().isEmpty() ? null : new Result(Outcome.ALL_DATA, "");
     }
     assertThat(found.trouble()).as("%s", found).isIn(IoFailure.DISK_FAILED, IoFailure.OTHER);
     assertThat(found).hasMessageContaining(data.toString());
@@ -106,7 +104,9 @@ final class DatabaseCalls implements Trials {
       var before = manifests();
       Copies.age(data.resolve("store"));
       store.compact(bytes("a"), bytes("zz"));
-      assertThat(!manifests().equals(before) || !fault().isEmpty()).as("a reopening").isTrue();
+      assertThat(!manifests().equals(before) || !calls.first().isEmpty())
+          .as("a reopening")
+          .isTrue();
       assertThat(read(store)).isEqualTo(rows);
       write(store, "e", "c", true);
       store.checkFiles();
@@ -163,7 +163,8 @@ final class DatabaseCalls implements Trials {
   }
 
   @Override
-  public String fault() {
-    return calls.first();
+  public List<Fault> faults() throws Exception {
+    var _ = run(Fault.NONE);
+    return calls.faults();
   }
 }

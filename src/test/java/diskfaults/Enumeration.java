@@ -1,5 +1,9 @@
 package diskfaults;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.function.Function.identity;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import actors.ChildJvm;
@@ -7,174 +11,129 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import process.fixture.Folders;
-import sampo.storage.NativeLibrary;
 
-/// Runs [Trials] in a child JVM, and in another one if that crashes. The child prints the number of
-/// a trial before it, and its outcome after it.
-final class Enumeration {
+/// Runs a [Sample] of trials in a [TrialProcess], and in another one if that crashes. The scenes of
+/// a test share the process, because its first member costs as much as many trials.
+final class Enumeration implements AutoCloseable {
 
-  private static final String BEGIN = "trial ";
-  private static final String END = "outcome ";
+  private final Sample sample =
+      new Sample(
+          Long.getLong("faults.seed", 1),
+          Sample.Size.valueOf(
+              System.getProperty("faults.sample", "small").toUpperCase(Locale.ROOT)));
 
-  /// Small files, so that a few writes fill volumes and compact the log.
-  private static final Map<String, String> SETTINGS =
-      Map.of(
-          "sampo.actor-system.persistence.journal.leveldb.volume-bytes", "8KiB",
-          "sampo.journal.index-interval", "4KiB",
-          "sampo.journal.keep-bytes", "16KiB",
-          "sampo.journal.tail-bytes", "4KiB",
-          "sampo.journal.snapshot-bytes", "16KiB",
-          "sampo.raft.store-sync-bytes", "16KiB",
-          "sampo.raft.log-memory", "4KiB",
-          "sampo.store.checkpoint-revisions", "10",
-          "sampo.journal.disk-reserve", "32MiB");
+  private final Path directory = Folders.createInMemory("diskfaults-").toRealPath();
 
-  /// The kinds of trials.
-  enum Kind {
-    DATABASES_ONCE,
-    DATABASES_FOR_GOOD,
-    MEMBER_ONCE,
-    MEMBER_FOR_GOOD,
-    INSTALLATION_ONCE,
-    INSTALLATION_FOR_GOOD,
-    STOPPED_QUIET,
-    STOPPED_BUSY,
-    RUNNING_QUIET,
-    RUNNING_BUSY,
-    STOPPED_PEER,
-    RUNNING_PEER,
-    RESTORED,
-    RESTORED_AND_USED;
+  /// What the child has printed since the last command.
+  private final List<String> log = new ArrayList<>();
 
-    Trials in(Path directory, boolean isNative) throws Exception {
-      return switch (this) {
-        case DATABASES_ONCE, DATABASES_FOR_GOOD ->
-            new DatabaseCalls(directory, isNative, this == DATABASES_FOR_GOOD);
-        case MEMBER_ONCE, MEMBER_FOR_GOOD -> new MemberCalls(directory, this == MEMBER_FOR_GOOD);
-        case INSTALLATION_ONCE, INSTALLATION_FOR_GOOD ->
-            new InstallationCalls(directory, this == INSTALLATION_FOR_GOOD);
-        case STOPPED_QUIET, STOPPED_BUSY, RESTORED, RESTORED_AND_USED ->
-            new StoppedFiles(directory, this);
-        case RUNNING_QUIET, RUNNING_BUSY -> new RunningFiles(directory, this == RUNNING_BUSY);
-        case STOPPED_PEER, RUNNING_PEER -> new PeerFiles(directory, this == RUNNING_PEER);
-      };
-    }
+  private @Nullable Process child;
 
-    boolean failsCalls() {
-      return compareTo(INSTALLATION_FOR_GOOD) <= 0;
-    }
-  }
-
-  private final Map<Outcome, List<String>> outcomes = new EnumMap<>(Outcome.class);
-
-  /// The trial that has begun and not ended; -1 for none.
-  private int running = -1;
-
-  private Enumeration() {}
+  private Enumeration() throws IOException {}
 
   /// Runs trials, and requires that none has a fourth outcome.
   ///
-  /// @param step the distance of two trials, unless `-Dfaults.step` names another
-  /// @return the faults that had each outcome
-  static Map<Outcome, List<String>> run(Kind kind, boolean isNative, int step)
+  /// @param scenes either all or none of them fail calls
+  /// @return the outcomes of each scene
+  static Map<Scene, List<Outcome>> run(Scene... scenes) throws IOException, InterruptedException {
+    var outcomes = new EnumMap<Scene, List<Outcome>>(Scene.class);
+    try (var enumeration = new Enumeration()) {
+      for (Scene scene : scenes) {
+        for (boolean isNative : scene.levelDbs()) {
+          outcomes
+              .computeIfAbsent(scene, _ -> new ArrayList<>())
+              .addAll(enumeration.run(scene, isNative));
+        }
+      }
+    }
+    return outcomes;
+  }
+
+  private List<Outcome> run(Scene scene, boolean isNative)
       throws IOException, InterruptedException {
-    var all = new Enumeration();
-    Path directory = Folders.createInMemory("diskfaults-").toRealPath();
-    try {
-      var variables =
-          kind.failsCalls() ? FailingCalls.compile(directory) : Map.<String, String>of();
-      String distance = System.getProperty("faults.step", "" + step);
-      for (int from = Integer.getInteger("faults.from", 0); ; from = all.running) {
-        String[] words = {
-          kind.name(), "" + isNative, "" + directory, "" + from, distance, "" + (all.running >= 0)
-        };
-        var child = ChildJvm.of(Enumeration.class, words).redirectErrorStream(true);
-        child.environment().putAll(variables);
-        if (all.follow(child.start())) {
-          break;
-        }
-      }
-    } finally {
-      Folders.delete(directory);
-    }
-    all.outcomes.forEach(
-        (outcome, faults) ->
-            IO.println(
-                "%s %s: %d %s"
-                    .formatted(kind, isNative ? "native" : "Java", faults.size(), outcome)));
-    assertThat(all.outcomes.getOrDefault(Outcome.FOURTH, List.of())).isEmpty();
-    return all.outcomes;
+    String name = scene + (isNative ? " native" : " Java");
+    open(scene, isNative);
+    var all = Stream.of(require("list").split(",")).map(Fault::parse).toList();
+    var responses = new LinkedHashMap<Fault, String>();
+    sample.run(
+        scene,
+        isNative,
+        all,
+        fault -> {
+          String response = ask("run " + fault);
+          if (response == null) {
+            open(scene, isNative);
+            response = require("recover " + fault);
+          }
+          if (!response.isEmpty()) {
+            responses.put(fault, response);
+          }
+          return !response.isEmpty();
+        });
+    var outcomes = responses.values().stream().map(Enumeration::outcome).toList();
+    var counts = outcomes.stream().collect(groupingBy(identity(), TreeMap::new, counting()));
+    IO.println("%s: %d of %d faults, %s".formatted(name, outcomes.size(), all.size(), counts));
+    assertThat(responses.entrySet())
+        .as("%s with %s", name, sample)
+        .isNotEmpty()
+        .filteredOn(trial -> outcome(trial.getValue()) == Outcome.FOURTH)
+        .isEmpty();
+    return outcomes;
   }
 
-  /// @return false if the child has crashed during a trial
-  private boolean follow(Process child) throws IOException, InterruptedException {
-    var other = new ArrayList<String>();
-    int resumed = running;
-    try (var lines = child.inputReader()) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (Boolean.getBoolean("faults.verbose")) {
-          IO.println(line);
-        }
-        if (line.startsWith(BEGIN)) {
-          running = Integer.parseInt(line.substring(BEGIN.length()));
-          other.clear();
-        } else if (line.startsWith(END)) {
-          String[] words = line.split(" ", 3);
-          outcomes.computeIfAbsent(Outcome.valueOf(words[1]), _ -> new ArrayList<>()).add(words[2]);
-          running = -1;
-        } else {
-          other.add(line);
-        }
-      }
-      boolean hasEnded = child.waitFor() == 0;
-      assertThat(hasEnded || (running >= 0 && running != resumed)).as("%s", other).isTrue();
-      return hasEnded;
-    } finally {
-      child.destroyForcibly();
-    }
+  private static Outcome outcome(String response) {
+    return Outcome.valueOf(response.split(" ", 2)[0]);
   }
 
-  /// @param arguments the kind, whether LevelDB is native, the directory, the first trial, the
-  ///   step, and whether the first trial has crashed before
-  public static void main(String[] arguments) throws Exception {
-    boolean isNative = Boolean.parseBoolean(arguments[1]);
-    Path directory = Path.of(arguments[2]);
-    SETTINGS.forEach(System::setProperty);
-    System.setProperty("sampo.store.native", arguments[1]);
-    assertThat(NativeLibrary.load(directory.resolve("native"))).isTrue();
-    try {
-      Trials trials = Kind.valueOf(arguments[0]).in(directory, isNative);
-      int number = Integer.parseInt(arguments[3]);
-      for (boolean hasCrashed = Boolean.parseBoolean(arguments[5]);
-          run(trials, number, hasCrashed);
-          hasCrashed = false) {
-        number += Integer.parseInt(arguments[4]);
+  private void open(Scene scene, boolean isNative) throws IOException, InterruptedException {
+    if (child == null) {
+      var builder = ChildJvm.of(TrialProcess.class, directory.toString());
+      if (scene.failsCalls()) {
+        builder.environment().putAll(FailingCalls.compile(directory));
       }
-      Runtime.getRuntime().halt(0);
-    } catch (Exception | Error failure) {
-      failure.printStackTrace();
-      Runtime.getRuntime().halt(1);
+      child = builder.redirectErrorStream(true).start();
     }
+    var _ = require("open " + scene + " " + isNative);
   }
 
-  /// @return whether to go on
-  private static boolean run(Trials trials, int number, boolean hasCrashed) {
-    IO.println(BEGIN + number);
-    Trials.Result result;
-    try {
-      result = hasCrashed ? trials.afterCrash() : trials.run(number);
-    } catch (Exception | AssertionError fourth) {
-      fourth.printStackTrace(System.out);
-      result = new Trials.Result(Outcome.FOURTH, fourth.toString());
+  private String require(String command) throws IOException, InterruptedException {
+    String response = ask(command);
+    return requireNonNull(response, () -> "%s with %s: %s".formatted(command, sample, log));
+  }
+
+  /// @return null if the child has crashed
+  private @Nullable String ask(String command) throws IOException, InterruptedException {
+    var asked = requireNonNull(child);
+    asked.outputWriter().append(command).append('\n').flush();
+    log.clear();
+    var lines = asked.inputReader();
+    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+      log.add(line);
+      if (Boolean.getBoolean("faults.verbose")) {
+        IO.println(command + ": " + line);
+      }
+      if (line.startsWith(TrialProcess.RESPONSE)) {
+        return line.substring(TrialProcess.RESPONSE.length());
+      }
     }
-    if (result != null) {
-      String text = "#%d %s: %s".formatted(number, trials.fault(), result.detail());
-      IO.println(END + result.outcome() + " " + text.replaceAll("\\s+", " "));
+    asked.waitFor();
+    child = null;
+    return null;
+  }
+
+  @Override
+  public void close() {
+    if (child != null) {
+      child.destroyForcibly().onExit().join();
     }
-    // Without a fault, each later trial would fail alike.
-    return result != null && !trials.fault().isEmpty();
+    Folders.delete(directory);
   }
 }

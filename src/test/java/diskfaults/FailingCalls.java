@@ -13,6 +13,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -41,9 +43,9 @@ final class FailingCalls {
 
   private final SymbolLookup library;
 
-  /// @param directory that of [#compile], whose result this process has preloaded
+  /// @param directory one below that of [#compile], whose result this process has preloaded
   FailingCalls(Path directory) {
-    this.library = SymbolLookup.libraryLookup(library(directory), Arena.global());
+    this.library = SymbolLookup.libraryLookup(library(directory.resolve("..")), Arena.global());
   }
 
   private static Path library(Path directory) {
@@ -71,14 +73,13 @@ final class FailingCalls {
   }
 
   /// Runs work on another thread, while one call below a directory fails.
-  ///
-  /// @param after the number of calls that succeed before
-  /// @param isForGood whether all later calls fail too
-  void during(Path directory, int after, boolean isForGood, Work work) throws Exception {
-    var function = FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
+  void during(Path directory, Fault fault, Work work) throws Exception {
+    var function = FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, JAVA_LONG, JAVA_INT);
     try (var memory = Arena.ofConfined()) {
       var name = memory.allocateFrom(directory.toString());
-      assertThat(call("failing_calls_begin", function, name, (long) after, isForGood ? 1 : 0))
+      var chosen = memory.allocateFrom(fault.act() + " " + fault.file());
+      int lasts = fault.isForGood() ? 1 : 0;
+      assertThat(call("failing_calls_begin", function, name, chosen, (long) fault.ordinal(), lasts))
           .as("the kernel hands system calls to a thread")
           .isEqualTo(1);
     }
@@ -110,6 +111,20 @@ final class FailingCalls {
     } catch (TimeoutException _) {
       return false;
     }
+  }
+
+  /// The failures, once and for good, of each call of the last work.
+  List<Fault> faults() {
+    var text = (MemorySegment) call("failing_calls_seen", FunctionDescriptor.of(ADDRESS));
+    var counts = new HashMap<String, Integer>();
+    var faults = new ArrayList<Fault>();
+    for (String line : text.reinterpret(Integer.MAX_VALUE).getString(0).lines().toList()) {
+      String[] words = line.split(" ", 2);
+      int ordinal = counts.merge(line, 1, Integer::sum) - 1;
+      faults.add(new Fault(words[0], words[1], ordinal, false));
+      faults.add(new Fault(words[0], words[1], ordinal, true));
+    }
+    return faults;
   }
 
   /// The first call that has failed, with its file; empty if none has.

@@ -3,6 +3,7 @@ package diskfaults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Fails each file call of a member that has lost its store, and installs that of a peer. The next
@@ -11,27 +12,25 @@ final class InstallationCalls implements Trials {
 
   private final FailingCalls calls;
   private final Trio trio;
-  private final boolean isForGood;
   private volatile Result result = new Result(Outcome.FOURTH, "");
 
-  InstallationCalls(Path directory, boolean isForGood) throws Exception {
+  InstallationCalls(Path directory) throws Exception {
     this.calls = new FailingCalls(directory);
     this.trio = new Trio(directory);
-    this.isForGood = isForGood;
   }
 
   @Override
-  public @Nullable Result run(int number) throws Exception {
+  public @Nullable Result run(Fault fault) throws Exception {
     Path data = trio.third().dataDir();
     Copies.delete(data.resolve("member/store"));
-    calls.during(data, number, isForGood, this::work);
+    calls.during(data, fault, this::work);
     Copies.unlock(data);
     try (var member = new TriedMember(trio.third())) {
       assertThat(member.serves(trio.keys())).as("the next startup: %s", member.reason()).isTrue();
     }
     assertThat(data.resolve("member/journal.damaged")).doesNotExist();
     assertThat(data.resolve("member/store.damaged")).doesNotExist();
-    return fault().isEmpty() ? null : result;
+    return calls.first().isEmpty() ? null : result;
   }
 
   private void work() throws InterruptedException {
@@ -42,7 +41,13 @@ final class InstallationCalls implements Trials {
   }
 
   @Override
-  public String fault() {
-    return calls.first();
+  public List<Fault> faults() throws Exception {
+    var _ = run(Fault.NONE);
+    return calls.faults();
+  }
+
+  @Override
+  public void close() {
+    trio.close();
   }
 }

@@ -3,6 +3,7 @@ package diskfaults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import process.fixture.MemberFlags;
@@ -18,16 +19,14 @@ final class MemberCalls implements Trials {
   private final FailingCalls calls;
   private final Path initial;
   private final MemberFlags flags;
-  private final boolean isForGood;
   private final int initialKeys;
   private volatile int keys;
   private volatile Result result = new Result(Outcome.FOURTH, "");
 
-  MemberCalls(Path directory, boolean isForGood) throws Exception {
+  MemberCalls(Path directory) throws Exception {
     this.calls = new FailingCalls(directory);
     this.initial = directory.resolve("initial");
     this.flags = MemberFlags.alone(directory, "m1");
-    this.isForGood = isForGood;
     try (var member = new TriedMember(flags)) {
       this.initialKeys = member.put(0, 60);
     }
@@ -35,15 +34,15 @@ final class MemberCalls implements Trials {
   }
 
   @Override
-  public @Nullable Result run(int number) throws Exception {
+  public @Nullable Result run(Fault fault) throws Exception {
     Copies.replace(flags.dataDir(), initial);
     keys = initialKeys;
-    calls.during(flags.dataDir(), number, isForGood, this::work);
+    calls.during(flags.dataDir(), fault, this::work);
     Copies.unlock(flags.dataDir());
     try (var member = new TriedMember(flags)) {
       assertThat(member.serves(keys)).as("the next startup: %s", member.reason()).isTrue();
     }
-    return fault().isEmpty() ? null : result;
+    return calls.first().isEmpty() ? null : result;
   }
 
   private void work() throws InterruptedException {
@@ -56,7 +55,8 @@ final class MemberCalls implements Trials {
   }
 
   @Override
-  public String fault() {
-    return calls.first();
+  public List<Fault> faults() throws Exception {
+    var _ = run(Fault.NONE);
+    return calls.faults();
   }
 }

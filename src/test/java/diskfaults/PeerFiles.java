@@ -2,8 +2,10 @@ package diskfaults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Does each [Damage] to one member of three, which runs or is stopped. If it then does not start,
@@ -14,10 +16,8 @@ final class PeerFiles implements Trials {
   private final Path member;
   private final Path older;
   private final boolean isRunning;
-  private String fault = "";
 
   PeerFiles(Path directory, boolean isRunning) throws Exception {
-    System.setProperty("sampo.integrity.file-check-interval", "20ms");
     this.trio = new Trio(directory);
     this.member = trio.third().dataDir().resolve("member");
     this.older = directory.resolve("older");
@@ -25,8 +25,7 @@ final class PeerFiles implements Trials {
   }
 
   @Override
-  public @Nullable Result run(int number) throws Exception {
-    fault = "";
+  public @Nullable Result run(Fault fault) throws Exception {
     Damage damage;
     try (var third = new TriedMember(trio.third())) {
       assertThat(servesMore(third, 10)).as("before the damage: %s", third.reason()).isTrue();
@@ -34,11 +33,10 @@ final class PeerFiles implements Trials {
       Copies.delete(member.resolve("store.damaged"));
       Copies.replace(older, member);
       assertThat(servesMore(third, 3)).isTrue();
-      damage = Damage.of(member, number);
+      damage = Damage.all(member).get(fault);
       if (damage == null) {
         return null;
       }
-      fault = damage.toString();
       if (isRunning) {
         damage.apply(member, older);
         if (!servesMore(third, 10)) {
@@ -75,13 +73,17 @@ final class PeerFiles implements Trials {
 
   /// The peers have ended with the process, so only [RunningFiles] can judge such a trial.
   @Override
-  public Result afterCrash() {
-    fault = "a mapped file was shortened";
+  public Result afterCrash(Fault fault) {
     return new Result(Outcome.STOPPED, "a crash");
   }
 
   @Override
-  public String fault() {
-    return fault;
+  public List<Fault> faults() throws IOException {
+    return List.copyOf(Damage.all(member).keySet());
+  }
+
+  @Override
+  public void close() {
+    trio.close();
   }
 }

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import process.fixture.MemberFlags;
@@ -23,18 +24,14 @@ final class RunningFiles implements Trials {
   private final Path older;
   private final boolean isBusy;
 
-  /// These files outlast a crash.
+  /// This file outlasts a crash.
   private final Path keysFile;
 
-  private final Path faultFile;
-
   RunningFiles(Path directory, boolean isBusy) {
-    System.setProperty("sampo.integrity.file-check-interval", "20ms");
     this.flags = MemberFlags.alone(directory, "m1");
     this.older = directory.resolve("older");
     this.isBusy = isBusy;
     this.keysFile = directory.resolve("keys");
-    this.faultFile = directory.resolve("fault");
   }
 
   /// Writes keys to a new member, and copies its directory before the last ones.
@@ -54,15 +51,14 @@ final class RunningFiles implements Trials {
   }
 
   @Override
-  public @Nullable Result run(int number) throws Exception {
+  public @Nullable Result run(Fault fault) throws Exception {
     Copies.delete(flags.dataDir());
     try (var member = new TriedMember(flags)) {
       int keys = fill(member, isBusy, older);
-      Damage damage = Damage.of(member.directory(), number);
+      Damage damage = Damage.all(member.directory()).get(fault);
       if (damage == null) {
         return null;
       }
-      Files.writeString(faultFile, damage.toString());
       noteKeys(keys);
       var client = CompletableFuture.supplyAsync(() -> put(member, keys, isBusy ? 10 : 0));
       damage.apply(member.directory(), older);
@@ -96,18 +92,17 @@ final class RunningFiles implements Trials {
   }
 
   @Override
-  public Result afterCrash() throws Exception {
-    assertThat(fault()).as("the cause of a crash").doesNotStartWith(Damage.Act.REMOVE.name());
+  public Result afterCrash(Fault fault) throws Exception {
+    assertThat(fault.act()).as("the cause of a crash").isNotEqualTo(Damage.Act.REMOVE.name());
     Result result = restart();
     return new Result(result.outcome(), "after a crash " + result.detail());
   }
 
   @Override
-  public String fault() {
-    try {
-      return Files.exists(faultFile) ? Files.readString(faultFile) : "";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  public List<Fault> faults() throws Exception {
+    try (var member = new TriedMember(flags)) {
+      var _ = fill(member, isBusy, older);
+      return List.copyOf(Damage.all(member.directory()).keySet());
     }
   }
 }

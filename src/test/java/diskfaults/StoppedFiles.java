@@ -2,7 +2,9 @@ package diskfaults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +24,15 @@ final class StoppedFiles implements Trials {
   private final Path initial;
   private final Path older;
   private int keys;
-  private String fault = "";
 
-  StoppedFiles(Path directory, Enumeration.Kind kind) throws Exception {
+  StoppedFiles(Path directory, Scene scene) throws Exception {
     this.flags = MemberFlags.alone(directory, "m1");
     this.member = flags.dataDir().resolve("member");
     this.initial = directory.resolve("initial");
     this.older = directory.resolve("older");
-    boolean isBusy = kind == Enumeration.Kind.STOPPED_BUSY;
-    boolean isUsed = kind == Enumeration.Kind.RESTORED_AND_USED;
-    boolean isRestored = isUsed || kind == Enumeration.Kind.RESTORED;
+    boolean isBusy = scene == Scene.STOPPED_BUSY;
+    boolean isUsed = scene == Scene.RESTORED_AND_USED;
+    boolean isRestored = isUsed || scene == Scene.RESTORED;
     try (var running = new TriedMember(flags)) {
       keys = RunningFiles.fill(running, isBusy, older);
       if (isBusy) {
@@ -63,13 +64,12 @@ final class StoppedFiles implements Trials {
   }
 
   @Override
-  public @Nullable Result run(int number) throws Exception {
+  public @Nullable Result run(Fault fault) throws Exception {
     Copies.replace(member, initial);
-    Damage damage = Damage.of(member, number);
+    Damage damage = Damage.all(member).get(fault);
     if (damage == null) {
       return null;
     }
-    fault = damage.toString();
     damage.apply(member, older);
     return start(flags, keys);
   }
@@ -91,7 +91,7 @@ final class StoppedFiles implements Trials {
   }
 
   @Override
-  public String fault() {
-    return fault;
+  public List<Fault> faults() throws IOException {
+    return List.copyOf(Damage.all(initial).keySet());
   }
 }

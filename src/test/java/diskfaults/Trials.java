@@ -1,21 +1,25 @@
 package diskfaults;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Numbered trials of one kind. A trial throws an exception for a fourth outcome.
+/// The trials of one [Scene]. A trial throws an exception for a fourth outcome.
 interface Trials {
 
   /// @param detail the message of a stop
   record Result(Outcome outcome, String detail) {}
 
-  /// @return null if there is no such trial, and no later one
-  @Nullable Result run(int number) throws Exception;
+  /// All faults that are possible in a trial.
+  List<Fault> faults() throws Exception;
 
-  /// The fault of the last trial; empty if it had none.
-  String fault();
+  /// @return null if this trial has not had the call or the file of the fault
+  @Nullable Result run(Fault fault) throws Exception;
 
   /// Ends a trial during which the process has crashed.
-  default Result afterCrash() throws Exception {
+  default Result afterCrash(Fault fault) throws Exception {
     throw new AssertionError("the process has crashed");
   }
+
+  /// Stops what has run through all trials.
+  default void close() {}
 }

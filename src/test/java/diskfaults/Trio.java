@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -16,6 +17,7 @@ final class Trio {
 
   private final MemberFlags third;
   private final TriedMember first;
+  private final TriedMember second;
   private int keys;
 
   /// Leaves the third member stopped, with a log that no longer begins at the first entry.
@@ -32,6 +34,7 @@ final class Trio {
     starts.forEach(start -> Thread.ofPlatform().daemon().start(start));
     this.third = all.getLast();
     this.first = starts.getFirst().get();
+    this.second = starts.get(1).get();
     try (var member = starts.getLast().get()) {
       put(60);
       assertThat(member.serves(keys)).isTrue();
@@ -47,12 +50,18 @@ final class Trio {
     return keys;
   }
 
+  void close() {
+    first.close();
+    second.close();
+  }
+
   /// Writes more keys, also through an election.
   void put(int count) {
     int end = keys + count;
     Awaitility.await("acknowledged writes")
         .atMost(Member.TIMEOUT)
         .pollInSameThread()
+        .pollDelay(Duration.ZERO)
         .until(
             () -> {
               keys = first.put(keys, end - keys);

@@ -6,8 +6,8 @@
 /// Each trial must end with an [Outcome] other than `FOURTH`. The trials run in a child JVM
 /// ([Enumeration]), where a member starts in a fraction of a second.
 ///
-/// With complete members, a run takes every few trials. `-Dfaults.step=1` takes all of them, and
-/// `-Dfaults.from=N` begins with another one.
+/// A run takes a [Sample] of the trials, which `-Dfaults.seed=N` chooses. `-Dfaults.sample=large`
+/// takes more, and `-Dfaults.sample=all` all of them. `-Dfaults.verbose=true` prints each.
 @NullMarked
 package diskfaults;
 
