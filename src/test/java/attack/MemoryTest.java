@@ -1,6 +1,7 @@
 package attack;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannelBuilder;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Bytes;
 import process.fixture.Cluster;
 import process.fixture.Member;
+import process.fixture.Scrape;
 import process.fixture.UnfinishedCall;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -30,12 +32,13 @@ final class MemoryTest {
 
   private static final int VALUE_BYTES = 1_400_000;
 
-  /// On a busy machine the members need long for so many bytes, and must not elect leaders instead.
+  /// On a busy machine so many bytes take long, so neither a leader nor a request is given up.
   @RegisterExtension
   static final Cluster cluster =
-      Cluster.of(3)
-          .withElections()
-          .with("-Xmx192m", "--heartbeat-interval=500", "--election-timeout=5000");
+      Cluster.of(3).with("-Xmx192m", "-Dsampo.limits.request-patience=1h");
+
+  @RegisterExtension
+  static final Cluster expiring = Cluster.of(1).with("-Dsampo.limits.request-patience=1s");
 
   private static PutRequest put(String key, int bytes) {
     return PutRequest.newBuilder()
@@ -96,23 +99,33 @@ final class MemoryTest {
     }
   }
 
-  /// Clients announce requests and do not send them. Others can still put large values.
+  private static UnfinishedCall unfinishedPut(Member member) {
+    int port = member.flags().clientPort();
+    return new UnfinishedCall(port, "etcdserverpb.KV/Put", VALUE_BYTES, 16_000);
+  }
+
+  /// Clients announce requests and do not send them. Others can put large values meanwhile.
   @Test
   void unfinishedRequestsDoNotKeepOthersOut() {
     var member = cluster.member(0);
-    var unfinished =
-        IntStream.range(0, 100)
-            .mapToObj(
-                _ ->
-                    new UnfinishedCall(
-                        member.flags().clientPort(), "etcdserverpb.KV/Put", VALUE_BYTES, 16_000))
-            .toList();
+    var unfinished = IntStream.range(0, 100).mapToObj(_ -> unfinishedPut(member)).toList();
+    await()
+        .until(
+            () ->
+                Scrape.of(member).values("sampo_").get("sampo_client_connections{}")
+                    > unfinished.size());
     for (int i = 0; i < 3; i++) {
       var done = member.kv(Member.TIMEOUT).put(put("beside", VALUE_BYTES));
       assertThat(done.getHeader().getRevision()).isPositive();
     }
-    assertThat(unfinished.getFirst().status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     unfinished.forEach(UnfinishedCall::close);
     assertAllRun();
+  }
+
+  @Test
+  void anUnfinishedRequestExpires() {
+    try (var call = unfinishedPut(expiring.member(0))) {
+      assertThat(call.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    }
   }
 }

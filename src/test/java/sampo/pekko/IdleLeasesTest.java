@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.junit.jupiter.api.Tag;
@@ -25,8 +26,8 @@ final class IdleLeasesTest {
   private static final String LEASE = "pekko.coordination.lease.sampo";
   private static final int COUNT = Integer.getInteger("pekko-leases", 1000);
 
-  /// On a busy machine, many more attempts at once all exceed their timeout.
-  private static final int AT_ONCE = 1000;
+  /// On a busy machine, many more attempts at once exceed their timeout.
+  private static final int AT_ONCE = 100;
 
   private static final int COUNTED_REQUESTS = 8;
 
@@ -49,6 +50,7 @@ final class IdleLeasesTest {
       for (var some : leases.stream().gather(Gatherers.windowFixed(AT_ONCE)).toList()) {
         await().ignoreExceptions().until(() -> acquireAll(some));
       }
+      awaitIdleWatch(node);
       var requests = new AtomicInteger();
       long begun = System.nanoTime();
       ClientSystem.get(node)
@@ -66,6 +68,15 @@ final class IdleLeasesTest {
       assertThat(rate).isLessThan(5);
       assertThat(leases).allMatch(Lease::checkLease);
     }
+  }
+
+  /// The watch polls without a pause while it is behind the puts. It has seen them all when it
+  /// reports a later deletion.
+  private static void awaitIdleWatch(ActorSystem<Void> node) {
+    var last = LeaseProvider.get(node).getLease("last", LEASE, "one");
+    await().ignoreExceptions().until(() -> acquireAll(List.of(last)));
+    ClientSystem.get(node).client().delete("pekko/leases/last").toCompletableFuture().join();
+    await().until(() -> !last.checkLease());
   }
 
   private static boolean acquireAll(List<Lease> leases) {

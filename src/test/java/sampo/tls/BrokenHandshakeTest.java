@@ -6,6 +6,13 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -18,14 +25,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
+import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
+import sampo.api.ConnectionLimit;
 import sampo.fixture.LongTimeouts;
 import sampo.fixture.Nodes;
 
@@ -35,7 +48,8 @@ import sampo.fixture.Nodes;
 @ExtendWith(LongTimeouts.class)
 final class BrokenHandshakeTest {
 
-  /// The member may notice a reset when it reads or when it writes, so one attempt is too few.
+  /// The member may notice a reset when it reads or when it writes. While it computes its response
+  /// to the first of so many connections, the others are reset.
   private static final int RESETS = 60;
 
   /// A record of a handshake, with an empty message of a type that TLS does not have.
@@ -49,7 +63,21 @@ final class BrokenHandshakeTest {
   private final int peerPort = Ports.free();
   private final int clientPort = Ports.free();
   private final int metricsPort = Ports.free();
+  private final Logger logger = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   @TempDir private Path directory;
+
+  @BeforeEach
+  void followTheLog() {
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    logger.addAppender(log);
+  }
+
+  @AfterEach
+  void leaveTheLog() {
+    logger.detachAppender(log);
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"peer", "client", "metrics"})
@@ -73,29 +101,58 @@ final class BrokenHandshakeTest {
         .contains("internal_error");
   }
 
-  /// The last connection is rejected, and its warning shows that the port has seen the others.
+  /// On a socket, chance decides whether the write or a read finds the reset.
+  @Test
+  void aResponseThatCannotBeWrittenIsNotLogged() throws Exception {
+    var ca = new TestCa("ca");
+    var engine = ca.client(ca.issue("member")).createSSLEngine();
+    engine.setUseClientMode(false);
+    var tls = new SslHandler(engine);
+    tls.setHandshakeTimeoutMillis(0);
+    var reset =
+        new ChannelOutboundHandlerAdapter() {
+          @Override
+          public void write(ChannelHandlerContext context, Object bytes, ChannelPromise written) {
+            ReferenceCountUtil.release(bytes);
+            written.setFailure(new IOException("Broken pipe"));
+          }
+        };
+    var channel = new EmbeddedChannel(reset, tls);
+    channel.writeInbound(Unpooled.wrappedBuffer(clientHello()));
+    var failure = tls.handshakeFuture().cause();
+    assertThat(failure).isInstanceOf(SSLException.class);
+
+    new ConnectionLimit(1).handshakeFailed(channel.remoteAddress(), failure);
+
+    assertThat(rejections()).isEmpty();
+  }
+
+  /// A port logs one rejection in ten seconds, so the rejected connection must be the last: it
+  /// follows a response to a handshake that has begun after the resets.
   private List<String> rejectionsAt(String name, int resets, byte[] rejected) throws Exception {
     int port = Map.of("peer", peerPort, "client", clientPort, "metrics", metricsPort).get(name);
-    var logger = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-    var log = new ListAppender<ILoggingEvent>();
-    log.list = new CopyOnWriteArrayList<>();
-    log.start();
+    byte[] hello = clientHello();
     try (var _ = Nodes.start(flags())) {
-      logger.addAppender(log);
       for (int i = 0; i < resets; i++) {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        try (var socket = send(port, hello)) {
           socket.setSoLinger(true, 0);
-          socket.getOutputStream().write(clientHello());
         }
       }
-      try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-        socket.getOutputStream().write(rejected);
-        await().until(() -> !rejections(log).isEmpty());
+      try (var socket = send(port, hello)) {
+        assertThat(socket.getInputStream().read()).as("the type of a record").isEqualTo(22);
       }
-      return rejections(log);
-    } finally {
-      logger.detachAppender(log);
+      try (var _ = send(port, rejected)) {
+        await().until(() -> !rejections().isEmpty());
+      }
     }
+    return rejections();
+  }
+
+  private static Socket send(int port, byte[] bytes) throws IOException {
+    var socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    socket.setSoTimeout((int) Member.TIMEOUT.toMillis());
+    socket.getOutputStream().write(bytes);
+    return socket;
   }
 
   private MemberFlags flags() {
@@ -126,7 +183,7 @@ final class BrokenHandshakeTest {
     return Arrays.copyOf(hello.array(), hello.position());
   }
 
-  private static List<String> rejections(ListAppender<ILoggingEvent> log) {
+  private List<String> rejections() {
     return log.list.stream()
         .map(ILoggingEvent::getFormattedMessage)
         .filter(line -> line.startsWith("rejected connection"))
