@@ -32,7 +32,7 @@ final class Enumeration implements AutoCloseable {
 
   private final Path directory = Folders.createInMemory("diskfaults-").toRealPath();
 
-  /// What the child has printed since the last command.
+  /// The lines that the child has printed since the last command.
   private final List<String> log = new ArrayList<>();
 
   private @Nullable Process child;

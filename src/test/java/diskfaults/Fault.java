@@ -1,7 +1,7 @@
 package diskfaults;
 
-/// What one trial does. Its text means the same in each run, although the numbers in the names of
-/// files and the order of the calls of different threads vary.
+/// The fault of one trial. Its text means the same in each run, although the numbers in the names
+/// of files and the order of the calls of different threads vary.
 ///
 /// @param act a system call that fails, or a [Damage.Act]
 /// @param file a relative path with `N` for each number, or the name of a set of files

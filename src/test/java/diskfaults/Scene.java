@@ -3,7 +3,7 @@ package diskfaults;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What runs, or has run, when a [Fault] occurs.
+/// The members or databases, and their state, when a [Fault] occurs.
 enum Scene {
   DATABASES(1),
   MEMBER(97),
