@@ -80,4 +80,18 @@ final class ChunkWindowTest {
     }
     assertThat(seconds).containsExactly(3, 9, 21, 45);
   }
+
+  /// Chunks are appended to their file, so any other one would corrupt it.
+  @Test
+  void takesOnlyTheWholeChunkThatIsNextAndOnlyOnce() {
+    window.add(new RequestChunk(MEMBER, 1, 2, 3), CHUNK_BYTES, now);
+    var next = new Chunk(MEMBER, 1, 2, 3, WHOLE);
+
+    assertThat(window.take(new Chunk(MEMBER, 9, 2, 3, WHOLE), now)).isFalse();
+    assertThat(window.take(new Chunk(MEMBER, 1, 9, 3, WHOLE), now)).isFalse();
+    assertThat(window.take(new Chunk(MEMBER, 1, 2, 9, WHOLE), now)).isFalse();
+    assertThat(window.take(new Chunk(MEMBER, 1, 2, 3, WHOLE.substring(1)), now)).isFalse();
+    assertThat(window.take(next, now)).isTrue();
+    assertThat(window.take(next, now)).isFalse();
+  }
 }

@@ -46,6 +46,22 @@ final class HistoryFenceTest {
     assertThat(agree(old, knowing(1, 3, 6))).isFalse();
   }
 
+  /// Leader Completeness. A follower or a deposed leader may have such entries as a stale tail.
+  @Test
+  void aLeaderThatLacksAnEntryCommittedBeforeItsTermIsOfAnotherHistory() {
+    var survivor = knowing(1, 1, 5);
+    var branch = marks(1, 1, 5).plus(new TermMark(6, 2, 1, 6));
+    var other = new HistoryFence(8, true, new EntryId(3, 1), branch, () -> Lineage.NONE);
+    survivor.committed(new EntryId(10, 1), 1);
+    assertThat(agree(survivor, other)).isTrue();
+
+    other.leads(2);
+    assertThat(other.admits(PEER, survivor.claimFor(PEER))).isFalse();
+
+    survivor.committed(new EntryId(10, 1), 3);
+    assertThat(other.admits(PEER, survivor.claimFor(PEER))).isTrue();
+  }
+
   @Test
   void timelinesCountOnlyIfBothWereSeenToBeginFromTheSameOrigin() {
     assertThat(agree(unmarked(3, 100), unmarked(5, 200))).isFalse();
@@ -75,6 +91,8 @@ final class HistoryFenceTest {
       empty.age();
     }
     assertThat(empty.divergedPeers()).isEmpty();
+    assertThat(empty.mayFollow(PEER, knowing(1, 2, 5).claimFor(PEER))).isTrue();
+    assertThat(empty.mayFollow(PEER, knowing(1, 2, 6).claimFor(PEER))).isFalse();
   }
 
   @Test

@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import sampo.raft.proposal.wire.MemberChange;
+import sampo.raft.proposal.wire.Proposal;
 
 /// The rules for `log[]` of Figure 2.
 final class RaftLogTest {
@@ -204,5 +206,28 @@ final class RaftLogTest {
     assertThat(log.lastNotAfter(4, 2)).isEqualTo(id(4, 2));
     assertThat(log.lastNotAfter(4, 1)).isEqualTo(id(2, 0));
     assertThat(log.lastNotAfter(1, 1)).isEqualTo(id(1, 0));
+  }
+
+  @Test
+  void theMembersOfAReplacedEntryCountNoLonger() {
+    var two = ALONE.with(new MemberId(2), Membership.Standing.VOTER, List.of());
+    var change = MemberChange.newBuilder().addAllMembers(two.encode());
+    var data = Proposal.newBuilder().setMemberChange(change).build().toByteString();
+    log.append(Entry.membership(6, 4, data));
+    assertThat(log.membership().voters()).hasSize(2);
+
+    log.takeOver(entries(6, 5), 0);
+
+    assertThat(log.membership()).isEqualTo(ALONE);
+  }
+
+  @Test
+  void replacesEntriesThatHaveLeftTheMemory() {
+    log.evict(4, 0);
+
+    log.takeOver(entries(3, 5, 5), 2);
+
+    assertThat(log.last()).isEqualTo(id(4, 5));
+    assertThat(log.from(3, 1000)).isEqualTo(entries(3, 5, 5));
   }
 }

@@ -4,15 +4,19 @@ import static actors.JournalNode.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
+import sampo.raft.MemberId;
 
 final class JournalIndexTest {
 
@@ -95,6 +99,58 @@ final class JournalIndexTest {
     }
     assertThat(index.includes(new EntryId(index.last().index() + 1, index.last().term())))
         .isFalse();
+  }
+
+  private static Entry members(long index, long term) {
+    return Entry.membership(index, term, ByteString.EMPTY);
+  }
+
+  /// A log with a point at each of its entries, of which 1, 2, 4 and 5 name the members.
+  private static JournalIndex withMemberships() {
+    var index = new JournalIndex(1);
+    var vote = new HardState(2, new MemberId(3));
+    for (var one :
+        List.of(members(1, 1), members(2, 1), entry(3, 1, 9), members(4, 1), members(5, 1))) {
+      index.append(index.next(vote, List.of(one)));
+    }
+    return index;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2, 3})
+  void aCompactionKeepsTheMembersThatCountAtItsBase(long upTo) {
+    var index = withMemberships();
+    var start = index.compaction(upTo, 0);
+    assertThat(start.membership()).isEqualTo(members(2, 1));
+
+    index.append(index.next(start));
+
+    assertThat(index.membershipsUpTo(4)).containsExactly(members(2, 1), members(4, 1));
+  }
+
+  @Test
+  void replacedEntriesNameNoMembers() {
+    var index = withMemberships();
+    index.append(index.next(null, List.of(entry(5, 2, 9))));
+    assertThat(index.membershipsUpTo(9)).map(Entry::index).containsExactly(1L, 2L, 4L);
+
+    index.append(index.next(index.replacement(new EntryId(3, 2), members(3, 2))));
+
+    assertThat(index.membershipsUpTo(9)).containsExactly(members(3, 2));
+  }
+
+  @Test
+  void aCheckpointKeepsTheVoteTheStartAndTheMembers() {
+    var index = withMemberships();
+    index.append(index.next(index.compaction(3, 0)));
+
+    var restored = JournalIndex.restore(index.checkpoint(), 1);
+
+    assertThat(restored.hardState()).isEqualTo(new HardState(2, new MemberId(3)));
+    assertThat(restored.base()).isEqualTo(new EntryId(3, 1));
+    assertThat(restored.membershipsUpTo(9)).map(Entry::index).containsExactly(2L, 4L, 5L);
+    restored.requireEventsFrom(4);
+    assertThatThrownBy(() -> restored.requireEventsFrom(5)).isInstanceOf(JournalDamaged.class);
   }
 
   @Test

@@ -87,6 +87,32 @@ final class PendingRepliesTest {
     assertThat(theirs).isNotDone();
   }
 
+  /// Later requests take its place in the ring, and would be told of a write that is not theirs.
+  @Test
+  void theLateProposalOfARequestThatHasEndedAnswersNoLaterOne() {
+    var late = put();
+    replies.withdraw(
+        replies.register(late, PutResponse.class::cast), EtcdError.TIMEOUT.exception());
+    for (int i = 0; i < 100; i++) {
+      var put = put();
+      var reply = replies.register(put, PutResponse.class::cast);
+      replies.complete(late, RESPONSE);
+      assertThat(reply).isNotDone();
+      replies.complete(put, RESPONSE);
+    }
+  }
+
+  /// A client may retry a rejected write, so its first attempt must have no effect.
+  @Test
+  void theLeadersRejectionFailsOnlyARequestOfThisProcess() {
+    var put = put();
+    var reply = replies.register(put, PutResponse.class::cast);
+    replies.fail(new RequestId(2, put.getId()), EtcdError.TOO_MANY_REQUESTS.exception());
+    assertThat(reply).isNotDone();
+    replies.fail(RequestId.of(put), EtcdError.TOO_MANY_REQUESTS.exception());
+    assertThat(reply).isCompletedExceptionally();
+  }
+
   @Test
   void aProposalOfAnotherKindAnswersNobody() {
     var put = put();
