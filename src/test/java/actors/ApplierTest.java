@@ -71,11 +71,13 @@ final class ApplierTest implements Applier.Listener {
   /// The method of the [Backend] that fails; null while the disk works.
   private @Nullable String failingCall;
 
+  private RuntimeException failure = new BackendException("Input/output error");
+
   private Backend disk() {
     InvocationHandler calls =
         (_, method, arguments) -> {
           if (method.getName().equals(failingCall)) {
-            throw new BackendException("Input/output error");
+            throw failure;
           }
           return method.invoke(rows, arguments);
         };
@@ -301,21 +303,46 @@ final class ApplierTest implements Applier.Listener {
     assertThat(raft.getAllReceived()).containsExactly(new Raft.Applied(2));
   }
 
-  /// The first attempt went to another member, so no client of this one waited for it.
-  @Test
-  void aRetriedWriteGetsTheWholeResponseOfItsFirstAttempt() {
+  /// A put with its previous key-value, by a writer that may send it again.
+  private Proposal.Builder retriedPut() {
     var register = Proposal.newBuilder();
     register.getRegisterWriterBuilder().setWriter(7);
+    apply(register.build().toByteString(), put("k").build().toByteString());
     var write = put("k");
     write.getPutBuilder().setPrevKv(true);
     write.getWriteBuilder().setWriter(7).setSequence(1);
-    apply(register.build().toByteString(), put("k").build().toByteString());
+    return write;
+  }
+
+  /// The first attempt went to another member, so no client of this one waited for it.
+  @Test
+  void aRetriedWriteGetsTheWholeResponseOfItsFirstAttempt() {
+    var write = retriedPut();
     apply(write.build().toByteString());
 
     var reply = replies.register(write, PutResponse.class::cast);
     apply(write.build().toByteString());
 
     assertThat(reply).isCompletedWithValueMatching(put -> put.getPrevKv().getModRevision() == 2);
+  }
+
+  /// Other members may have read the response without a failure.
+  @Test
+  void aWriteWhoseResponseCannotBeReadTakesEffectOnce() {
+    var write = retriedPut();
+    var txn = write.getTxnBuilder();
+    txn.addSuccessBuilder().getRequestRangeBuilder().setKey(ByteString.copyFromUtf8("k"));
+    txn.addSuccessBuilder().setRequestPut(put("other").getPut());
+    var reply = replies.register(write, response -> response);
+    failure = new IllegalStateException("a bug");
+    failingCall = "get";
+    apply(write.build().toByteString());
+    failingCall = null;
+
+    apply(write.build().toByteString());
+
+    assertThat(reply).isCompletedExceptionally();
+    assertThat(store.view().revision()).isEqualTo(3);
   }
 
   /// They tell this history from another one with the same indexes and terms.

@@ -62,6 +62,42 @@ final class HistoryFenceTest {
     assertThat(other.admits(PEER, survivor.claimFor(PEER))).isTrue();
   }
 
+  private static LogSummary log(long committedIndex, long committedTerm, TermMark... marks) {
+    var committed = new EntryId(committedIndex, committedTerm);
+    return new LogSummary(committed, LogSummary.UNKNOWN_TERM, 0, new TermMarks(List.of(marks)));
+  }
+
+  private static void assertContradict(LogSummary one, LogSummary other) {
+    assertThat(one.contradicts(other)).isTrue();
+    assertThat(other.contradicts(one)).isTrue();
+  }
+
+  /// Election Safety.
+  @Test
+  void aTermBeginsAtOnePlaceOnly() {
+    var own = log(0, 0, new TermMark(5, 3, 1, TermMark.UNKNOWN));
+    assertContradict(own, log(0, 0, new TermMark(6, 3, 1, 9)));
+    assertContradict(own, log(0, 0, new TermMark(5, 3, 2, 9)));
+    assertThat(own.contradicts(log(0, 0, new TermMark(5, 3, 1, 9)))).isFalse();
+  }
+
+  /// State Machine Safety.
+  @Test
+  void committedEntriesFitIntoOneLog() {
+    var mark = new TermMark(5, 3, 1, 9);
+    assertContradict(log(10, 2), log(10, 1));
+    assertContradict(log(20, 4, mark), log(5, 4));
+    assertContradict(log(20, 4, mark), log(20, 4, new TermMark(5, 2, 1, 8)));
+    assertThat(log(4, 1, mark).contradicts(log(20, 4, new TermMark(5, 2, 1, 8)))).isFalse();
+  }
+
+  @Test
+  void theMarkOfReplacedEntriesIsForgotten() {
+    var fence = new HistoryFence(8, true, EntryId.ZERO, marks(1, 2, 5), () -> Lineage.NONE);
+    fence.appended(List.of(Entry.noOp(11, 1)), 1);
+    assertThat(fence.claimFor(PEER).log().marks()).isEqualTo(marks(1, 1, 5));
+  }
+
   @Test
   void timelinesCountOnlyIfBothWereSeenToBeginFromTheSameOrigin() {
     assertThat(agree(unmarked(3, 100), unmarked(5, 200))).isFalse();

@@ -4,18 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sampo.etcd.EtcdException;
-import sampo.etcd.etcdserverpb.AuthEnableRequest;
-import sampo.etcd.etcdserverpb.AuthUserAddRequest;
-import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 import sampo.raft.proposal.ProposalGate;
 import sampo.raft.proposal.wire.Proposal;
-import sampo.state.auth.AuthState;
 import sampo.state.auth.AuthStore;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
@@ -33,17 +28,6 @@ final class ArbitraryProposalsTest {
 
   private static final int STATES = 600;
   private static final int PROPOSALS = 300;
-
-  private static final String ROOT = AuthState.ROOT;
-
-  /// The proposals that turn auth on.
-  private static final List<Proposal> AUTH =
-      List.of(
-          Proposal.newBuilder().setUserAdd(AuthUserAddRequest.newBuilder().setName(ROOT)).build(),
-          Proposal.newBuilder()
-              .setUserGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT))
-              .build(),
-          Proposal.newBuilder().setAuthEnable(AuthEnableRequest.getDefaultInstance()).build());
 
   private final Set<Proposal.RequestCase> applied =
       EnumSet.of(Proposal.RequestCase.REQUEST_NOT_SET);
@@ -77,7 +61,7 @@ final class ArbitraryProposalsTest {
     for (long seed = 0; seed < STATES; seed++) {
       var state = new State();
       if (seed % 2 == 0) {
-        AUTH.forEach(state::apply);
+        RandomProposals.AUTH.forEach(state::apply);
       }
       var proposals = new RandomProposals(new Random(seed));
       for (int i = 0; i < PROPOSALS; i++) {

@@ -5,7 +5,11 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.Random;
+import sampo.etcd.etcdserverpb.AuthEnableRequest;
+import sampo.etcd.etcdserverpb.AuthUserAddRequest;
+import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 import sampo.raft.proposal.wire.Proposal;
+import sampo.state.auth.AuthState;
 
 /// Random proposals with all requests and fields of `proposal.proto`, so that requests that are
 /// added later are covered too. Most values are extreme or occur often.
@@ -17,6 +21,17 @@ final class RandomProposals {
   };
   private static final List<String> TEXTS =
       List.of("", "root", "b", "\0", "YWJj", "not base64!", "\uD83D\uDE00");
+
+  private static final String ROOT = AuthState.ROOT;
+
+  /// The proposals that turn auth on.
+  static final List<Proposal> AUTH =
+      List.of(
+          Proposal.newBuilder().setUserAdd(AuthUserAddRequest.newBuilder().setName(ROOT)).build(),
+          Proposal.newBuilder()
+              .setUserGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT))
+              .build(),
+          Proposal.newBuilder().setAuthEnable(AuthEnableRequest.getDefaultInstance()).build());
 
   private final Random random;
 

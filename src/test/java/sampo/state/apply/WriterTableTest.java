@@ -136,6 +136,21 @@ final class WriterTableTest {
     assertThat(revision()).isEqualTo(before + 1);
   }
 
+  /// Otherwise this member would forget writers that the others remember.
+  @Test
+  void abandonedBatchesTakeNoRoom() {
+    register(WRITER);
+    var first = put(WRITER, 1, 1);
+    for (int i = 0; i < WriterTable.MAX_RESPONSES; i++) {
+      var batch = store.begin();
+      var _ = table.register(batch, RegisterWriter.newBuilder().setWriter(8).build());
+      batch.abandon();
+    }
+
+    assertFails(EtcdError.WRITE_FORGOTTEN, () -> put(8, 1, 1));
+    assertThat(put(WRITER, 1, 1)).isEqualTo(first);
+  }
+
   @Test
   void aWriteThatTheStoreRefusesCanTakeEffectLater() {
     register(WRITER);
