@@ -63,8 +63,10 @@ final class Sample {
     String name = fault.file().replaceFirst(".*/(?=.)", "");
     String entry = fault.file().replaceFirst("^\\./member/", "").replaceFirst("/.*", "");
     if (scene == Scene.DATABASES) {
+      // Each place that asks whether a file exists can take a failure for a no, so all are tried.
+      boolean isLookup = fault.act().matches("statx?|access") && !fault.isForGood();
       return List.of(
-          List.of(isNative, fault.act(), fault.file()),
+          isLookup ? List.of(isNative, fault) : List.of(isNative, fault.act(), fault.file()),
           List.of(isNative, fault.act(), fault.isForGood()));
     }
     if (scene.failsCalls()) {
