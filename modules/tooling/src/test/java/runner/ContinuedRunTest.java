@@ -40,8 +40,8 @@ final class ContinuedRunTest {
   void createRepository() throws Exception {
     Programs.assumeOnPath("git");
     shell(
-        "git init --quiet && echo target >.gitignore && mkdir docs && touch old docs/page.md && git"
-            + " add . && "
+        "git init --quiet && echo target >.gitignore && mkdir docs && touch old docs/README.md &&"
+            + " git add . && "
             + COMMIT);
   }
 
@@ -111,8 +111,8 @@ final class ContinuedRunTest {
       delimiter = '|',
       value = {
         COMMIT + " | []",
-        "echo new >docs/page.md | [setup, build, units]",
-        "touch docs/new.md | [setup, build, units]",
+        "echo new >docs/README.md | [setup, build, units]",
+        "touch NEWS.md | [setup, build, units]",
         "touch new | [setup, build, checks, units]",
         "echo new >old | [setup, build, checks, units]",
         "mv old new | [setup, build, checks, units]",
@@ -128,7 +128,7 @@ final class ContinuedRunTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"old, [checks]", "docs/page.md, []"})
+  @CsvSource({"old, [checks]", "docs/README.md, []"})
   void aResultDoesNotCountIfAnInputHasChangedMeanwhile(String file, String stages)
       throws Exception {
     scripts.put(Stage.CHECKS, "echo new >" + file);
@@ -141,7 +141,7 @@ final class ContinuedRunTest {
   @Test
   void aReleaseIsOfOneCommitAndRepeatsEverythingAfterAnyChange() throws Exception {
     assertThat(passes("--stage checks --release")).isTrue();
-    shell("echo new >docs/page.md");
+    shell("echo new >docs/README.md");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> passes("--release --continue"))
         .withMessageContaining("git status");

@@ -19,9 +19,9 @@ final class InputsTest {
       new TreeMap<>(
           Map.of(
               JAVA + "a/UnitTest.java",
-              "class UnitTest {} // see docs/unread.md",
+              "class UnitTest {}",
               JAVA + "a/KillTest.java",
-              PROCESS + tag("slow") + "import b.Page;\n/// docs/told.md",
+              PROCESS + tag("slow") + "import b.Page;\n/// docs/operations.md",
               JAVA + "a/MixedTest.java",
               "class MixedTest {\n  " + PROCESS + "  " + tag("slow"),
               JAVA + "b/Page.java",
@@ -63,9 +63,9 @@ final class InputsTest {
           src/test/go/helm/chart_test.go   | [units, vet, go]
           src/test/sh/moving               | [units, lint, scripts]
           CHANGELOG.md                     | [units]
-          docs/told.md                     | [units]
+          docs/operations.md               | [units]
           docs/reference/metrics.md        | [units, processes]
-          docs/guides/any.md               | [units, manual]
+          docs/guides/init.md              | [units, manual]
           docs/start/kubeadm.md            | [units, kubernetes]
           docs/start/moving.md             | [units, scripts]
           """)
