@@ -337,11 +337,11 @@ final class ApplierTest implements Applier.Listener {
     failure = new IllegalStateException("a bug");
     failingCall = "get";
     apply(write.build().toByteString());
+    assertThat(reply).isCompletedExceptionally();
     failingCall = null;
 
     apply(write.build().toByteString());
 
-    assertThat(reply).isCompletedExceptionally();
     assertThat(store.view().revision()).isEqualTo(3);
   }
 
