@@ -34,6 +34,7 @@ import sampo.raft.proposal.ReadBatch;
 import sampo.raft.proposal.ReadQueue;
 import sampo.raft.proposal.RequestIds;
 import sampo.raft.proposal.TimeoutCause;
+import sampo.raft.proposal.wire.LeaseGrantId;
 import sampo.raft.proposal.wire.Proposal;
 import sampo.state.apply.AlarmMachine;
 import sampo.state.apply.AuthMachine;
@@ -43,6 +44,7 @@ import sampo.state.apply.RefusedEntries;
 import sampo.state.apply.StateMachine;
 import sampo.state.apply.WriterTable;
 import sampo.state.auth.AuthStore;
+import sampo.state.lease.Lease;
 import sampo.state.lease.LeaseListener;
 import sampo.state.lease.LeaseTable;
 import sampo.state.mvcc.Store;
@@ -238,6 +240,25 @@ final class ApplierTest implements Applier.Listener {
     apply(put("a").build().toByteString(), second.build().toByteString(), GARBAGE);
 
     assertThat(seen).isCompletedWithValue(3L);
+  }
+
+  @Test
+  void theLessorLearnsOfEachCheckpointAndEndOfALease() {
+    var grant = Proposal.newBuilder().setId(9);
+    grant.getLeaseGrantBuilder().setID(5).setTTL(900);
+    apply(grant.build().toByteString());
+    var changed = new ArrayList<Long>();
+    leases.onChange(changed::addAll);
+    var id = LeaseGrantId.newBuilder().setId(5).setGrant(9).build();
+    var checkpoint = Proposal.newBuilder();
+    checkpoint.getLeaseCheckpointsBuilder().addCheckpointsBuilder().setLease(id).setRemainingTtl(7);
+
+    apply(checkpoint.build().toByteString());
+    assertThat(leases.all()).containsExactly(new Lease(5, 9, 900, 7));
+    apply(LeaseProposals.expiries(List.of(id)).getFirst());
+
+    assertThat(leases.all()).isEmpty();
+    assertThat(changed).containsExactly(5L, 5L);
   }
 
   @Test

@@ -89,7 +89,10 @@ final class ReplicatedStateTest {
       Stream.generate(proposals::next).limit(PROPOSALS).forEach(log::add);
       var steady = new Member(new MemoryBackend());
       var other = new Member(new MemoryBackend());
-      for (var proposal : log) {
+      for (int i = 0; i < log.size(); i++) {
+        var alarms = steady.alarms.raised();
+        var proposal =
+            i % 8 == 7 && !alarms.isEmpty() ? deactivation(alarms.getFirst()) : log.get(i);
         other = disturb.apply(other, proposals);
         assertThat(other.commit(proposal)).as("seed %d", seed).isEqualTo(steady.commit(proposal));
       }

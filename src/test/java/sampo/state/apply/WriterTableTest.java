@@ -146,6 +146,7 @@ final class WriterTableTest {
       var _ = table.register(batch, RegisterWriter.newBuilder().setWriter(8).build());
       batch.abandon();
     }
+    register(9);
 
     assertFails(EtcdError.WRITE_FORGOTTEN, () -> put(8, 1, 1));
     assertThat(put(WRITER, 1, 1)).isEqualTo(first);
