@@ -31,10 +31,9 @@ jobs:
         with:
           init-shell: none
       # Only root gets the programs that tests use installed. If that fails, the skipped tests fail the job.
-      # The tests on Kubernetes nodes need cgroup v1, which this runner lacks.
       # All procedures of the manual run, in another order each night.
       - run: >-
-          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ops/test --all --may-skip src/test/sh/kubernetes
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" ops/test --all --may-skip none
           -Dmanual.procedures=all "-Dmanual.seed=$GITHUB_RUN_NUMBER"
         timeout-minutes: 290 # before the job's, so that the logs of a hang are uploaded
       - if: failure()

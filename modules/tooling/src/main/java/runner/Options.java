@@ -21,7 +21,7 @@ final class Options {
 
         ops/test               the gate, which every change must pass
         ops/test --all         also the second tier
-        ops/test --release     also the packages, the tests with the tag long, and larger sizes
+        ops/test --release     also the packages, Kubernetes, the tag long, and larger sizes
         ops/test --stage A,B   only these stages; gate names all stages of the gate
         ops/test -Dtest=NAME   only these test classes, whatever their tags are
 

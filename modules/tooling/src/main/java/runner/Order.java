@@ -37,19 +37,16 @@ sealed interface Order permits Stage, Order.InTurn, Order.Together {
     var inRealTime =
         inTurn(
             NAMED,
-            SLOW,
             PACKAGES,
             // The manual's machines have a network of their own, and its operator often waits.
-            new Together(PROCESSES, MANUAL),
-            TORTURE,
-            AOT,
-            new Together(inTurn(GO, SAMPLES), SCRIPTS),
+            new Together(
+                inTurn(SLOW, PROCESSES, TORTURE), inTurn(MANUAL, AOT, GO, SAMPLES, SCRIPTS)),
             // The nodes have a network of their own too, and mostly wait for Kubernetes' timers.
             new Together(LONG, KUBERNETES));
     return inTurn(
         SETUP,
-        new Together(inTurn(BUILD, UNITS), inTurn(CHECKS, TOOLS)),
-        new Together(inTurn(SIMULATOR, VET), inTurn(LINT, SMOKE)),
+        new Together(inTurn(BUILD, UNITS, SMOKE), inTurn(CHECKS, TOOLS)),
+        new Together(SIMULATOR, inTurn(LINT, VET)),
         new Together(SEEDS, inRealTime));
   }
 

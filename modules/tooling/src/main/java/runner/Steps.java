@@ -33,7 +33,8 @@ record Steps(Options options, Set<Stage> due) {
   private static final String RELEASE_SIZES =
       "-Dsimulation.seeds=5000 -Dleases=100000 -Dtorture.minutes=5 -Ddifferential.requests=5000"
           + " -Ddifferential.steps=5000 -Ddifferential.member-changes=300 -Dflips.count=40"
-          + " -Dmanual.procedures=all -Dmanual.seed=2 -Dpekko-leases=10000";
+          + " -Dmanual.procedures=all -Dmanual.seed=2 -Dpekko-leases=10000"
+          + " -Dfaults.sample=large";
 
   /// A program of the module `src/test/go`, and the property by which tests find it.
   private record Tool(String name, String source, String property) {

@@ -2,6 +2,7 @@ package runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -9,10 +10,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The stages of `--all` that read a file of a small checkout.
+/// The stages that read a file of a small checkout.
 final class InputsTest {
 
   private static final String JAVA = "src/test/java/";
+  private static final List<Stage> STAGES =
+      Stage.upTo(Stage.Tier.RELEASE).stream().filter(stage -> stage != Stage.PACKAGES).toList();
   private static final String PROCESS = tag("process");
 
   private final Map<String, String> files =
@@ -44,10 +47,7 @@ final class InputsTest {
     files.forEach(
         (name, text) -> snapshot.files().put(name, new Snapshot.File(Snapshot.Type.PLAIN, text)));
     var inputs = new Inputs(snapshot);
-    return Stage.upTo(Stage.Tier.ALL).stream()
-        .filter(stage -> inputs.of(stage).contains(path))
-        .toList()
-        .toString();
+    return STAGES.stream().filter(stage -> inputs.of(stage).contains(path)).toList().toString();
   }
 
   @ParameterizedTest
@@ -88,7 +88,7 @@ final class InputsTest {
         "src/test/sh/new"
       })
   void everyStageReadsAnyOtherFile(String path) {
-    assertThat(readersOf(path)).isEqualTo(Stage.upTo(Stage.Tier.ALL).toString());
+    assertThat(readersOf(path)).isEqualTo(STAGES.toString());
   }
 
   @Test

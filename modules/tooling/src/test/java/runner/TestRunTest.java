@@ -71,7 +71,7 @@ final class TestRunTest {
   @Test
   void aRunContinuesAfterAFailureAndDoesNotRetry() throws Exception {
     stage(Stage.UNITS, Role.TEST, "echo ran >>\"$0/runs\"; exit 3", "true");
-    stage(Stage.KUBERNETES, Role.TEST, "true");
+    stage(Stage.SCRIPTS, Role.TEST, "true");
     assertThat(passes("--all")).isFalse();
     assertThat(target.resolve("runs")).hasContent("ran");
     assertThat(output.toString(UTF_8))
@@ -148,7 +148,7 @@ final class TestRunTest {
 
   /// The stage is the real one, with a script that prints what Go does.
   @ParameterizedTest
-  @CsvSource({"--all --may-skip none, true", "--release, false"})
+  @CsvSource({"--stage kubernetes --may-skip none, true", "--release, false"})
   void testsThatOnlyAReleaseRunsAreNotSkippedBeforeIt(String arguments, boolean passes)
       throws Exception {
     var real =
