@@ -59,7 +59,7 @@ install_if_missing() {
     shift
   done
   if ((${#missing[@]} == 0)); then return 0; fi
-  if [[ $(id -u) == 0 ]] && command -v apt-get >/dev/null; then
+  if [[ $(id -u) == 0 && ${SAMPO_SETUP:-on} != off ]] && command -v apt-get >/dev/null; then
     say "installing ${missing[*]}"
     if { apt-get install -y -q "${missing[@]}" \
       || { apt-get update -q && apt-get install -y -q "${missing[@]}"; }; } \

@@ -48,7 +48,7 @@ final class LintTest {
         scripts.add(file);
       }
     }
-    assertThat(run(scripts, "shellcheck", "--external-sources", "--format=gcc").lines())
+    assertThat(run(scripts, "shellcheck", "--norc", "--external-sources", "--format=gcc").lines())
         .singleElement()
         .asString()
         .contains(planted.toString(), "SC2086");
@@ -73,7 +73,9 @@ final class LintTest {
 
   @Test
   void javaScriptPassesEslintAndTheTypeChecker() throws IOException {
-    assumeTrue(Files.exists(TOOLS.resolve("npm-installed")), "ops/dev/test-linters needs npm");
+    assumeTrue(
+        Files.exists(TOOLS.resolve("npm-installed")),
+        "ops/dev/test-linters has not installed ESLint: it needs npm");
     var planted = plant("planted.js", "const unused = 1;\nexport const size = (1).length;\n");
     var modules =
         Stream.concat(Stream.of(planted), checkedFiles().stream())
@@ -96,7 +98,8 @@ final class LintTest {
   @Test
   void pythonPassesRuffAndMypy() throws IOException {
     assumeTrue(
-        Files.exists(TOOLS.resolve("pip-installed")), "ops/dev/test-linters needs python3-venv");
+        Files.exists(TOOLS.resolve("pip-installed")),
+        "ops/dev/test-linters has not installed Ruff: it needs python3-venv");
     var bin = TOOLS.resolve("python") + "/bin/";
     var files =
         Stream.concat(

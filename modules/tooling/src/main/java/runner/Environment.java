@@ -17,7 +17,8 @@ final class Environment {
   private static final Pattern FOR_PROGRAMS_UNDER_TEST =
       Pattern.compile(
           "(ETCD|SAMPO_(?!(SETUP|JDK_API|MAVEN_URL)$)|KUBE|HELM_|RCLONE_|CONFIG_FORCE_).*"
-              + "|SHELLCHECK_OPTS|NOTIFY_SOCKET|CDPATH|BASH_ENV|POSIXLY_CORRECT");
+              + "|SHELLCHECK_OPTS|NOTIFY_SOCKET|CDPATH|BASH_ENV|POSIXLY_CORRECT"
+              + "|GOOS|GOARCH|NODE_ENV|PIP_USER|GIT_(DIR|INDEX_FILE|WORK_TREE)");
 
   /// Every JVM would take these options, and announce them on its standard error.
   private static final List<String> FOR_EVERY_JVM =
@@ -46,6 +47,13 @@ final class Environment {
         own.equals("*") ? own : own.isEmpty() ? WITHOUT_PROXY : own + "," + WITHOUT_PROXY;
     variables.putAll(Map.of("no_proxy", hosts, "NO_PROXY", hosts, "TZ", "UTC"));
     return variables;
+  }
+
+  /// What the results of stages depend on although the user chooses it.
+  static String variant(Map<String, String> user) {
+    var variables = forCommands(user);
+    var options = Stream.of("MAVEN_ARGS", "MAVEN_OPTS", "GOFLAGS").map(variables::get).toList();
+    return options + System.getProperty("user.name") + Runtime.version();
   }
 
   /// The names of the variables that Surefire keeps from its JVMs.

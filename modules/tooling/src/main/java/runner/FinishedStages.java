@@ -9,20 +9,21 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The results of the stages that have run to their end, from which `--continue` goes on.
 ///
-/// A result counts only for the [Inputs] of its stage, the options and the JDK that it was found
-/// with. In a release, all files are inputs of every stage. No result is kept if one of its inputs
-/// has changed during the run. Results are apart from the logs, so that a run of a single test, in
-/// search of a fault, does not delete them.
+/// A result counts only for the [Inputs] of its stage, the options, the user and the JDK that it
+/// was found with. In a release, all files are inputs of every stage. No result is kept if one of
+/// its inputs has changed during the run. Results are apart from the logs, so that a run of a
+/// single test, in search of a fault, does not delete them.
 final class FinishedStages {
 
   private final Path checkout;
@@ -41,8 +42,8 @@ final class FinishedStages {
   void requireContinuable() {
     if (atStart.isEmpty()) {
       throw new IllegalArgumentException(
-          "--continue needs Git, a repository, and permission to read all files that git ls-files"
-              + " lists: leave it out");
+          "--continue compares the files of a Git repository. Git or the repository is missing, or"
+              + " git status lists an unreadable file or another repository: leave it out");
     }
     if (options.isRelease() && !Snapshot.isCommitted(checkout)) {
       throw new IllegalArgumentException(
@@ -98,28 +99,33 @@ final class FinishedStages {
       this.inputs = new Inputs(snapshot);
     }
 
+    /// Whether no input of a stage has been written, added or removed since.
     boolean stillHold(Stage stage) {
       return Snapshot.of(checkout)
-          .filter(now -> now.equals(snapshot) || new Digests(now).file(stage).equals(file(stage)))
+          .filter(now -> now.equals(snapshot) || new Digests(now).of(stage).equals(of(stage)))
           .isPresent();
+    }
+
+    private SortedMap<String, Snapshot.File> of(Stage stage) {
+      var read = new TreeMap<>(snapshot.files());
+      if (!options.isRelease()) {
+        read.keySet().retainAll(Set.copyOf(inputs.of(stage)));
+      }
+      return read;
     }
 
     Path file(Stage stage) {
       return files.computeIfAbsent(
-          stage,
-          _ -> {
-            var paths = options.isRelease() ? snapshot.files().keySet() : inputs.of(stage);
-            return directory.resolve(stage + "-" + digestOf(paths) + ".tsv");
-          });
+          stage, _ -> directory.resolve(stage + "-" + digestOf(of(stage)) + ".tsv"));
     }
 
-    private String digestOf(Collection<String> paths) {
+    private String digestOf(SortedMap<String, Snapshot.File> read) {
       try {
         var digest = MessageDigest.getInstance("SHA-256");
-        digest.update((options.variant() + Runtime.version()).getBytes(UTF_8));
-        for (String path : paths) {
-          var file = Objects.requireNonNull(snapshot.files().get(path));
-          var heading = "\0" + path + "\0" + file.type() + file.content().length() + "\0";
+        digest.update((options.variant() + Environment.variant(System.getenv())).getBytes(UTF_8));
+        for (var entry : read.entrySet()) {
+          var file = entry.getValue();
+          var heading = "\0" + entry.getKey() + "\0" + file.type() + file.content().length() + "\0";
           digest.update(heading.getBytes(UTF_8));
           digest.update(file.content().getBytes(ISO_8859_1));
         }

@@ -6,14 +6,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The files that the code of tests names, outside its comments. It compares only text, and finds
-/// too many rather than too few. Code names
+/// The files that the code of tests and of `ops/build` names, outside its comments. It compares
+/// only text, and finds too many rather than too few. Code names
 ///
 /// - a class of its own package by the simple name, and any other as an import or a path does,
 /// - a file with a suffix, such as a page, by its name: `"pekko.md"`,
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 final class References {
 
   private static final Pattern TEST_CODE =
-      Pattern.compile("(modules/\\w+/)?src/test/(java/.*[.]java|go/.*[.]go|sh/.*)");
+      Pattern.compile("(modules/\\w+/)?src/test/(java/.*[.]java|go/.*[.]go|sh/.*)|ops/build/.*");
   private static final Pattern WORD = Pattern.compile("\\w+");
 
   private final Snapshot snapshot;
@@ -42,8 +43,9 @@ final class References {
     return TEST_CODE.matcher(path).matches();
   }
 
+  /// The programs of the build are no classes of tests.
   static boolean isClass(String path) {
-    return path.endsWith(".java");
+    return path.endsWith(".java") && !path.startsWith("ops/");
   }
 
   /// These files, those that they name, and so on.
@@ -65,9 +67,9 @@ final class References {
   }
 
   private String withoutComments(String path) {
-    String comment = isClass(path) || path.endsWith(".go") ? "//" : "#";
-    var file = snapshot.files().getOrDefault(path, new Snapshot.File(Snapshot.Type.PLAIN, ""));
-    return file.content()
+    String comment = path.endsWith(".java") || path.endsWith(".go") ? "//" : "#";
+    return Objects.requireNonNull(snapshot.files().get(path))
+        .content()
         .lines()
         .filter(line -> !line.stripLeading().startsWith(comment))
         .collect(Collectors.joining("\n"));
@@ -106,7 +108,7 @@ final class References {
   }
 
   private static String packageOf(String path) {
-    return directoryOf(path.substring(path.indexOf("src/test/")));
+    return directoryOf(path.replaceFirst("^modules/\\w+/", ""));
   }
 
   private static boolean namesDirectory(String text, String directory) {

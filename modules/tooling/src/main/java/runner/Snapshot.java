@@ -6,19 +6,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The files of a checkout that Git does not ignore, committed or not, at one moment.
+/// The files of a checkout that no `.gitignore` names, committed or not, at one moment.
 ///
 /// @param files by their paths from the root of the checkout
 record Snapshot(SortedMap<String, File> files) {
 
   /// @param content a character for each byte; of a link, its target
-  record File(Type type, String content) {}
+  /// @param modified shows a change that has been undone
+  record File(Type type, String content, FileTime modified) {}
 
   enum Type {
     PLAIN,
@@ -28,7 +31,13 @@ record Snapshot(SortedMap<String, File> files) {
 
   /// Empty without Git or a repository, and if a file cannot be read.
   static Optional<Snapshot> of(Path checkout) {
-    return git(checkout, "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+    return git(
+            checkout,
+            "ls-files",
+            "-z",
+            "--cached",
+            "--others",
+            "--exclude-per-directory=.gitignore")
         .flatMap(paths -> read(checkout, paths.split("\0")));
   }
 
@@ -37,17 +46,23 @@ record Snapshot(SortedMap<String, File> files) {
     try {
       for (String path : paths) {
         Path file = checkout.resolve(path);
-        if (Files.isSymbolicLink(file)) {
-          files.put(path, new File(Type.LINK, Files.readSymbolicLink(file).toString()));
-        } else if (!Files.notExists(file)) {
-          var type = Files.isExecutable(file) ? Type.EXECUTABLE : Type.PLAIN;
-          files.put(path, new File(type, Files.readString(file, ISO_8859_1)));
+        if (!Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+          files.put(path, read(file));
         }
       }
     } catch (IOException unreadable) {
       return Optional.empty();
     }
     return Optional.of(new Snapshot(files));
+  }
+
+  private static File read(Path file) throws IOException {
+    var modified = Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS);
+    if (Files.isSymbolicLink(file)) {
+      return new File(Type.LINK, Files.readSymbolicLink(file).toString(), modified);
+    }
+    var type = Files.isExecutable(file) ? Type.EXECUTABLE : Type.PLAIN;
+    return new File(type, Files.readString(file, ISO_8859_1), modified);
   }
 
   /// Whether the files of a checkout are those of a commit.

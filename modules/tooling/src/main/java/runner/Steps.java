@@ -28,6 +28,13 @@ record Steps(Options options, Set<Stage> due) {
       "GOFLAGS=%s '-gcflags=all=-l -dwarf=false' '-ldflags=-s -w'"
           .formatted(System.getenv().getOrDefault("GOFLAGS", ""));
 
+  /// Runs its arguments with the locks and marks of `build_if_needed` in `ops/lib.sh`, because the
+  /// user's own cluster may run meanwhile. Its members keep the jar that they have opened.
+  private static final String AS_THE_LAUNCHER_BUILDS =
+      "source ops/lib.sh; await_training; exec 9>target/.build-lock; lock_descriptor 9;"
+          + " touch target/.building; rm -rf target/sampo.jar target/repository;"
+          + " \"$@\" 9>&-; mv target/.building target/.built";
+
   private static final String GATE_SIZES =
       "-Dsimulation.seeds=20 -Ddifferential.requests=1000 -Ddifferential.steps=100";
   private static final String RELEASE_SIZES =
@@ -127,11 +134,9 @@ record Steps(Options options, Set<Stage> due) {
         due.contains(Stage.SAMPLES)
             ? "deploy -DaltDeploymentRepository=tests::file:target/repository"
             : "verify";
-    return List.of(
-        // Running members keep the jar that they have opened. Maven would write into that file.
-        prepare("rm", "-rf", "target/sampo.jar", "target/repository"),
-        maven(Role.PREPARATION, goal + " -Dfast -DskipTests"),
-        prepare("touch", "target/.built"));
+    var maven = maven(Role.PREPARATION, goal + " -Dfast -DskipTests");
+    var words = concat(List.of("bash", "-ec", AS_THE_LAUNCHER_BUILDS, "build"), maven.words());
+    return List.of(new Command(Role.PREPARATION, maven.name(), words));
   }
 
   /// @param forks the number of JVMs, which take the classes from one queue. Tests that mostly wait

@@ -114,6 +114,8 @@ final class ContinuedRunTest {
         "echo new >docs/README.md | [setup, build, units]",
         "touch NEWS.md | [setup, build, units]",
         "touch new | [setup, build, checks, units]",
+        "echo new >.git/info/exclude && touch new | [setup, build, checks, units]",
+        "touch old | []",
         "echo new >old | [setup, build, checks, units]",
         "mv old new | [setup, build, checks, units]",
         "rm old | [setup, build, checks, units]",
@@ -129,11 +131,11 @@ final class ContinuedRunTest {
 
   @ParameterizedTest
   @CsvSource({"old, [checks]", "docs/README.md, []"})
-  void aResultDoesNotCountIfAnInputHasChangedMeanwhile(String file, String stages)
+  void aResultDoesNotCountIfAnInputWasDifferentMeanwhile(String file, String stages)
       throws Exception {
-    scripts.put(Stage.CHECKS, "echo new >" + file);
+    shell("touch -t 202001010000 " + file);
+    scripts.put(Stage.CHECKS, "echo new >" + file + " && git checkout --quiet .");
     assertThat(passes("--stage checks")).isTrue();
-    shell("git checkout --quiet .");
     assertThat(passes("--stage checks --continue")).isTrue();
     assertThat(ran).hasToString(stages);
   }
@@ -180,6 +182,9 @@ final class ContinuedRunTest {
   @Test
   void aSkippedTestRunsAgainUntilItIsNamed() throws Exception {
     scripts.put(Stage.CHECKS, "echo 'skipped: no Go'");
+    assertThat(passes("--stage checks")).isTrue();
+    assertThat(passes("--stage checks --continue")).isTrue();
+    assertThat(ran).containsExactly(Stage.CHECKS);
     assertThat(passes("--stage checks --release")).isFalse();
     assertThat(passes("--stage checks --release --continue")).isFalse();
     assertThat(ran).containsExactly(Stage.CHECKS);

@@ -2,6 +2,7 @@ package runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,7 +46,10 @@ final class InputsTest {
     files.putIfAbsent(path, "");
     var snapshot = new Snapshot(new TreeMap<>());
     files.forEach(
-        (name, text) -> snapshot.files().put(name, new Snapshot.File(Snapshot.Type.PLAIN, text)));
+        (name, text) ->
+            snapshot
+                .files()
+                .put(name, new Snapshot.File(Snapshot.Type.PLAIN, text, FileTime.fromMillis(0))));
     var inputs = new Inputs(snapshot);
     return STAGES.stream().filter(stage -> inputs.of(stage).contains(path)).toList().toString();
   }
@@ -95,6 +99,12 @@ final class InputsTest {
   void aTestThatAnotherUsesIsReadWhereThatOneRuns() {
     files.put(JAVA + "d/SeedsTest.java", tag("seeds") + tag("slow") + "import a.UnitTest;");
     assertThat(readersOf(JAVA + "a/UnitTest.java")).isEqualTo("[checks, units, seeds]");
+  }
+
+  @Test
+  void everyStageReadsAPageThatTheBuildReads() {
+    files.put("ops/build/Check.java", "Path.of(\"docs/reference/compatibility.md\")");
+    assertThat(readersOf("docs/reference/compatibility.md")).isEqualTo(STAGES.toString());
   }
 
   @Test
