@@ -19,6 +19,7 @@ import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
 import sampo.raft.MemberId;
+import sampo.raft.journal.JournalIndex;
 
 final class JournalStoreTest {
 
@@ -60,6 +61,16 @@ final class JournalStoreTest {
           .isEqualTo(
               new Raft.Recovered(vote, last, last, List.of(last), List.of(members), List.of(), 2));
     }
+  }
+
+  /// Any other log that ends before the store has lost entries, which must not be hidden.
+  @Test
+  void onlyASnapshotOrAnEmptyJournalLetsTheLogBeginAnew() {
+    var index = new JournalIndex(100);
+    var applied = new JournalStore.Applied(new EntryId(5, 1), false, null);
+    assertThat(applied.replaces(index)).isTrue();
+    index.append(index.next(null, entries(1, 3, 1)));
+    assertThat(applied.replaces(index)).isFalse();
   }
 
   @Test
