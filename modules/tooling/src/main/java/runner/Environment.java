@@ -49,7 +49,7 @@ final class Environment {
     return variables;
   }
 
-  /// What the results of stages depend on although the user chooses it.
+  /// The choices of the user that the results of stages still depend on.
   static String variant(Map<String, String> user) {
     var variables = forCommands(user);
     var options = Stream.of("MAVEN_ARGS", "MAVEN_OPTS", "GOFLAGS").map(variables::get).toList();

@@ -132,7 +132,8 @@ final class TestRun {
       var earlier = finished.resultsOf(stage);
       var row = rowOf(stage.toString(), Optional.empty(), earlier.orElse(List.of()));
       boolean isViolated = row.results().stream().anyMatch(one -> one.kind() == Kind.VIOLATION);
-      // What was missing may be there now. With --may-skip, only the named tests are still skipped.
+      // A missing program may be there now. With --may-skip, only the named tests are still
+      // skipped.
       boolean isWhole =
           options.maySkip.isPresent()
               || row.results().stream().noneMatch(one -> one.kind() == Kind.SKIPPED);
