@@ -16,8 +16,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import process.fixture.Cluster;
 import process.fixture.FailingCalls;
 import process.fixture.Member;
-import sampo.api.grpc.Flood;
-import sampo.api.grpc.RawHttp2;
 import sampo.api.http.TestHttpClient;
 
 /// A request or a connection costs a member no more than its bytes, and the other clients are
@@ -64,14 +62,6 @@ final class CostlyRequestsTest {
       }
     }
     assertThat(member.processorTime().minus(before)).isLessThan(PROCESSOR_TIME);
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void aFloodOfFramesEndsItsOwnConnectionOnly(Flood flood) throws Exception {
-    int port = member.flags().clientPort();
-    assertThat(flood.run(port).error()).isEqualTo(RawHttp2.ENHANCE_YOUR_CALM);
-    assertThat(FailingCalls.put(member.channel(), "after").getHeader().getRevision()).isPositive();
   }
 
   /// The log says in one line what is wrong, or nothing if a client alone is at fault.

@@ -14,7 +14,6 @@ import process.fixture.Bytes;
 import process.fixture.Cluster;
 import process.fixture.Member;
 import sampo.etcd.EtcdError;
-import sampo.etcd.KeyRange;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
@@ -28,7 +27,7 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 @Tag("slow")
 final class LogEntriesTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3);
+  @RegisterExtension static final Cluster cluster = Cluster.shared();
 
   @AfterEach
   void allMembersRunAndAgree() {
@@ -38,7 +37,7 @@ final class LogEntriesTest {
   }
 
   private static RangeRequest.Builder all() {
-    return RangeRequest.newBuilder().setKey(KeyRange.ZERO_BYTE).setRangeEnd(KeyRange.ZERO_BYTE);
+    return RangeRequest.newBuilder().setKey(Bytes.of("entries/")).setRangeEnd(Bytes.of("entries0"));
   }
 
   private static long count(Member member) {
@@ -57,7 +56,7 @@ final class LogEntriesTest {
 
   @Test
   void fieldsOfANewerClientDoNotMatter() {
-    var key = Bytes.of("newer");
+    var key = Bytes.of("entries/newer");
     var put = PutRequest.newBuilder().setKey(key).setUnknownFields(nested(100)).build();
     for (Member member : cluster.members()) {
       var _ = member.kv(Member.TIMEOUT).put(put);
@@ -72,10 +71,15 @@ final class LogEntriesTest {
     var kv = cluster.member(0).kv(Member.TIMEOUT);
     var value = ByteString.copyFrom(new byte[1 << 20]);
     for (int i = 0; i < 40; i++) {
-      var _ = kv.put(PutRequest.newBuilder().setKey(Bytes.of("large" + i)).setValue(value).build());
+      var _ =
+          kv.put(
+              PutRequest.newBuilder()
+                  .setKey(Bytes.of("entries/large" + i))
+                  .setValue(value)
+                  .build());
     }
     long before = count(cluster.member(0));
-    var put = PutRequest.newBuilder().setKey(Bytes.of("beside"));
+    var put = PutRequest.newBuilder().setKey(Bytes.of("entries/beside"));
     var txn =
         TxnRequest.newBuilder()
             .addSuccess(RequestOp.newBuilder().setRequestPut(put))
@@ -83,8 +87,8 @@ final class LogEntriesTest {
             .build();
     var deletion =
         DeleteRangeRequest.newBuilder()
-            .setKey(KeyRange.ZERO_BYTE)
-            .setRangeEnd(KeyRange.ZERO_BYTE)
+            .setKey(all().getKey())
+            .setRangeEnd(all().getRangeEnd())
             .setPrevKv(true)
             .build();
     assertThatThrownBy(() -> kv.txn(txn)).satisfies(LogEntriesTest::readsTooMuch);

@@ -48,7 +48,7 @@ final class PeerSecretTest {
       secret(SharedSecret.ofApplications(SECRET).getFirst());
 
   @RegisterExtension
-  static final Cluster cluster = Cluster.of(3).withElections().with("--peer-secret-file=" + SECRET);
+  static final Cluster cluster = Cluster.of(2).withElections().with("--peer-secret-file=" + SECRET);
 
   private static Path secret(String text) {
     try {
@@ -124,11 +124,11 @@ final class PeerSecretTest {
       double before = endedConnections(victim);
       stranger.actor(victim, JoinRequests.PATH).tell(join, stranger.self());
       Awaitility.await("the connection is ended").until(() -> endedConnections(victim) > before);
-      assertThat(members(victim)).hasSize(3);
+      assertThat(members(victim)).hasSize(2);
     }
     try (var stranger = new Stranger(tls(SECRET))) {
       stranger.actor(victim, JoinRequests.PATH).tell(join, stranger.self());
-      Awaitility.await("the new member").until(() -> members(victim).size() == 4);
+      Awaitility.await("the new member").until(() -> members(victim).size() == 3);
     }
   }
 

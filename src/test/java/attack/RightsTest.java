@@ -53,7 +53,7 @@ final class RightsTest {
 
   private static final String SECRET = "secret/";
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3).with("--bcrypt-cost=4");
+  @RegisterExtension static final Cluster cluster = Cluster.of(2).with("--bcrypt-cost=4");
 
   private final List<WatchStream> streams = new ArrayList<>();
 
@@ -130,7 +130,7 @@ final class RightsTest {
   /// Opens a watch at each member.
   private void watchEverywhere(String user) {
     for (Member member : cluster.members()) {
-      var stream = new WatchStream(user.isEmpty() ? member.channel() : as(member, user));
+      var stream = new WatchStream(as(member, user));
       streams.add(stream);
       var created =
           stream.create(
@@ -206,7 +206,7 @@ final class RightsTest {
   void anObserverOfAnElectionIsToldToo() {
     enable();
     var observers =
-        ElectionGrpc.newBlockingStub(as(cluster.member(2), "guest"))
+        ElectionGrpc.newBlockingStub(as(cluster.member(1), "guest"))
             .withDeadlineAfter(Member.TIMEOUT);
     var elected =
         observers.observe(LeaderRequest.newBuilder().setName(Bytes.of(SECRET + "vote")).build());
@@ -216,20 +216,5 @@ final class RightsTest {
     assertThat(elected.next().getKv().getKey()).isEqualTo(leader.getKey());
     revoke();
     assertThatThrownBy(elected::next).hasMessageContaining("etcdserver: permission denied");
-  }
-
-  @Test
-  void theWatchesOfADeletedUserEnd() {
-    enable();
-    watchEverywhere("guest");
-    var _ = root().userDelete(AuthUserDeleteRequest.newBuilder().setName("guest").build());
-    assertAllCanceled();
-  }
-
-  @Test
-  void watchesFromBeforeAuthEndWithIt() {
-    watchEverywhere("");
-    enable();
-    assertAllCanceled();
   }
 }

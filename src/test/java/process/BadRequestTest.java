@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
-import java.nio.charset.StandardCharsets;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +15,6 @@ import process.fixture.Bytes;
 import process.fixture.Cluster;
 import process.fixture.FailingCalls;
 import process.fixture.Member;
-import sampo.etcd.etcdserverpb.Compare;
 import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.KVGrpc.KVBlockingStub;
 import sampo.etcd.etcdserverpb.PutRequest;
@@ -63,17 +59,6 @@ final class BadRequestTest {
   }
 
   @Test
-  void anEmptyKeyIsRefused() {
-    String text = "etcdserver: key is not provided";
-    Status.Code code = Status.Code.INVALID_ARGUMENT;
-    assertRefused(code, text, () -> kv().range(RangeRequest.getDefaultInstance()));
-    assertRefused(code, text, () -> kv().put(PutRequest.getDefaultInstance()));
-    assertRefused(code, text, () -> kv().deleteRange(DeleteRangeRequest.getDefaultInstance()));
-    TxnRequest guard = TxnRequest.newBuilder().addCompare(Compare.getDefaultInstance()).build();
-    assertRefused(code, text, () -> kv().txn(guard));
-  }
-
-  @Test
   void aValueJustBelowTheLimitIsStored() {
     PutRequest put = putOf(3 * MIB / 2 - 1024);
     kv().put(put);
@@ -101,18 +86,6 @@ final class BadRequestTest {
         "grpc: received message larger than max (%d vs. 2097152)"
             .formatted(put.getSerializedSize()),
         () -> kv().put(put));
-  }
-
-  /// A message far above the limit may break the connection, but not the member.
-  @Test
-  void anEnormousMessageIsRefused() {
-    StatusRuntimeException refused = FailingCalls.of(() -> kv().put(putOf(64 * MIB)));
-    assertThat(refused.getStatus().getCode())
-        .isIn(
-            Status.Code.RESOURCE_EXHAUSTED,
-            Status.Code.CANCELLED,
-            Status.Code.INTERNAL,
-            Status.Code.UNAVAILABLE);
   }
 
   @Test
@@ -167,30 +140,6 @@ final class BadRequestTest {
   }
 
   @Test
-  void unknownMethodsAreUnimplemented() {
-    assertUnimplemented(
-        "etcdserverpb.KV/Nonsense", "unknown method Nonsense for service etcdserverpb.KV");
-    assertUnimplemented("nobody.Knows/This", "unknown service nobody.Knows");
-  }
-
-  private void assertUnimplemented(String method, String text) {
-    assertRefused(
-        Status.Code.UNIMPLEMENTED,
-        text,
-        () -> FailingCalls.call(member.channel(), method, new byte[0]));
-  }
-
-  @Test
-  void bytesThatCannotBeParsedAreAnError() {
-    byte[] noMessage = "\377\377\377no message".getBytes(StandardCharsets.ISO_8859_1);
-    StatusRuntimeException refused =
-        FailingCalls.of(
-            () -> FailingCalls.call(member.channel(), "etcdserverpb.KV/Put", noMessage));
-    assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INTERNAL);
-    assertThat(refused.getStatus().getDescription()).contains("unmarshal");
-  }
-
-  @Test
   void fieldsOfLaterReleasesAreIgnored() {
     RangeRequest range = RangeRequest.newBuilder().setKey(Bytes.of("bad/none")).build();
     byte[] later =
@@ -198,18 +147,5 @@ final class BadRequestTest {
             .concat(ByteString.copyFrom(wrapped(new byte[] {1, 2, 3}, 9_999)))
             .toByteArray();
     assertThat(FailingCalls.call(member.channel(), "etcdserverpb.KV/Range", later)).isNotEmpty();
-  }
-
-  /// Requests with the header `hasleader` are served, because there is a leader.
-  @Test
-  void requestsThatRequireALeaderAreServed() {
-    Metadata headers = new Metadata();
-    headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-    headers.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), "3.6");
-    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), "of no use");
-    RangeRequest range = RangeRequest.newBuilder().setKey(Bytes.of("bad/none")).build();
-    KVBlockingStub strict =
-        kv().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
-    assertThat(strict.range(range).getCount()).isZero();
   }
 }

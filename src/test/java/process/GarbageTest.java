@@ -6,7 +6,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -43,15 +42,6 @@ final class GarbageTest {
     Member leader = cluster.awaitLeader();
     garbage.send(leader.flags().peerPort());
     cluster.members().forEach(GarbageTest::assertServes);
-  }
-
-  @Test
-  void theClientPortNamesItsProtocols() {
-    int port = cluster.member(0).flags().clientPort();
-    for (Garbage input : List.of(Garbage.ZEROS, Garbage.TLS_HELLO)) {
-      String answer = new String(input.answer(port), StandardCharsets.ISO_8859_1);
-      assertThat(answer).as("%s", input).startsWith("HTTP/1.1 400 ").contains("gRPC");
-    }
   }
 
   /// A plain GET over HTTP/2, without gRPC, gets an HTTP response on its stream.

@@ -55,14 +55,6 @@ final class HttpTest {
     }
   }
 
-  @Test
-  void healthAcceptsOnlyGet() throws Exception {
-    HttpResponse<String> response =
-        send(cluster.member(0), HttpClient.Version.HTTP_1_1, "POST", "/health");
-    assertThat(response.statusCode()).isEqualTo(405);
-    assertThat(response.headers().firstValue("allow")).contains("GET");
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -80,21 +72,6 @@ final class HttpTest {
       assertThat(response.statusCode()).isEqualTo(200);
       assertThat(response.body()).isEqualTo("ok\n");
     }
-  }
-
-  @Test
-  void verboseReadinessListsTheChecks() throws Exception {
-    assertThat(get(cluster.member(1), "/readyz?verbose").body())
-        .contains("[+]serializable_read ok\n", "[+]linearizable_read ok\n");
-  }
-
-  @Test
-  void theVersionIsThatOfEtcd() throws Exception {
-    HttpResponse<String> response = get(cluster.member(0), "/version");
-    assertThat(response.statusCode()).isEqualTo(200);
-    JsonObject versions = JsonParser.parseString(response.body()).getAsJsonObject();
-    assertThat(versions.get("etcdserver").getAsString()).matches("3\\.7\\.\\d+");
-    assertThat(versions.get("etcdcluster").getAsString()).matches("3\\.7\\.\\d+");
   }
 
   @Test

@@ -28,7 +28,7 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 @Tag("slow")
 final class LostDataTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
 
   private static Processes.Result start(MemberFlags flags) {
     return Processes.run(Map.of(), "", Program.SAMPO.command(flags.words()));

@@ -32,7 +32,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 @Tag("slow")
 final class MetricsDocumentTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3).with("--metrics=extensive");
+  @RegisterExtension static final Cluster cluster = Cluster.of(2).with("--metrics=extensive");
 
   /// Metrics that are exported only with TLS, with `--backup-dir`, with the flags of the quota,
   /// during a transfer, after a recovery or after a client was delayed. The tests of those features

@@ -24,7 +24,7 @@ final class RejectedForwardsTest {
 
   @RegisterExtension
   static final Cluster cluster =
-      Cluster.of(3)
+      Cluster.of(2)
           .with("-Dsampo.raft.max-uncommitted-bytes=1", "-Dsampo.raft.max-forward-bytes=1000");
 
   @Test

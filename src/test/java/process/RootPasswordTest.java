@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +19,6 @@ import process.fixture.Bytes;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
-import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
@@ -108,7 +107,7 @@ final class RootPasswordTest {
   }
 
   private Member alone(String... more) {
-    var member = new Member(MemberFlags.alone(directory, "m0").with(more));
+    var member = new Member(MemberFlags.alone(directory, "m0").with("--bcrypt-cost=4").with(more));
     members.add(member);
     member.start();
     Awaitility.await().until(member::hasBeenReady);
@@ -134,13 +133,8 @@ final class RootPasswordTest {
   }
 
   private static String run(Member member, String command, String... flags) {
-    var words = new ArrayList<>(Program.client());
-    words.addAll(List.of(command.split(" ")));
-    words.addAll(List.of("--command-timeout=30s", "--dial-timeout=30s"));
-    words.add("--endpoints=127.0.0.1:" + member.flags().clientPort());
-    words.addAll(List.of(flags));
-    var ran = Processes.run(Map.of(), "", words);
-    return ran.out() + ran.err();
+    return member.sampo(
+        Stream.concat(Stream.of(command.split(" ")), Stream.of(flags)).toArray(String[]::new));
   }
 
   @Test

@@ -93,6 +93,7 @@ final class SecretTextTest {
   }
 
   @Test
+  @Tag("long")
   void aMemberWithoutDataNamesTheCommentThatKeepsItOut() throws IOException {
     assumeTrue(Program.SAMPO_0_4_0.missing().isEmpty());
     var released = start(Program.SAMPO_0_4_0, NEW);

@@ -18,8 +18,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Processes;
@@ -42,10 +40,20 @@ final class SmallDiskTest {
     return Processes.run(Map.of(), "", List.of(words)).exitCode();
   }
 
-  @ParameterizedTest
-  @CsvSource({"true,/large", "false,compact_rev_key"})
-  void writesGoOnWithTheFlagAndUnderKubernetes(
-      boolean protects, String key, @TempDir Path directory) throws IOException {
+  @Test
+  void writesGoOnWithTheFlag(@TempDir Path directory) throws IOException {
+    assertWritesGoOn(true, "/large", directory);
+  }
+
+  /// [FullStoreTest] has Kubernetes at the quota.
+  @Test
+  @Tag("long")
+  void writesGoOnUnderKubernetes(@TempDir Path directory) throws IOException {
+    assertWritesGoOn(false, "compact_rev_key", directory);
+  }
+
+  private static void assertWritesGoOn(boolean protects, String key, Path directory)
+      throws IOException {
     Path disk = Files.createDirectory(directory.resolve("disk"));
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=470m", "tmpfs", disk.toString()) == 0,

@@ -9,7 +9,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,25 +62,13 @@ final class StartTest {
     return member;
   }
 
-  @Test
-  void separateHttpUrlsLeaveTheClientUrlsToGrpc() throws Exception {
-    String url = "http://127.0.0.1:" + Ports.free();
-    Member member = member(flags.with("--listen-client-http-urls=" + url));
-    member.start();
-    member.awaitServing();
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      assertThat(statusOfHealth(http, url)).isEqualTo(200);
-      assertThat(statusOfHealth(http, flags.clientUrl())).isEqualTo(400);
-    }
-  }
-
   private static int statusOfHealth(HttpClient http, String url) throws Exception {
     var request = HttpRequest.newBuilder(URI.create(url + "/health")).build();
     return http.send(request, BodyHandlers.ofString()).statusCode();
   }
 
   /// One mistake for each step that can reject a startup: the parser, the settings, the bootstrap
-  /// and the data directory.
+  /// and the data directory. `sampo.cli.RefusalsTest` has the others.
   @ParameterizedTest
   @CsvSource({
     "--nonsense=1, nonsense",
@@ -90,23 +77,6 @@ final class StartTest {
     "--data-dir=/dev/null/data, /dev/null"
   })
   void wrongFlagsAreRefusedInOneLine(String flag, String named) {
-    assertRefused(flags.with(flag), named);
-  }
-
-  @ParameterizedTest
-  @Tag("long")
-  @CsvSource({
-    "--listen-client-urls=nowhere, nowhere",
-    "--listen-client-urls=http://127.0.0.1:99999, 99999",
-    "--advertise-client-urls=, --advertise-client-urls",
-    "--listen-peer-urls=ftp://127.0.0.1:1, ftp",
-    "--initial-cluster=m1=http://127.0.0.1:1, http://127.0.0.1:1",
-    "--initial-cluster=m1, name=url",
-    "--initial-cluster-state=old, old",
-    "--election-timeout=100, --election-timeout",
-    "--heartbeat-interval=soon, soon"
-  })
-  void otherWrongFlagsAreRefusedToo(String flag, String named) {
     assertRefused(flags.with(flag), named);
   }
 
@@ -127,13 +97,7 @@ final class StartTest {
   }
 
   @Test
-  void aDataFolderThatIsAFileIsNamed() throws IOException {
-    Path file = Files.writeString(folder.resolve("file"), "not a folder");
-    assertRefused(flags.with("--data-dir=" + file), file.toString());
-  }
-
-  @Test
-  void aDataDirectoryServesOneProcessOfOneMember() {
+  void aDataDirectoryServesOneProcessOfOneMemberWhoseFlagsMayChange() throws Exception {
     Member first = member(flags);
     first.start();
     first.awaitServing();
@@ -149,9 +113,14 @@ final class StartTest {
     assertRefused(flags("m2", Ports.free()).with(same), flags.dataDir().toString());
     // As in etcd, the initial cluster counts only at the first startup.
     String more = flags.initialCluster() + ",m2=http://127.0.0.1:" + Ports.free();
-    Member again = member(flags.inCluster(more));
+    String url = "http://127.0.0.1:" + Ports.free();
+    Member again = member(flags.inCluster(more).with("--listen-client-http-urls=" + url));
     again.start();
     again.awaitServing();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      assertThat(statusOfHealth(http, url)).isEqualTo(200);
+      assertThat(statusOfHealth(http, flags.clientUrl())).as("only gRPC").isEqualTo(400);
+    }
   }
 
   @Test

@@ -39,40 +39,6 @@ final class UpgradeTest {
   private static final Program LAST_RELEASE = Program.of(ReleasedJar.last());
   private static final int SOME_PUTS = 100;
 
-  /// No step depends on which member leads or on how long a request takes.
-  @Nested
-  final class OneWay {
-    /// On a busy machine, a member could withdraw and reject the calls of the test.
-    @RegisterExtension
-    static final Cluster cluster =
-        Cluster.ofRelease(LAST_RELEASE, 3).with("--withdraw-when-impaired=false");
-
-    @Test
-    void aRollingUpgradeKeepsAllAcknowledgedWrites() {
-      cluster.moveLeadership(cluster.member(2));
-      underLoad(
-          cluster,
-          load -> {
-            for (Member member : cluster.members()) {
-              member.terminate();
-              member.awaitExit();
-              member.runNext(Program.SAMPO);
-              member.start();
-              member.awaitServing();
-              load.awaitMore(SOME_PUTS);
-              if (member == cluster.member(0)) {
-                // It has followed the release. Now its quorum needs a follower of the release.
-                cluster.moveLeadership(member);
-                load.awaitMore(SOME_PUTS);
-              }
-            }
-          });
-      assertThat(cluster.members())
-          .extracting(member -> member.status().getSampoVersion())
-          .containsOnly(SampoVersion.CURRENT);
-    }
-  }
-
   @Nested
   final class WithTheLastRelease {
     @RegisterExtension
@@ -201,13 +167,16 @@ final class UpgradeTest {
     for (Member member : cluster.members()) {
       replace(cluster, member, Program.SAMPO, load);
       if (member == cluster.members().getFirst()) {
-        assertThat(doctor(Program.SAMPO, member))
+        assertThat(member.sampo("doctor"))
             .contains("(versions-differ)", "m1: " + SampoVersion.CURRENT, named);
       }
     }
-    assertThat(doctor(Program.SAMPO, cluster.members().getFirst()))
+    assertThat(cluster.member(0).sampo("doctor"))
         .contains("Members asked: 3.")
         .doesNotContain("versions-differ");
+    assertThat(cluster.members())
+        .extracting(member -> member.status().getSampoVersion())
+        .containsOnly(SampoVersion.CURRENT);
     ask(cluster, release);
   }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import process.fixture.Cluster;
 import process.fixture.Processes;
 import process.fixture.Program;
+import sampo.cli.RunInJvm;
 import sampo.etcd.etcdserverpb.AuthEnableRequest;
 import sampo.etcd.etcdserverpb.AuthGrpc;
 import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
@@ -34,8 +35,8 @@ final class UserFlagTest {
   @RegisterExtension static final Cluster cluster = Cluster.of(1).with("--bcrypt-cost=4");
 
   @BeforeAll
-  static void enable() {
-    assertThat(run(Map.of(), "put", "a", "1", USER).exitCode()).as("while auth is off").isZero();
+  static void enable() throws Exception {
+    assertThat(run("put", "a", "1", USER).exit()).as("while auth is off").isZero();
     var auth = AuthGrpc.newBlockingStub(cluster.member(0).channel());
     auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword(PASSWORD).build());
     auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("root").build());
@@ -44,7 +45,11 @@ final class UserFlagTest {
     auth.authEnable(AuthEnableRequest.getDefaultInstance());
   }
 
-  private static Processes.Result run(Map<String, String> environment, String... words) {
+  private static RunInJvm.Ran run(String... words) throws Exception {
+    return RunInJvm.run(cluster.endpoints(), 0, List.of(words));
+  }
+
+  private static Processes.Result runProcess(Map<String, String> environment, String... words) {
     List<String> all = new ArrayList<>(Program.client());
     all.addAll(List.of(words));
     all.add("--endpoints=" + cluster.endpoints());
@@ -56,11 +61,11 @@ final class UserFlagTest {
   @ValueSource(strings = {"put a 1", "bench put --total=50"})
   void aCommandNeedsAndAcceptsAUser(String command) {
     var words = new ArrayList<>(List.of(command.split(" ", -1)));
-    var anonymous = run(Map.of(), words.toArray(String[]::new));
+    var anonymous = runProcess(Map.of(), words.toArray(String[]::new));
     assertThat(anonymous.exitCode()).as("%s", anonymous).isNotZero();
 
     words.add(USER);
-    var user = run(Map.of(), words.toArray(String[]::new));
+    var user = runProcess(Map.of(), words.toArray(String[]::new));
     assertThat(user.exitCode()).as("%s", user).isZero();
   }
 
@@ -82,20 +87,20 @@ final class UserFlagTest {
   }
 
   @Test
-  void theUserIsGivenByOneFlagTwoFlagsOrVariables() {
-    assertThat(run(Map.of(), "get", "a", "--user", "root", "--password", PASSWORD).exitCode())
+  void theUserIsGivenByOneFlagTwoFlagsOrVariables() throws Exception {
+    assertThat(run("get", "a", "--user", "root", "--password", PASSWORD).exit()).isZero();
+    assertThat(runProcess(Map.of("ETCDCTL_USER", "root:" + PASSWORD), "get", "a").exitCode())
         .isZero();
-    assertThat(run(Map.of("ETCDCTL_USER", "root:" + PASSWORD), "get", "a").exitCode()).isZero();
     var separate = Map.of("ETCDCTL_USER", "root", "ETCDCTL_PASSWORD", PASSWORD);
-    assertThat(run(separate, "get", "a").exitCode()).isZero();
+    assertThat(runProcess(separate, "get", "a").exitCode()).isZero();
   }
 
   @Test
-  void aWrongOrMissingPasswordIsReported() {
-    var guess = run(Map.of(), "get", "a", "--user=root:guess");
-    assertThat(guess.exitCode()).isEqualTo(1);
+  void aWrongOrMissingPasswordIsReported() throws Exception {
+    var guess = run("get", "a", "--user=root:guess");
+    assertThat(guess.exit()).isEqualTo(1);
     assertThat(guess.err()).contains("authentication failed, invalid user ID or password");
-    var withoutPassword = run(Map.of(), "get", "a", "--user=root");
+    var withoutPassword = runProcess(Map.of(), "get", "a", "--user=root");
     assertThat(withoutPassword.exitCode()).isEqualTo(128);
     assertThat(withoutPassword.err()).contains("--user=root").contains("password");
   }

@@ -8,7 +8,7 @@
 /// Where a thing is found:
 /// - start, flags and errors at the start: [StartTest], [LostDataTest], [TlsTest], [UserFlagTest]
 /// - members that are killed, stopped or suspended under load: [KillTest], [KillAllTest],
-///   [TerminateTest], [PauseTest], [LostLeaderTest], [PeerFailureMetricsTest]
+///   [TerminateTest], [PauseTest], [PeerFailureMetricsTest]
 /// - members of the last release and of this build in one cluster: [UpgradeTest]
 /// - damaged stores; disks that stall or fail: [CorruptionTest], [PeriodicCheckTest],
 ///   [StalledDiskTest], [BrokenDiskTest]
@@ -16,8 +16,8 @@
 /// - HTTP, health checks and metrics: [HttpTest], [HttpBesideEtcdTest], [MetricsDocumentTest]
 /// - etcdctl: [EtcdctlTest], [EtcdctlMaintenanceTest], [EtcdctlOutputTest] with [EtcdctlScript],
 ///   [EtcdctlMirrorTest], [EtcdctlPerfTest]
-/// - jetcd: [JetcdTest], [JetcdWatchTest], [JetcdLeaseTest], [JetcdSessionsTest], [JetcdAuthTest],
-///   [JetcdMaintenanceTest]
+/// - jetcd: [JetcdLeaseTest], [JetcdSessionsTest], [JetcdMaintenanceTest]; keys, watches and logins
+///   are in `sampo.api.grpc.JetcdTest`
 /// - the leases of a Pekko cluster: [SingletonLeaseTest]
 /// - leases through all clients: [LeaseTest]
 /// - clusters, clients and load for all of these: [process.fixture]

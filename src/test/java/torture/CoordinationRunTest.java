@@ -20,7 +20,9 @@ final class CoordinationRunTest {
     requirePass("CoordinationRunTest", "--coordination=1", "--seed=1");
   }
 
+  /// `sampo.client.EtcdCoordinationTest` has etcd without faults.
   @Test
+  @Tag("long")
   void applicationsStaySafeAndRecoverWithEtcd() {
     Program.ETCD.missing().ifPresent(Assumptions::abort);
     requirePass("CoordinationRunTest with etcd", "--coordination=1", "--seed=2", "--etcd");

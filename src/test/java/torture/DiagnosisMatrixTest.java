@@ -67,6 +67,8 @@ final class DiagnosisMatrixTest {
   private static void run(List<String> rows) throws IOException {
     Assumptions.assumeTrue(Sandbox.isAllowed(), "no network namespaces on this machine");
     Assumptions.assumeTrue(Program.onPath("promtool"), "promtool is not installed");
+    // That creates the AOT cache, which members in the sandbox can only use.
+    var _ = Program.client();
     Path directory = Folders.create("DiagnosisMatrix-");
     var arguments = Stream.concat(Stream.of(directory.toString()), rows.stream()).toList();
     var command = Sandbox.command(DiagnosisMatrix.class, arguments);

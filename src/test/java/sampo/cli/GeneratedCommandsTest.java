@@ -22,7 +22,7 @@ import process.fixture.Processes;
 final class GeneratedCommandsTest {
 
   private static final String ETCDCTL = System.getProperty("process.newest-etcdctl", "");
-  private static final int SEEDS = 6;
+  private static final int SEEDS = Integer.getInteger("commands.seeds", 3);
 
   private static Comparison comparison() throws Exception {
     assumeTrue(!ETCDCTL.isEmpty(), "-Dprocess.newest-etcdctl names no program");

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
@@ -32,7 +32,7 @@ import sampo.etcd.mvccpb.KeyValue;
 @Tag("slow")
 final class FailoverTest {
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
 
   private final ActorSystem<Void> application = Application.start("remote");
 
@@ -63,33 +63,15 @@ final class FailoverTest {
 
   @Test
   void requestsGoToTheLeader() {
-    var leader = cluster.awaitLeader();
     try (var client =
         client(cluster.awaitFollower(), Duration.ofSeconds(1), Duration.ofSeconds(10))) {
       get(client.members());
-      long id = leader.status().getHeader().getMemberId();
-      Awaitility.await("a put reaches the leader")
-          .until(() -> get(client.put("a", "1")).getHeader().getMemberId() == id);
-    }
-  }
 
-  /// The client sends the writes that were in flight again, and each takes effect once.
-  @Test
-  void everyWriteTakesEffectOnceWhenTheLeaderIsKilled() {
-    var leader = cluster.awaitLeader();
-    try (var client = client(leader, Duration.ofSeconds(1), Duration.ofSeconds(30))) {
-      List<CompletableFuture<?>> writes = new ArrayList<>();
-      for (int i = 0; i < 300; i++) {
-        writes.add(client.put("k" + i, "v" + i).toCompletableFuture());
-      }
-      get(writes.getFirst());
-      leader.kill();
-      for (int i = 0; i < writes.size(); i++) {
-        get(writes.get(i));
-        assertThat(get(client.get("k" + i)).getKvs(0))
-            .returns(1L, KeyValue::getVersion)
-            .returns("v" + i, pair -> pair.getValue().toStringUtf8());
-      }
+      Awaitility.await("a put reaches the leader")
+          .until(
+              () ->
+                  get(client.put("a", "1")).getHeader().getMemberId()
+                      == cluster.awaitLeader().status().getHeader().getMemberId());
     }
   }
 
@@ -112,22 +94,27 @@ final class FailoverTest {
         .toCompletableFuture();
   }
 
+  /// The client sends the writes that were in flight again, and resumes its watch.
   @Test
-  void aWatchDeliversEachChangeOnceWhenTheMemberThatServesItIsKilled() {
+  void everyWriteTakesEffectAndIsWatchedOnceWhenTheLeaderIsKilled() {
     var leader = cluster.awaitLeader();
     try (var client = client(leader, Duration.ofSeconds(1), Duration.ofSeconds(30))) {
       long start = get(client.put("w", "first")).getHeader().getRevision();
       var watched = changes(client, start, "w-last");
-      for (int i = 0; i < 200; i++) {
-        var write = client.put("w" + i, "1").toCompletableFuture();
-        if (i == 100) {
-          leader.kill();
-        }
-        var _ = write.handle((_, _) -> "the outcome of a write in flight may be unknown").join();
+      IntStream.range(0, 100).forEach(_ -> get(client.put("w", "before")));
+      var writes = IntStream.range(0, 300).mapToObj(i -> client.put("w" + i, "v" + i)).toList();
+      get(writes.getFirst());
+      leader.kill();
+      for (int i = 0; i < writes.size(); i++) {
+        get(writes.get(i));
+        assertThat(get(client.get("w" + i)).getKvs(0))
+            .returns(1L, KeyValue::getVersion)
+            .returns("v" + i, pair -> pair.getValue().toStringUtf8());
       }
       get(client.put("w-last", "1"));
+
       var events = watched.join();
-      assertThat(events).hasSizeGreaterThanOrEqualTo(201);
+      assertThat(events).hasSize(402);
       assertThat(events).isEqualTo(changes(client, start, "w-last").join());
     }
   }
@@ -137,20 +124,20 @@ final class FailoverTest {
   void aCompactionDuringAnInterruptionIsToldAndAFreshListFollows() {
     var leader = cluster.awaitLeader();
     try (var client = client(leader, Duration.ofSeconds(1), Duration.ofSeconds(30))) {
-      long start = get(client.put("c0", "1")).getHeader().getRevision();
-      var updates = client.watch(changesOf("c", start)).runWith(Sink.queue(1), application);
+      long start = get(client.put("gap/0", "1")).getHeader().getRevision();
+      var updates = client.watch(changesOf("gap/", start)).runWith(Sink.queue(1), application);
       assertThat(get(updates.pull())).containsInstanceOf(WatchUpdate.Events.class);
       leader.kill();
       cluster.awaitLeader();
-      get(client.get("c0"));
+      get(client.get("gap/0"));
       WatchUpdate update;
       do {
         // The watch may have caught up before the compaction. Then it misses the next one, because
         // it asks for more only when the queue has room.
         for (int i = 1; i < 10; i++) {
-          get(client.put("c" + i, "1"));
+          get(client.put("gap/" + i, "1"));
         }
-        get(client.compact(get(client.delete("c0")).getHeader().getRevision()));
+        get(client.compact(get(client.delete("gap/0")).getHeader().getRevision()));
         update = get(updates.pull()).orElseThrow();
       } while (!(update instanceof WatchUpdate.Compacted));
       var list = (WatchUpdate.Listed) get(updates.pull()).orElseThrow();

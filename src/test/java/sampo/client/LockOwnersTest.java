@@ -26,7 +26,7 @@ final class LockOwnersTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  @RegisterExtension static final Cluster cluster = Cluster.of(3).withElections();
+  @RegisterExtension static final Cluster cluster = Cluster.sharedWithElections();
 
   private final ActorSystem<Void> application = Application.start("remote");
 

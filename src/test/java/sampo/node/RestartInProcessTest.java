@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,7 @@ final class RestartInProcessTest {
       await().ignoreExceptions().until(() -> !old.refersTo(storeOf(member)));
       put(member, "later");
       await()
+          .pollInterval(Duration.ofSeconds(1))
           .until(
               () -> {
                 System.gc();

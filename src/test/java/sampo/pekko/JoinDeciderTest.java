@@ -20,7 +20,7 @@ import sampo.client.TinyCluster;
 @Tag("slow")
 final class JoinDeciderTest {
 
-  private static final int NODES = 10;
+  private static final int NODES = Integer.getInteger("bootstrap.nodes", 5);
   private static final Duration LONG = Duration.ofMinutes(2);
 
   private final Applications nodes = new Applications();

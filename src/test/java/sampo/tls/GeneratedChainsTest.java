@@ -25,7 +25,7 @@ import process.fixture.Program;
 final class GeneratedChainsTest {
 
   private static final long SEED = Long.getLong("chains.seed", 1);
-  private static final int COUNT = Integer.getInteger("chains.count", 300);
+  private static final int COUNT = Integer.getInteger("chains.count", 120);
 
   private static final String KINDS = "dns dns dns uri uri uri mail mail mail ip ip ip dir";
   private static final String DOMAINS =

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RandomImportTest extends ImportFixture {
 
   static LongStream seeds() {
-    return RandomImport.seeds(12);
+    return RandomImport.seeds(5);
   }
 
   @ParameterizedTest

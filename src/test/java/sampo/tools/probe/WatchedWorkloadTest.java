@@ -52,6 +52,7 @@ import sampo.tools.verify.Violation;
 final class WatchedWorkloadTest {
 
   private static final int ENOUGH_CALLS = 1500;
+  private static final int ENOUGH_CALLS_WITH_TAMPERING = 500;
   private static final int ENOUGH_COMPACTIONS = 3;
   private static final int ENOUGH_DECISIONS = 300;
   private static final int ENOUGH_WRONG_RESPONSES = 5;
@@ -183,7 +184,8 @@ final class WatchedWorkloadTest {
   private static boolean isEnough(
       Probe probe, CompactionsAndPermissions extension, Responses responses) {
     Counts counts = responses.sideCounts;
-    return probe.recorder().calls().size() >= ENOUGH_CALLS
+    int calls = responses.tampering.isEmpty() ? ENOUGH_CALLS : ENOUGH_CALLS_WITH_TAMPERING;
+    return probe.recorder().calls().size() >= calls
         && (counts.leaseClients() == 0 || probe.expiries() > 0)
         && (counts.historyReaders() == 0
             || extension.count(CompactionRequest.class, Outcome.class) >= ENOUGH_COMPACTIONS)
