@@ -16,8 +16,8 @@ import sampo.raft.EntryId;
 import sampo.raft.HardState;
 import sampo.raft.MemberId;
 
-/// Kills a real process while it writes to its journal, then reads the journal. Only this class
-/// finds a confirmed write that is still in a buffer of the process.
+/// Kills a real process while it writes to its journal, then reads the journal. This class finds a
+/// confirmed write that is still in a buffer of the process.
 @Tag("process")
 @Tag("slow")
 final class JournalKillTest {

@@ -19,7 +19,7 @@ import process.fixture.Member;
 import sampo.api.http.TestHttpClient;
 
 /// A request or a connection costs a member no more than its bytes, and the other clients are
-/// served meanwhile. Only this class finds a small request that keeps a real member busy.
+/// served meanwhile. This class finds a small request that keeps a real member busy.
 @Tag("process")
 @Tag("slow")
 final class CostlyRequestsTest {

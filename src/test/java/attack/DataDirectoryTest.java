@@ -32,8 +32,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A careless operator and a faulty disk change the files of a member. It serves nothing that was
-/// not written, does not take part with data that are not its own, and says what to do. Only this
-/// class finds a foreign or changed file that a process accepts.
+/// not written, does not take part with data that are not its own, and says what to do. This class
+/// finds a foreign or changed file that a process accepts.
 @Tag("process")
 @Tag("slow")
 final class DataDirectoryTest {

@@ -43,8 +43,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.storage.DiskReserve;
 
 /// Another program fills the disk of a member. The member refuses writes and says why, answers
-/// reads, loses nothing, and goes on by itself once there is space. Only this class finds a write
-/// that fails badly on a real full file system.
+/// reads, loses nothing, and goes on by itself once there is space. This class finds a write that
+/// fails badly on a real full file system.
 @Tag("process")
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

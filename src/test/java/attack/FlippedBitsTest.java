@@ -27,8 +27,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A disk flips one bit somewhere in the files of a stopped member. The member then serves what was
-/// written, or it says that its data are damaged. It never serves anything else. Only this class
-/// finds a part of a file that no checksum covers.
+/// written, or it says that its data are damaged. It never serves anything else. This class finds a
+/// part of a file that no checksum covers.
 ///
 /// `-Dflips.from` and `-Dflips.count` choose other places.
 @Tag("process")

@@ -25,7 +25,7 @@ import sampo.api.http.TestHttpClient;
 import sampo.etcd.etcdserverpb.PutRequest;
 
 /// Clients make a member hold as much memory as they can. It refuses them, lives on, and serves
-/// others again while they stay. Only this class finds memory that a client holds outside of the
+/// others again while they stay. This class finds memory that a client holds outside of the
 /// member's budget.
 @Tag("process")
 @Tag("slow")

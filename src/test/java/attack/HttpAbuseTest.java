@@ -22,8 +22,8 @@ import process.fixture.Member;
 import sampo.api.http.TestHttpClient;
 import sampo.etcd.etcdserverpb.PutRequest;
 
-/// Known misuses of HTTP/1.1 harm nobody but the client that tries them. Only this class finds a
-/// misuse that ends or blocks a real member.
+/// Known misuses of HTTP/1.1 harm nobody but the client that tries them. This class finds a misuse
+/// that ends or blocks a real member.
 @Tag("process")
 @Tag("slow")
 final class HttpAbuseTest {

@@ -21,7 +21,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// Requests that are hard to read from the log, or cost much when they are applied. An entry that
-/// ends one member ends all of them, now and at each start. Only this class finds an entry that the
+/// ends one member ends all of them, now and at each start. This class finds an entry that the
 /// leader accepts and a follower cannot apply.
 @Tag("process")
 @Tag("slow")

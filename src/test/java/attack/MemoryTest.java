@@ -24,7 +24,7 @@ import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// Clients send and ask for more than the members have memory for. Only this class finds many large
+/// Clients send and ask for more than the members have memory for. This class finds many large
 /// requests that exhaust a real heap.
 @Tag("process")
 @Tag("slow")

@@ -33,7 +33,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// A store moves to members whose heaps are too small for its index. All commands on the way say
-/// how much memory it needs, and the operator can get out by deleting keys. Only this class finds a
+/// how much memory it needs, and the operator can get out by deleting keys. This class finds a
 /// member that runs out of a real heap while it builds its index.
 @Tag("process")
 @Tag("slow")

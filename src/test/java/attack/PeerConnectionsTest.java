@@ -18,7 +18,7 @@ import process.fixture.Member;
 import process.fixture.Scrape;
 
 /// Connections to the peer port that take memory and file descriptors, and never become those of a
-/// member. Only this class finds connections that keep a restarted member out.
+/// member. This class finds connections that keep a restarted member out.
 @Tag("process")
 @Tag("slow")
 @Timeout(300)

@@ -45,7 +45,7 @@ import sampo.raft.EntryId;
 import sampo.raft.MemberId;
 
 /// Attacks of a process that is no member on the peer port of members without TLS or a secret. It
-/// may be a Pekko application, a member of another cluster, or any program. Only this class finds a
+/// may be a Pekko application, a member of another cluster, or any program. This class finds a
 /// message of a non-member that reaches an actor.
 @Tag("process")
 @Tag("slow")

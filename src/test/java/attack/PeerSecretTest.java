@@ -35,8 +35,8 @@ import sampo.raft.EntryId;
 import sampo.raft.MemberId;
 import sampo.tls.SharedSecret;
 
-/// The peer port of members that share a secret. Only this class finds a process that takes part
-/// without the secret.
+/// The peer port of members that share a secret. This class finds a process that takes part without
+/// the secret.
 @Tag("process")
 @Tag("slow")
 @Timeout(300)

@@ -45,7 +45,7 @@ import sampo.etcd.v3electionpb.ElectionGrpc;
 import sampo.etcd.v3electionpb.LeaderRequest;
 
 /// A user who has lost a right keeps no way around it. A watch that was opened before is such a
-/// way, at whichever member it is. Only this class finds a revocation that another member than the
+/// way, at whichever member it is. This class finds a revocation that another member than the
 /// leader ignores.
 @Tag("process")
 @Tag("slow")

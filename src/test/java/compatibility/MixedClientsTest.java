@@ -32,8 +32,8 @@ import sampo.client.SampoClient;
 import sampo.etcd.LockRecipe;
 
 /// An application with the client of a release, and one with today's, use the same locks,
-/// semaphores and elections, as during a rolling deployment. Only this class finds keys that the
-/// other client overlooks, or waits for without need.
+/// semaphores and elections, as during a rolling deployment. This class finds keys that the other
+/// client overlooks, or waits for without need.
 @Tag("process")
 @Tag("long")
 @Timeout(600)

@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.Arguments;
 
-/// The tests of [ReleasedDataTest] for the releases before the last one. Only this class finds that
-/// a format which no member writes any more has become unreadable.
+/// The tests of [ReleasedDataTest] for the releases before the last one. This class finds that a
+/// format which no member writes any more has become unreadable.
 @Tag("slow")
 final class OlderDataTest extends ReleasedDataTest {
 

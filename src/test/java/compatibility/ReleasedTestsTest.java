@@ -25,8 +25,8 @@ import process.fixture.Processes;
 import process.fixture.ReleasedJar;
 
 /// Runs the last release's own tests of the public classes and of the commands against today's
-/// classes and program. Only this class finds a call or a command that keeps its name and changes
-/// what it does, because today's tests change with it.
+/// classes and program. This class finds a call or a command that keeps its name and changes what
+/// it does, because today's tests change with it.
 ///
 /// 1. It takes the sources and documents of the release from git, and gives them today's `ops`.
 /// 2. It applies [#DIFFERENCES], which changes the expectations of corrected wrong results, and the

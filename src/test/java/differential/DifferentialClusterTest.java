@@ -8,7 +8,7 @@ import process.fixture.Cluster;
 import process.fixture.EtcdCluster;
 
 /// Three Sampo members that get requests in turn give the same answers as one etcd. Each member
-/// must have all writes that any member has acknowledged. Only this class finds a follower whose
+/// must have all writes that any member has acknowledged. This class finds a follower whose
 /// response differs from the leader's. [DifferentialTest] has one member.
 ///
 /// `-Ddifferential.cluster.requests` sets the number of requests.

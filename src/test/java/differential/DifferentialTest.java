@@ -12,7 +12,7 @@ import process.fixture.Cluster;
 import process.fixture.EtcdCluster;
 import sampo.etcd.EtcdError;
 
-/// Sends the same valid and invalid KV requests to Sampo and to etcd. Only this class finds a KV
+/// Sends the same valid and invalid KV requests to Sampo and to etcd. This class finds a KV
 /// response that differs from etcd's.
 ///
 /// `-Ddifferential.seed` repeats a run, `-Ddifferential.requests` sets the number of requests.

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Cluster;
 import process.fixture.EtcdCluster;
 
-/// Sends the same valid and invalid changes of members to three members of Sampo and of etcd. Only
-/// this class finds a response about members that differs from etcd's.
+/// Sends the same valid and invalid changes of members to three members of Sampo and of etcd. This
+/// class finds a response about members that differs from etcd's.
 ///
 /// `-Ddifferential.seed` repeats the script, and `-Ddifferential.member-changes` sets its length.
 @Tag("process")

@@ -9,9 +9,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import process.fixture.Cluster;
 import process.fixture.EtcdCluster;
 
-/// Sends the same valid and invalid calls of each service to Sampo and to etcd. Only this class
-/// finds a response about leases, watches, locks, elections, users or maintenance that differs from
-/// etcd's.
+/// Sends the same valid and invalid calls of each service to Sampo and to etcd. This class finds a
+/// response about leases, watches, locks, elections, users or maintenance that differs from etcd's.
 ///
 /// `-Ddifferential.seed` repeats the scripts, `-Ddifferential.steps` sets their length, and
 /// `-Ddifferential.services` selects services.

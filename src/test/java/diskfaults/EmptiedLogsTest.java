@@ -21,8 +21,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.fixture.Nodes;
 import sampo.storage.RecordLog;
 
-/// A cleanup empties the files `*.log` of all members at once. Only this class has a cluster that
-/// would lose its quorum for good if each member then replaced its journal.
+/// A cleanup empties the files `*.log` of all members at once. This class has a cluster that would
+/// lose its quorum for good if each member then replaced its journal.
 @Tag("slow")
 final class EmptiedLogsTest {
 

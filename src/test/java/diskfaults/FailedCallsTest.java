@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/// A file call that fails costs no acknowledged write, and gets no file called corrupt. Only this
-/// class finds a failure that is ignored, or is taken for a missing file.
+/// A file call that fails costs no acknowledged write, and gets no file called corrupt. This class
+/// finds a failure that is ignored, or is taken for a missing file.
 @Tag("process")
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)

@@ -14,8 +14,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.fixture.Nodes;
 
-/// A member whose journal and store have gone back together does not vote. Only this class has a
-/// quorum that would otherwise forget a committed write.
+/// A member whose journal and store have gone back together does not vote. This class has a quorum
+/// that would otherwise forget a committed write.
 @Tag("slow")
 final class ForgetfulVoterTest {
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A member whose files another program has removed, emptied, shortened or replaced has all
-/// acknowledged data, gets them from its peers, or stops and says why. Only this class finds a file
+/// acknowledged data, gets them from its peers, or stops and says why. This class finds a file
 /// whose loss nothing notices.
 @Tag("process")
 @Tag("slow")

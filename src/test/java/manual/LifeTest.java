@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The procedures of the manual work one after the other, on one cluster. Only this test finds the
+/// The procedures of the manual work one after the other, on one cluster. This test finds the
 /// faults that one of them leaves for a later one. It needs the packages in `target/packages`.
 ///
 /// `-Dmanual.seed=N` chooses another order, and `-Dmanual.procedures=a,b` runs only those; `all`

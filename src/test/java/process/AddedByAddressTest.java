@@ -13,8 +13,7 @@ import process.fixture.Member;
 import process.fixture.MemberFlags;
 import sampo.etcd.etcdserverpb.MemberAddRequest;
 
-/// Only this class finds a member that waits because it was added under another spelling of its
-/// URL.
+/// This class finds a member that waits because it was added under another spelling of its URL.
 @Tag("process")
 @Tag("slow")
 final class AddedByAddressTest {

@@ -32,8 +32,8 @@ import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.PutResponse;
 
-/// A cluster whose members are killed is restored from its archive, with the hash that it had. Only
-/// this class finds an archive that is incomplete because its writer was killed.
+/// A cluster whose members are killed is restored from its archive, with the hash that it had. This
+/// class finds an archive that is incomplete because its writer was killed.
 @Tag("process")
 @Tag("slow")
 final class ArchiveTest {

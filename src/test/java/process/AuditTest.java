@@ -35,8 +35,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// The audit log of a member says who has logged in, and who did what to which key, also if it was
-/// rejected, whichever transport the client uses. Only this class finds a transport that bypasses
-/// the log in a real member.
+/// rejected, whichever transport the client uses. This class finds a transport that bypasses the
+/// log in a real member.
 @Tag("process")
 @Tag("slow")
 final class AuditTest {

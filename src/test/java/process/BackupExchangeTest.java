@@ -24,8 +24,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A real etcd starts from a backup of Sampo, and goes on with its compactions and writes. Its own
-/// backup can be restored into Sampo. Only this class finds a backup that a running etcd cannot
-/// use.
+/// backup can be restored into Sampo. This class finds a backup that a running etcd cannot use.
 @Tag("process")
 @Tag("slow")
 final class BackupExchangeTest {

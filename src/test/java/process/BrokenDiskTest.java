@@ -28,7 +28,7 @@ import process.fixture.Scrape;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 
-/// A member ends when its disk is broken, because it is unknown then what the disk holds. Only this
+/// A member ends when its disk is broken, because it is unknown then what the disk holds. This
 /// class finds an error or a stall of a real file system that a member ignores.
 @Tag("process")
 @Tag("slow")

@@ -19,8 +19,7 @@ import sampo.monitoring.insight.ClientLimits;
 import sampo.monitoring.insight.Diagnosis;
 import sampo.monitoring.insight.Finding;
 
-/// Only this class finds a `doctor` that fails at a member which rejects clients, or calls it
-/// healthy.
+/// This class finds a `doctor` that fails at a member which rejects clients, or calls it healthy.
 @Tag("process")
 final class ClientLimitsTest {
 

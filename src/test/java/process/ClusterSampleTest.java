@@ -23,8 +23,8 @@ import process.fixture.Processes;
 import process.shop.ShopRun;
 import torture.Sandbox;
 
-/// `samples/cluster` as processes, through the faults of [ShopRun]. Only this class finds an entity
-/// that runs twice or loses its state, a node that is downed needlessly, and a warning at a normal
+/// `samples/cluster` as processes, through the faults of [ShopRun]. This class finds an entity that
+/// runs twice or loses its state, a node that is downed needlessly, and a warning at a normal
 /// restart, in a Pekko cluster whose store fails together with its nodes.
 @Tag("process")
 final class ClusterSampleTest {

@@ -14,8 +14,8 @@ import process.fixture.Processes;
 import process.fixture.Program;
 
 /// A member whose stored data were changed on disk is detected by the other members, and repaired
-/// as docs/operations.md describes. Only this class finds a check of hashes that misses a changed
-/// store, or accuses a sound one.
+/// as docs/operations.md describes. This class finds a check of hashes that misses a changed store,
+/// or accuses a sound one.
 @Tag("process")
 @Tag("slow")
 final class CorruptionTest {

@@ -45,9 +45,9 @@ import sampo.etcd.etcdserverpb.LeaseGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// The web page in a real browser, while members fail and others write. Only this class finds
-/// faults that need a browser: markup in keys, edits, logins and small screens. Each view has a
-/// test in `ops/test --all`; rarer states of a view have the tag `long`.
+/// The web page in a real browser, while members fail and others write. This class finds faults
+/// that need a browser: markup in keys, edits, logins and small screens. Each view has a test in
+/// `ops/test --all`; rarer states of a view have the tag `long`.
 @Tag("process")
 @Tag("slow")
 final class DashboardPageTest {

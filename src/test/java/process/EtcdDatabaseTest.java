@@ -57,7 +57,7 @@ import sampo.storage.MemoryBackend;
 
 /// The databases and snapshots of a real etcd, after random requests, have the same rows for Sampo
 /// as for bbolt, and become a store with the same content. bbolt reads files of Sampo as they were
-/// written. Only this class finds a page of bbolt that Sampo reads or writes wrongly.
+/// written. This class finds a page of bbolt that Sampo reads or writes wrongly.
 ///
 /// `-Ddatabases.seeds=N` repeats each test with more seeds.
 @Tag("process")

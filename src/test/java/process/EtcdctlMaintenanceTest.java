@@ -20,8 +20,8 @@ import process.fixture.Etcdctl;
 import process.fixture.Member;
 import sampo.backup.file.BackupFile;
 
-/// The maintenance commands of etcdctl: snapshots, alarms, hashes and leadership. Only this class
-/// finds a response about maintenance that etcdctl cannot use.
+/// The maintenance commands of etcdctl: snapshots, alarms, hashes and leadership. This class finds
+/// a response about maintenance that etcdctl cannot use.
 @Tag("process")
 @Tag("slow")
 final class EtcdctlMaintenanceTest {

@@ -25,7 +25,7 @@ import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
 /// `etcdctl make-mirror` between two Sampo clusters gives the same result as between two etcd
-/// clusters. Only this class finds pages and watches that do not fit together for `make-mirror`.
+/// clusters. This class finds pages and watches that do not fit together for `make-mirror`.
 /// `src/test/go/clients` runs the same library with one key.
 @Tag("process")
 @Tag("long")

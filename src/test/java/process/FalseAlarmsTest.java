@@ -16,8 +16,8 @@ import process.fixture.Cluster;
 import process.fixture.FaultyDisk;
 import process.fixture.Member;
 
-/// The page and `doctor` on a new cluster. Only this class finds them showing more trouble than
-/// there is.
+/// The page and `doctor` on a new cluster. This class finds them showing more trouble than there
+/// is.
 @Tag("process")
 @Tag("slow")
 final class FalseAlarmsTest {

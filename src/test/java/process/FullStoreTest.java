@@ -21,8 +21,8 @@ import process.fixture.Program;
 import sampo.etcd.EtcdError;
 import sampo.etcd.etcdserverpb.PutRequest;
 
-/// Only this class finds a flag, an archive or a report that is not connected to the protection of
-/// the quota, or a release that disagrees with this build about a full store.
+/// This class finds a flag, an archive or a report that is not connected to the protection of the
+/// quota, or a release that disagrees with this build about a full store.
 @Tag("process")
 final class FullStoreTest {
 

@@ -40,7 +40,7 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.etcdserverpb.WatchGrpc;
 
 /// Compares the HTTP side of Sampo with that of a real etcd 3.4: the JSON of the gateway, and the
-/// names, types, labels and bucket bounds of metrics. Only this class finds JSON or a metric that
+/// names, types, labels and bucket bounds of metrics. This class finds JSON or a metric that
 /// differs from etcd's.
 @Tag("process")
 @Tag("slow")

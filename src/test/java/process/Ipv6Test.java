@@ -25,7 +25,7 @@ import sampo.client.SampoClient;
 import sampo.client.SampoClientBuilder;
 
 /// A member of `sampo init` at an IPv6 address, which starts with nothing but its configuration
-/// file. Only this class finds a command or a Java client that cannot connect to such an address.
+/// file. This class finds a command or a Java client that cannot connect to such an address.
 @Tag("process")
 @Tag("slow")
 final class Ipv6Test {

@@ -20,8 +20,8 @@ import process.fixture.Cluster;
 import process.fixture.JetcdClient;
 import process.fixture.Member;
 
-/// The maintenance and cluster services with jetcd. Only this class finds a response about them
-/// that jetcd cannot use.
+/// The maintenance and cluster services with jetcd. This class finds a response about them that
+/// jetcd cannot use.
 @Tag("process")
 @Tag("slow")
 final class JetcdMaintenanceTest {

@@ -24,8 +24,7 @@ import process.fixture.Cluster;
 import process.fixture.JetcdClient;
 import process.fixture.Member;
 
-/// Locks and elections with jetcd. Only this class finds a response about them that jetcd cannot
-/// use.
+/// Locks and elections with jetcd. This class finds a response about them that jetcd cannot use.
 @Tag("process")
 @Tag("slow")
 final class JetcdSessionsTest {

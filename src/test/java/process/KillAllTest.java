@@ -8,8 +8,8 @@ import process.fixture.Cluster;
 import process.fixture.Load;
 import process.fixture.Member;
 
-/// All members are killed under load, and the cluster recovers. Only this class finds a write that
-/// is acknowledged before it is in the files of any member.
+/// All members are killed under load, and the cluster recovers. This class finds a write that is
+/// acknowledged before it is in the files of any member.
 @Tag("process")
 @Tag("smoke")
 final class KillAllTest {

@@ -18,8 +18,8 @@ import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Program;
 
-/// Orchestrators start members before DNS knows their names, which may have underscores. Only this
-/// class finds a failed lookup that a member caches, or a name that remoting rejects.
+/// Orchestrators start members before DNS knows their names, which may have underscores. This class
+/// finds a failed lookup that a member caches, or a name that remoting rejects.
 @Tag("process")
 @Tag("slow")
 final class LateNamesTest {

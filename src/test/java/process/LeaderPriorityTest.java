@@ -19,8 +19,8 @@ import process.fixture.Program;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// Handovers by `--leader-priority` between real processes, beside clients that never retry. Only
-/// this class finds a request that fails during one. `SiteRolesTest` has a handover without load.
+/// Handovers by `--leader-priority` between real processes, beside clients that never retry. This
+/// class finds a request that fails during one. `SiteRolesTest` has a handover without load.
 @Tag("process")
 @Tag("long")
 final class LeaderPriorityTest {

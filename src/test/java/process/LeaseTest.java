@@ -23,8 +23,8 @@ import sampo.etcd.etcdserverpb.LeaseTimeToLiveResponse;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// Leases of real members, used through etcdctl and gRPC. Only this class finds a lease that is
-/// lost in a restart, or never expires after one.
+/// Leases of real members, used through etcdctl and gRPC. This class finds a lease that is lost in
+/// a restart, or never expires after one.
 @Tag("process")
 @Tag("slow")
 final class LeaseTest {

@@ -22,7 +22,7 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// A member that has lost its data must not vote as if it were new. It takes the data of the
-/// others, or an operator does what docs/operations.md describes. Only this class finds a real data
+/// others, or an operator does what docs/operations.md describes. This class finds a real data
 /// directory or journal whose loss a member does not notice.
 @Tag("process")
 @Tag("slow")

@@ -22,8 +22,8 @@ import sampo.etcd.etcdserverpb.MemberUpdateRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// Members that come and go while a cluster of real processes serves clients. Only this class finds
-/// a process that cannot join or move, or runs on after its removal.
+/// Members that come and go while a cluster of real processes serves clients. This class finds a
+/// process that cannot join or move, or runs on after its removal.
 @Tag("process")
 final class MembershipTest {
 

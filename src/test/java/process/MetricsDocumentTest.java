@@ -26,7 +26,7 @@ import sampo.etcd.etcdserverpb.MaintenanceGrpc;
 import sampo.etcd.etcdserverpb.MemberPromoteRequest;
 import sampo.etcd.etcdserverpb.PutRequest;
 
-/// docs/reference/metrics.md lists exactly the metrics that running members export. Only this class
+/// docs/reference/metrics.md lists exactly the metrics that running members export. This class
 /// finds a metric that is undocumented or gone.
 @Tag("process")
 @Tag("slow")

@@ -35,9 +35,9 @@ import sampo.client.WatchUpdate;
 import sampo.etcd.EtcdException;
 import sampo.etcd.etcdserverpb.WatchCreateRequest;
 
-/// Sampo's Java client with a password, while its member moves from etcd to Sampo and back. Only
-/// this class finds a session or a watch of that client that a move by backup ends, or that a
-/// restore of etcd behind a proxy leaves without a response.
+/// Sampo's Java client with a password, while its member moves from etcd to Sampo and back. This
+/// class finds a session or a watch of that client that a move by backup ends, or that a restore of
+/// etcd behind a proxy leaves without a response.
 @Tag("process")
 @Tag("slow")
 @Timeout(600)

@@ -13,7 +13,7 @@ import process.fixture.Member;
 import process.fixture.Register;
 
 /// Members that are suspended and resumed, as by a long garbage collection or on a suspended
-/// virtual machine. Only this class finds a stale read from a leader whose process was suspended.
+/// virtual machine. This class finds a stale read from a leader whose process was suspended.
 @Tag("process")
 @Tag("slow")
 final class PauseTest {

@@ -12,7 +12,7 @@ import process.fixture.DamagedMembers;
 import process.fixture.Load;
 import process.fixture.Member;
 
-/// The leader's periodic comparison of all stores (`--corrupt-check-time`). Only this class finds a
+/// The leader's periodic comparison of all stores (`--corrupt-check-time`). This class finds a
 /// comparison that accuses a sound member during writes, compactions and a restart, or misses a
 /// corrupt one.
 @Tag("process")

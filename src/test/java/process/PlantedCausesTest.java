@@ -12,7 +12,7 @@ import process.fixture.Member;
 import process.fixture.TroubledMember;
 
 /// The web page names the causes of trouble that this test plants. [StalledDiskTest] plants a slow
-/// disk. Only this class finds a cause that a member knows and the page does not show.
+/// disk. This class finds a cause that a member knows and the page does not show.
 @Tag("process")
 @Tag("slow")
 final class PlantedCausesTest {

@@ -17,8 +17,8 @@ import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// A leader is full with one uncommitted entry. Only this class finds a rejection that does not
-/// pass through remoting, or does not reach the client.
+/// A leader is full with one uncommitted entry. This class finds a rejection that does not pass
+/// through remoting, or does not reach the client.
 @Tag("process")
 final class RejectedForwardsTest {
 

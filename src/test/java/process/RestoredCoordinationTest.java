@@ -28,7 +28,7 @@ import sampo.coordination.LeaderLatch;
 import sampo.coordination.LockLostException;
 
 /// A lock, a latch and a cache of several pages, while their member is restored twice from one
-/// backup. Only this class has them after a restore, or over remoting.
+/// backup. This class has them after a restore, or over remoting.
 @Tag("process")
 @Tag("slow")
 @Timeout(600)

@@ -22,7 +22,7 @@ import process.fixture.Ports;
 import process.fixture.Program;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// A member with a root password serves nobody until authentication is on. Only this class finds a
+/// A member with a root password serves nobody until authentication is on. This class finds a
 /// moment of the startup in which its port is open to everybody.
 @Tag("process")
 @Tag("slow")

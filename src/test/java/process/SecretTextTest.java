@@ -20,7 +20,7 @@ import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import process.fixture.Program;
 
-/// A comment in the secret file. Only this class finds a member that loses its peers or accepts the
+/// A comment in the secret file. This class finds a member that loses its peers or accepts the
 /// comment after a restart. The cluster has two members, so its quorum needs each connection.
 @Tag("process")
 @Tag("slow")

@@ -16,7 +16,7 @@ import process.singleton.SplitCluster;
 import torture.Sandbox;
 
 /// A Pekko cluster of three processes, with the split-brain resolver and a singleton under leases
-/// of Sampo. Only this class finds two owners of a singleton in a real Pekko cluster that is
+/// of Sampo. This class finds two owners of a singleton in a real Pekko cluster that is
 /// partitioned. `sampo.pekko.EtcdLeaseTest` has the rules of the lease alone.
 @Tag("process")
 @Tag("long")

@@ -27,8 +27,8 @@ import sampo.etcd.etcdserverpb.DeleteRangeRequest;
 import sampo.etcd.etcdserverpb.KVGrpc;
 import sampo.etcd.etcdserverpb.PutRequest;
 
-/// History fills a disk long before the quota. Only this class finds an automatic compaction whose
-/// space does not return to a real file system.
+/// History fills a disk long before the quota. This class finds an automatic compaction whose space
+/// does not return to a real file system.
 @Tag("process")
 @Tag("slow")
 final class SmallDiskTest {

@@ -20,8 +20,7 @@ import sampo.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// The logs of the members are short. A member that lacks more than they have takes the store of
-/// the leader. Only this class finds faults in the transfer of a real store, and in the startup
-/// with it.
+/// the leader. This class finds faults in the transfer of a real store, and in the startup with it.
 @Tag("process")
 @Tag("slow")
 final class SnapshotTest {

@@ -27,7 +27,7 @@ import process.fixture.Scrape;
 /// The disk of the leader does not answer for a while. Another member leads meanwhile, and the
 /// stalled one follows it, because heartbeats wait for no disk: neither for the journal nor for the
 /// log, which is on this disk too. It withdraws, so that clients with all endpoints notice nothing.
-/// Only this class finds a thread of Raft that blocks on a real disk.
+/// This class finds a thread of Raft that blocks on a real disk.
 @Tag("process")
 @Tag("slow")
 final class StalledDiskTest {

@@ -27,8 +27,8 @@ import process.fixture.Ports;
 import process.fixture.Processes;
 import process.fixture.Program;
 
-/// A member starts fast, or prints in one line why it cannot start. Only this class finds a
-/// rejected startup that gives no reason, or changes data.
+/// A member starts fast, or prints in one line why it cannot start. This class finds a rejected
+/// startup that gives no reason, or changes data.
 @Tag("process")
 @Tag("slow")
 final class StartTest {

@@ -30,8 +30,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 
 /// Members as Kubernetes runs them: all have the flags of one pod template, each has an address of
-/// its own, and a folder that outlives the pod. Only this class finds members that fail to join or
-/// leave with the flags of the pod template.
+/// its own, and a folder that outlives the pod. This class finds members that fail to join or leave
+/// with the flags of the pod template.
 @Tag("process")
 @Tag("slow")
 final class StatefulSetTest {

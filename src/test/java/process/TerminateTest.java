@@ -26,8 +26,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// SIGTERM ends a member without loss: calls in flight are answered, and a leader hands over its
-/// leadership, so that no election timeout passes. Only this class finds a signal that ends the
-/// process before its shutdown has finished.
+/// leadership, so that no election timeout passes. This class finds a signal that ends the process
+/// before its shutdown has finished.
 @Tag("process")
 @Tag("slow")
 final class TerminateTest {

@@ -29,8 +29,8 @@ import process.fixture.Processes;
 import process.fixture.Program;
 import sampo.tls.TestCa;
 
-/// Members that require certificates of peers and clients, used through etcdctl. Only this class
-/// finds certificates and CAs that cannot be replaced without a restart.
+/// Members that require certificates of peers and clients, used through etcdctl. This class finds
+/// certificates and CAs that cannot be replaced without a restart.
 @Tag("process")
 @Tag("slow")
 final class TlsTest {

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import process.fixture.Member;
 import process.fixture.Processes;
 
-/// The training of the JVM (`ops/dev/aot`) survives a busy machine. Only this test finds a step of
-/// it that gives up after a slow connection or a new leader, and so ends `ops/package`.
+/// The training of the JVM (`ops/dev/aot`) survives a busy machine. This test finds a step of it
+/// that gives up after a slow connection or a new leader, and so ends `ops/package`.
 @Tag("process")
 @Tag("long")
 final class TrainingTest {

@@ -14,8 +14,8 @@ import process.fixture.Member;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// A wiped quorum bootstraps again, and the survivor returns. Only this class finds claims that do
-/// not pass through remoting, or do not reach the status.
+/// A wiped quorum bootstraps again, and the survivor returns. This class finds claims that do not
+/// pass through remoting, or do not reach the status.
 @Tag("process")
 final class TwoHistoriesTest {
 

@@ -25,8 +25,8 @@ import sampo.cli.Main;
 import sampo.config.SampoVersion;
 
 /// The members of a cluster are replaced one by one under load: those of a release by those of this
-/// build, and back again. Clients of one program send requests to members of the other. Only this
-/// class finds a message, store or client that a release does not understand, or the reverse.
+/// build, and back again. Clients of one program send requests to members of the other. This class
+/// finds a message, store or client that a release does not understand, or the reverse.
 ///
 /// The first run of a user builds the releases, each of which takes as long as `mvn package`. All
 /// but the last one have the tag `long`, so that a new release does not lengthen `ops/test --all`.

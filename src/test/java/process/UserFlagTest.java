@@ -21,7 +21,7 @@ import sampo.etcd.etcdserverpb.AuthRoleAddRequest;
 import sampo.etcd.etcdserverpb.AuthUserAddRequest;
 import sampo.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 
-/// All client commands accept etcdctl's flags and environment variables for a user. Only this class
+/// All client commands accept etcdctl's flags and environment variables for a user. This class
 /// finds a tool that does not log in, and variables that do not reach a real process.
 @Tag("process")
 @Tag("slow")

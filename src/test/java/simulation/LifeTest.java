@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sampo.startup.Decision;
 import simulation.LifeExcuses.Excuse;
 
-/// Many lives of a cluster. Only this class finds a startup decision that is wrong after a rare
-/// sequence of losses and recoveries.
+/// Many lives of a cluster. This class finds a startup decision that is wrong after a rare sequence
+/// of losses and recoveries.
 @Tag("seeds")
 final class LifeTest {
 

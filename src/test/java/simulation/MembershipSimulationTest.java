@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Many seeds of the simulation in which the members of the cluster change. Only this class finds
-/// two disjoint majorities during a membership change.
+/// Many seeds of the simulation in which the members of the cluster change. This class finds two
+/// disjoint majorities during a membership change.
 @Tag("seeds")
 final class MembershipSimulationTest {
 

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Many seeds of the simulation, with clients for keys. `ops/simulate` runs more of them. Only this
+/// Many seeds of the simulation, with clients for keys. `ops/simulate` runs more of them. This
 /// class finds a rule of Raft that a rare order of messages and crashes breaks.
 ///
 /// The property `simulation.seeds` sets the number of seeds. [LeaseSimulationTest] and

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /// Many seeds of the simulation, with clients for watches: each watcher receives all events that it
 /// has asked for, once and in order, from any member. `ops/simulate --focus WATCHES` runs more
-/// seeds. Only this class finds an event that a rare order of messages loses or repeats.
+/// seeds. This class finds an event that a rare order of messages loses or repeats.
 @Tag("seeds")
 final class WatchSimulationTest {
 

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Runs `ops/torture --clients` for a restore, a pause and a partition. Only this class finds a
-/// lock that stays blocked, or a cache that stays wrong, after a fault of real members.
+/// Runs `ops/torture --clients` for a restore, a pause and a partition. This class finds a lock
+/// that stays blocked, or a cache that stays wrong, after a fault of real members.
 @Tag("torture")
 final class ClientRunsTest {
 

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import process.fixture.Program;
 
-/// Runs one round of `ops/torture --coordination`. Only this class finds a blocking lock, a latch
-/// or a cache that is wrong after its process was suspended, or that needs a library or a JDK which
+/// Runs one round of `ops/torture --coordination`. This class finds a blocking lock, a latch or a
+/// cache that is wrong after its process was suspended, or that needs a library or a JDK which
 /// applications lack.
 @Tag("torture")
 @Timeout(value = 10 * Attempts.MAX, unit = TimeUnit.MINUTES)

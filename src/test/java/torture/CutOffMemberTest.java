@@ -14,9 +14,9 @@ import process.fixture.Folders;
 import process.fixture.Processes;
 import process.fixture.Program;
 
-/// `SampoClient` over gRPC, while its member is cut off from the others. Only this class finds a
-/// watch over gRPC that stays at a member without a leader, and a member that keeps dead
-/// connections. [ClientRunsTest] has a shorter partition.
+/// `SampoClient` over gRPC, while its member is cut off from the others. This class finds a watch
+/// over gRPC that stays at a member without a leader, and a member that keeps dead connections.
+/// [ClientRunsTest] has a shorter partition.
 @Tag("process")
 @Tag("long")
 final class CutOffMemberTest {

@@ -17,7 +17,7 @@ import process.fixture.Processes;
 import process.fixture.Program;
 
 /// `sampo doctor` names the cause of each fault, and an alert fires for it. A healthy cluster has
-/// neither. Only this class finds a diagnosis or a shipped alert that is wrong about real members.
+/// neither. This class finds a diagnosis or a shipped alert that is wrong about real members.
 /// `-Dmatrix.rows=KILLED,TWO_KILLED` chooses rows of [Situation].
 @Tag("process")
 @Tag("slow")

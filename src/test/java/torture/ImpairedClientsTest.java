@@ -16,8 +16,8 @@ import process.fixture.Folders;
 import process.fixture.Processes;
 import process.fixture.Program;
 
-/// Runs [ImpairedClients]. Only this class finds a client other than etcd's Go client that stays at
-/// a withdrawn member.
+/// Runs [ImpairedClients]. This class finds a client other than etcd's Go client that stays at a
+/// withdrawn member.
 @Tag("process")
 @Tag("long")
 final class ImpairedClientsTest {

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
-/// Runs `ops/torture --cuts` for a few cuts. Only this class finds a write that is acknowledged
-/// before it is on the disk, or files that a member cannot use after a power cut.
+/// Runs `ops/torture --cuts` for a few cuts. This class finds a write that is acknowledged before
+/// it is on the disk, or files that a member cannot use after a power cut.
 @Tag("torture")
 @Timeout(value = 10 * Attempts.MAX, unit = TimeUnit.MINUTES)
 final class PowerCutTest {

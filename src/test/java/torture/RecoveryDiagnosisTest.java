@@ -37,8 +37,8 @@ import sampo.config.flags.Configuration;
 import sampo.fixture.Nodes;
 import sampo.node.MemberStartup;
 
-/// `sampo doctor`, the page and the alerts show splits, waiting members and recoveries. Only this
-/// class finds that real members lack the facts for that.
+/// `sampo doctor`, the page and the alerts show splits, waiting members and recoveries. This class
+/// finds that real members lack the facts for that.
 @Tag("process")
 @Tag("slow")
 final class RecoveryDiagnosisTest {

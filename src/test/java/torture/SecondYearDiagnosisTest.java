@@ -37,7 +37,7 @@ import sampo.fixture.Nodes;
 import sampo.tls.TestCa;
 
 /// `sampo doctor`, the page and the alerts show what ages in a cluster: certificates, secrets and
-/// files. Only this class finds that real members lack the facts for that.
+/// files. This class finds that real members lack the facts for that.
 @Tag("process")
 @Tag("slow")
 final class SecondYearDiagnosisTest {

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `ops/torture` for a minute. The system properties `torture.minutes` and `torture.seed`
-/// change the duration and the seed. Only this class finds a guarantee that breaks when faults of
-/// real processes, networks and disks coincide. [TortureRun] names the work without which a run is
+/// change the duration and the seed. This class finds a guarantee that breaks when faults of real
+/// processes, networks and disks coincide. [TortureRun] names the work without which a run is
 /// inconclusive.
 @Tag("torture")
 final class TortureTest {

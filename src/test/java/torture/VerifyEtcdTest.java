@@ -24,8 +24,8 @@ import sampo.etcd.mvccpb.KeyValue;
 import sampo.tools.verify.Guarantee;
 
 /// `sampo verify` finds no fault in a real etcd, except for a known bug of versions before 3.6:
-/// under load they send progress notifications before the events (guarantee "bookmarkable"). Only
-/// this class finds a checker that demands more than etcd promises.
+/// under load they send progress notifications before the events (guarantee "bookmarkable"). This
+/// class finds a checker that demands more than etcd promises.
 @Tag("process")
 @Tag("slow")
 final class VerifyEtcdTest {

@@ -28,8 +28,8 @@ import sampo.history.Times;
 /// The results of `snapshot status` and `snapshot restore` for a `--backup-dir` after each kind of
 /// disaster, and the files that members keep in it.
 ///
-/// Only this class finds a restore that mixes clusters or hides a gap, or that rejects the archive
-/// of a release.
+/// This class finds a restore that mixes clusters or hides a gap, or that rejects the archive of a
+/// release.
 @Tag("slow")
 final class ArchiveCommandsTest {
 

@@ -20,8 +20,7 @@ import sampo.storage.MemoryBackend;
 /// restore in real time, with 30 ms added to each request. `-Darchive.minutes=1440` measures the
 /// whole day; the default is a short run that is extrapolated.
 ///
-/// Only this class finds an archive that is right but sends too many requests or leaves too many
-/// files.
+/// This class finds an archive that is right but sends too many requests or leaves too many files.
 @Tag("slow")
 final class ArchiveCostTest {
 

@@ -43,7 +43,7 @@ import sampo.storage.MemoryBackend;
 /// destination. Each time is then restored as the model has it, or rejected as outside the spans
 /// that the status shows. `-Darchive.seeds=N` runs more seeds.
 ///
-/// Only this class finds an entry that is lost or archived twice at a border between segments.
+/// This class finds an entry that is lost or archived twice at a border between segments.
 @Tag("slow")
 final class ArchiveModelTest {
 

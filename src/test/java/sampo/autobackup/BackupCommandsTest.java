@@ -20,8 +20,8 @@ import sampo.cli.Commands;
 import sampo.monitoring.insight.ClusterDiagnosis;
 import sampo.monitoring.insight.Finding;
 
-/// The commands that `doctor` prints about backups, pasted at members with a directory each. Only
-/// this class finds a command that misses a member, or leaves its finding.
+/// The commands that `doctor` prints about backups, pasted at members with a directory each. This
+/// class finds a command that misses a member, or leaves its finding.
 @Tag("process")
 @Tag("slow")
 final class BackupCommandsTest {

@@ -32,7 +32,7 @@ import sampo.storage.MemoryBackend;
 /// A year of backups, archive and retention in virtual time, with a few busy seconds in each round.
 /// Each week has four days with faults, and ends with a check. `-Dyear.seed` chooses other faults.
 ///
-/// Only this class finds files or work that accumulate over months, or with each fault.
+/// This class finds files or work that accumulate over months, or with each fault.
 @Tag("slow")
 @Tag("long")
 final class BackupYearTest {

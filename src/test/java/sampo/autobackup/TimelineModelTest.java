@@ -49,7 +49,7 @@ import sampo.storage.MemoryBackend;
 ///
 /// [ArchiveModelTest] checks the details within one timeline. `-Darchive.seeds=N` runs more seeds.
 ///
-/// Only this class finds a cluster that takes the files of another one for its own after an unusual
+/// This class finds a cluster that takes the files of another one for its own after an unusual
 /// order of these steps.
 @Tag("slow")
 final class TimelineModelTest {

@@ -31,7 +31,7 @@ import sampo.tls.TestCa;
 
 /// Each client command names the cause and the remedy of each mistake in its connection.
 ///
-/// Only this class finds a command that prints the error of a library in place of the cause.
+/// This class finds a command that prints the error of a library in place of the cause.
 @Tag("slow")
 @Timeout(90)
 final class CausesTest {

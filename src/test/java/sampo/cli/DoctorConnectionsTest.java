@@ -29,8 +29,8 @@ import sampo.tls.TestCa;
 /// `sampo doctor`, `sampo top` and the page work through one member, with every way of connecting.
 /// The cluster has a voter and a learner, whose advertised URLs lead nowhere, as behind a tunnel.
 ///
-/// Only this class finds a tool that needs to reach every member, or that loses the credentials on
-/// its way.
+/// This class finds a tool that needs to reach every member, or that loses the credentials on its
+/// way.
 @Tag("slow")
 @Timeout(180)
 @SuppressWarnings("NullAway.Init")

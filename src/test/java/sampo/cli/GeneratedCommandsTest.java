@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import process.fixture.Processes;
 
 /// Generated commands do the same with `sampo` as with etcdctl 3.7, apart from the differences that
-/// `docs/reference/commands.md` lists. See [Comparison]. Only this class finds a combination of
-/// flags whose effect differs from etcdctl's.
+/// `docs/reference/commands.md` lists. See [Comparison]. This class finds a combination of flags
+/// whose effect differs from etcdctl's.
 ///
 /// `-Dprocess.newest-etcdctl` names the etcdctl; `ops/test --all` builds it.
 @Tag("process")

@@ -10,7 +10,7 @@ import process.fixture.Program;
 /// The parts of a machine's `install` that move or close directories, with a temporary directory in
 /// place of the machine.
 ///
-/// Only this class finds that it takes away a directory that it must leave alone.
+/// This class finds that it takes away a directory that it must leave alone.
 @Tag("slow")
 final class InitInstallTest extends InitFixture {
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /// The files after each step of `guides/maintenance.md`, as OpenSSL verifies them.
 ///
-/// Only this class finds a step that locks out whoever still has the files of the step before.
+/// This class finds a step that locks out whoever still has the files of the step before.
 @Tag("slow")
 final class InitMaintenanceTest extends InitFixture {
 

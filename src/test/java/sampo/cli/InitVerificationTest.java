@@ -14,7 +14,7 @@ import sampo.backup.destination.Encryption;
 
 /// `sampo init` reports files that are valid alone, and do not work together.
 ///
-/// Only this class finds files that are handed out although a member or a client rejects them.
+/// This class finds files that are handed out although a member or a client rejects them.
 @Tag("slow")
 final class InitVerificationTest extends InitFixture {
 

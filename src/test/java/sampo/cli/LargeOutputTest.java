@@ -142,7 +142,7 @@ final class LargeOutputTest {
     }
   }
 
-  /// Only this test finds a command that keeps the chunks that it has printed.
+  /// This test finds a command that keeps the chunks that it has printed.
   @Test
   @Tag("process")
   @Tag("slow")

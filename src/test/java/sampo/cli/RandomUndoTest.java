@@ -27,7 +27,7 @@ import sampo.etcd.etcdserverpb.TxnRequest;
 /// `undo` to random times and of single revisions with a model. Compacted states come from the
 /// archive, which the command has to find. `-Dundo.seeds=N` runs more seeds.
 ///
-/// Only this class finds a wrong choice between the store and the archive after an unusual order of
+/// This class finds a wrong choice between the store and the archive after an unusual order of
 /// events.
 @Tag("slow")
 final class RandomUndoTest {

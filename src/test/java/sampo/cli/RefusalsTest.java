@@ -36,7 +36,7 @@ import sampo.tls.TestCa;
 /// Each case spoils a copy of the data of a real member, or its flags. Nothing is replaced by a
 /// stub: the member would run if it could.
 ///
-/// Only this class finds a failed startup that prints a stack trace or a wrong remedy.
+/// This class finds a failed startup that prints a stack trace or a wrong remedy.
 @Tag("process")
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

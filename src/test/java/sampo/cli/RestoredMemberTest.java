@@ -34,8 +34,8 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 /// Members start with the directories that run books restore, and never with an unfinished one. In
 /// the flags of these tests, `A` and `B` stand for the peer URLs of the members `a` and `b`.
 ///
-/// Only this class finds a restored directory that a member rejects with its usual flags, or
-/// accepts although it is unfinished.
+/// This class finds a restored directory that a member rejects with its usual flags, or accepts
+/// although it is unfinished.
 @Tag("process")
 @Tag("slow")
 final class RestoredMemberTest {

@@ -19,7 +19,7 @@ import sampo.tls.TestCa;
 /// Go's clients and curl name the host in the TLS handshake, also if it has an underscore. The JDK
 /// reads the setting for this once, so the test needs a JVM of its own.
 ///
-/// Only this class finds a handshake that the JDK rejects because of that name.
+/// This class finds a handshake that the JDK rejects because of that name.
 @Tag("slow")
 final class ServerNameTest {
 

@@ -105,7 +105,7 @@ final class SnapshotInputTest {
     assertThat(data).doesNotExist();
   }
 
-  /// Only this test finds a command that reads its input twice, which a pipe does not allow.
+  /// This test finds a command that reads its input twice, which a pipe does not allow.
   @Test
   @Tag("slow")
   void pipesAreRead() {

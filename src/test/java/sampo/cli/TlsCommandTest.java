@@ -67,7 +67,7 @@ final class TlsCommandTest {
     assertThat(put("localhost", "--cacert", "ca", "--cert", "member")).isZero();
   }
 
-  /// Only this test finds a tool whose own connections ignore the flags for TLS.
+  /// This test finds a tool whose own connections ignore the flags for TLS.
   @Test
   @Tag("slow")
   void benchAndVerifySupportTls() {

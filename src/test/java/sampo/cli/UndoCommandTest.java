@@ -22,7 +22,7 @@ import sampo.storage.MemoryBackend;
 
 /// `undo`, `history` and `get --at` against members in this JVM.
 ///
-/// Only this class finds a command that misses the archive or the backups of a running member.
+/// This class finds a command that misses the archive or the backups of a running member.
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")

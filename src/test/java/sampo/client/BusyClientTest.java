@@ -47,8 +47,8 @@ import sampo.memory.RequestMemory;
 
 /// Clients over remoting that send many requests, or get large responses.
 ///
-/// Only this class finds a heavy client that starves a modest one, or leaks the memory of the
-/// member, over remoting.
+/// This class finds a heavy client that starves a modest one, or leaks the memory of the member,
+/// over remoting.
 @Tag("slow")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -29,8 +29,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 
 /// Errors of requests that cannot be sent, or whose answer cannot arrive.
 ///
-/// Only this class finds a request that remoting drops without a word, so that its caller only gets
-/// a timeout.
+/// This class finds a request that remoting drops without a word, so that its caller only gets a
+/// timeout.
 @Timeout(60)
 @Tag("slow")
 final class ClientLimitsTest {

@@ -19,8 +19,8 @@ import sampo.coordination.FencedLock;
 import sampo.coordination.LeaderLatch;
 import sampo.coordination.PrefixCache;
 
-/// The examples of `docs/guides/coordination.md`. Only this class finds that they fail. Their times
-/// are real, and the client has its default settings.
+/// The examples of `docs/guides/coordination.md`. This class finds that they fail. Their times are
+/// real, and the client has its default settings.
 @Tag("slow")
 @Timeout(120)
 final class CoordinationGuideTest {

@@ -25,8 +25,8 @@ import sampo.etcd.etcdserverpb.WatchCreateRequest;
 import sampo.etcd.mvccpb.Event;
 import sampo.etcd.mvccpb.KeyValue;
 
-/// A client of three members, each a process, while the leader is killed. Only this class finds a
-/// write or event that the client duplicates or loses when a real leader fails.
+/// A client of three members, each a process, while the leader is killed. This class finds a write
+/// or event that the client duplicates or loses when a real leader fails.
 @Tag("process")
 @Timeout(180)
 @Tag("slow")

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import process.fixture.Cluster;
 
-/// Processes that compete for a lock of three members. Only this class finds a process that was
+/// Processes that compete for a lock of three members. This class finds a process that was
 /// suspended and still believes that it holds its lock.
 @Tag("process")
 @Tag("slow")

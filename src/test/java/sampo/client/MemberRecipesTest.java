@@ -6,7 +6,7 @@ import sampo.junit.Sampo;
 
 /// The recipes on a real member, with one client over gRPC and one over Pekko remoting.
 ///
-/// Only this class finds a recipe that breaks its model on Sampo, or between the two transports.
+/// This class finds a recipe that breaks its model on Sampo, or between the two transports.
 @Sampo
 @Tag("slow")
 final class MemberRecipesTest extends RecipeRules {

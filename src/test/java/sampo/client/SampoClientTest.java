@@ -29,8 +29,8 @@ import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RequestOp;
 import sampo.etcd.etcdserverpb.TxnRequest;
 
-/// A client that has only remoting configured, with members on loopback. Only this class finds a
-/// wrong retry by the client, for each message that can be lost.
+/// A client that has only remoting configured, with members on loopback. This class finds a wrong
+/// retry by the client, for each message that can be lost.
 @Timeout(120)
 public final class SampoClientTest {
 

@@ -53,8 +53,8 @@ import sampo.pekko.ask.SampoStore;
 import sampo.pekko.ask.Store;
 import sampo.remoting.PortProbe;
 
-/// A member in the actor system of an application, in real time. Only this class finds a wrong
-/// order of the shutdown, and a stage that outlives the member.
+/// A member in the actor system of an application, in real time. This class finds a wrong order of
+/// the shutdown, and a stage that outlives the member.
 @Tag("slow")
 @ExtendWith(LongTimeouts.class)
 @Timeout(180)

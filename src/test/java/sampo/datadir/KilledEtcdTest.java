@@ -12,7 +12,7 @@ import process.fixture.EtcdCluster;
 import process.fixture.Member;
 import sampo.etcd.etcdserverpb.PutRequest;
 
-/// Only this class finds a WAL of a real etcd that [EtcdWalCheck] reads wrongly.
+/// This class finds a WAL of a real etcd that [EtcdWalCheck] reads wrongly.
 @Tag("process")
 final class KilledEtcdTest {
 

@@ -36,7 +36,7 @@ import sampo.storage.RecordLog;
 
 /// Embedded members and `@Sampo` on any operating system, with nothing but a JDK.
 ///
-/// Only this class, when it runs on Windows or macOS, finds a call that those systems reject. On
+/// This class, when it runs on Windows or macOS, finds a call that those systems reject. On
 /// Windows, a file that stays open also fails the deletion of the temporary directory.
 @Tag("process")
 @Tag("slow")

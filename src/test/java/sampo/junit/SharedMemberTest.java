@@ -20,7 +20,7 @@ import sampo.client.SampoClient;
 
 /// Members in a child process. `samples/spring` uses them from Java 17.
 ///
-/// Only this class finds a child that outlives its tests, or members of one child that share data.
+/// This class finds a child that outlives its tests, or members of one child that share data.
 @Tag("process")
 @Tag("slow")
 @Timeout(300)

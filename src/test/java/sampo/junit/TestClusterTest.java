@@ -25,8 +25,8 @@ import sampo.SampoNode;
 import sampo.client.SampoClient;
 import sampo.etcd.etcdserverpb.RangeRequest;
 
-/// Only this class finds a fault of [TestCluster] that returns before its effect is complete, or
-/// that reaches the next test.
+/// This class finds a fault of [TestCluster] that returns before its effect is complete, or that
+/// reaches the next test.
 @Tag("process")
 @Tag("slow")
 @Timeout(300)

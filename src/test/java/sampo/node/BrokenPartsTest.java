@@ -41,7 +41,7 @@ import sampo.state.lease.LeaseAnswer;
 /// A part of a running member that fails is replaced, or it ends the member with its cause. Either
 /// way everybody who waits for it gets an answer.
 ///
-/// Only this class finds a member that keeps running without one of its actors or threads.
+/// This class finds a member that keeps running without one of its actors or threads.
 @Tag("process")
 @Tag("slow")
 @Timeout(120)

@@ -20,8 +20,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.fixture.Nodes;
 import sampo.state.mvcc.Damage;
 
-/// Only this class finds a running member that uses the members of its flags or of its startup, and
-/// one that does not find its peers again with the URL from its data.
+/// This class finds a running member that uses the members of its flags or of its startup, and one
+/// that does not find its peers again with the URL from its data.
 @Tag("slow")
 final class ChangedMembersTest {
 

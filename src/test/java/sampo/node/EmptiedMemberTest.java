@@ -16,9 +16,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.fixture.Nodes;
 
-/// Members with the state `new` lose their data after their cluster has got another id. Only this
-/// class finds one that bootstraps the cluster of its flags again, or that cannot find its way
-/// back.
+/// Members with the state `new` lose their data after their cluster has got another id. This class
+/// finds one that bootstraps the cluster of its flags again, or that cannot find its way back.
 @Tag("slow")
 final class EmptiedMemberTest {
 

@@ -33,7 +33,7 @@ import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
 import sampo.storage.NativeLevelDb;
 
-/// Only this class finds a forced member whose log can still rebuild the store without the bump.
+/// This class finds a forced member whose log can still rebuild the store without the bump.
 @Tag("slow")
 @Timeout(240)
 final class ForcedClusterTest {

@@ -31,7 +31,7 @@ import sampo.config.flags.Flags;
 
 /// Members as nodes of a Pekko cluster: one in this process, which is asked for its view, and two
 /// in processes of their own. The state of the Pekko cluster neither stops a member nor changes the
-/// voters of Raft. Only this class finds a member that Pekko Cluster stops.
+/// voters of Raft. This class finds a member that Pekko Cluster stops.
 @Tag("process")
 @Tag("slow")
 @Timeout(600)

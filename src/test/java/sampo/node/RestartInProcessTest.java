@@ -23,7 +23,7 @@ import sampo.service.request.Caller;
 import sampo.service.request.MemberContext;
 import sampo.storage.Backend;
 
-/// Only this class finds a member that keeps its old store in the heap after it has replaced it.
+/// This class finds a member that keeps its old store in the heap after it has replaced it.
 @Tag("slow")
 final class RestartInProcessTest {
 

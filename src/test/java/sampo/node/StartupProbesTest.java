@@ -16,7 +16,7 @@ import sampo.fixture.ManualTime;
 import sampo.startup.Decision;
 import sampo.tls.TestCa;
 
-/// A process that waits says why at its client URLs. Only this class finds that this ignores client
+/// A process that waits says why at its client URLs. This class finds that this ignores client
 /// certificates, shows the backup location, or keeps the ports from the member.
 @Tag("slow")
 final class StartupProbesTest {

@@ -24,7 +24,7 @@ import sampo.config.InvalidSettings;
 /// Services that Pekko applications register, and that others find. The leases of the member end
 /// only when a client revokes them.
 ///
-/// Only this class finds a service that stays registered after its application has ended, or is not
+/// This class finds a service that stays registered after its application has ended, or is not
 /// registered again.
 @Timeout(120)
 @Tag("slow")

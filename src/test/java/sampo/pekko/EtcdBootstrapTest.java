@@ -14,7 +14,7 @@ import process.fixture.EtcdCluster;
 
 /// Service discovery and the first start of a Pekko cluster on the real etcd.
 ///
-/// Only this class finds a use of an extension of Sampo in the bootstrap.
+/// This class finds a use of an extension of Sampo in the bootstrap.
 @Tag("process")
 @Timeout(300)
 @Tag("slow")

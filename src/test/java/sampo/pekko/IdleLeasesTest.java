@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import sampo.fixture.Nodes;
 
 /// Counts the requests of idle leases at a real member, with the client's default intervals. A slow
-/// machine only sends fewer. Only this class finds a cost for each lease that real time causes.
+/// machine only sends fewer. This class finds a cost for each lease that real time causes.
 @Tag("slow")
 @Timeout(300)
 final class IdleLeasesTest {

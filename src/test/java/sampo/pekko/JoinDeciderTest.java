@@ -15,7 +15,7 @@ import sampo.client.TinyCluster;
 
 /// Pekko Cluster Bootstrap with real nodes that find each other, and decide who begins, by Sampo.
 ///
-/// Only this class finds nodes that form two clusters.
+/// This class finds nodes that form two clusters.
 @Timeout(300)
 @Tag("slow")
 final class JoinDeciderTest {

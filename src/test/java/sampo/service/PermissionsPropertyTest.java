@@ -42,7 +42,7 @@ import sampo.util.threads.Failures;
 /// key that the user may not write. Random requests of all kinds (nested transactions, streams,
 /// watches, leases, locks, elections) are compared with a model of the permissions.
 ///
-/// Only this class finds a missing check in a combination of operations that no example has.
+/// This class finds a missing check in a combination of operations that no example has.
 @Tag("slow")
 final class PermissionsPropertyTest {
 

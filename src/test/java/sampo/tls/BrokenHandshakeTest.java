@@ -42,8 +42,8 @@ import sampo.api.ConnectionLimit;
 import sampo.fixture.LongTimeouts;
 import sampo.fixture.Nodes;
 
-/// A process that goes away during a TLS handshake, as at its restart, has not been rejected. Only
-/// this class finds a warning about it, which would send the operator to the certificates.
+/// A process that goes away during a TLS handshake, as at its restart, has not been rejected. This
+/// class finds a warning about it, which would send the operator to the certificates.
 @Tag("slow")
 @ExtendWith(LongTimeouts.class)
 final class BrokenHandshakeTest {

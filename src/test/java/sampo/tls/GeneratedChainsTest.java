@@ -18,8 +18,8 @@ import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Program;
 
-/// Presents generated chains to a member and to the newest etcd. Only this class finds a rule for
-/// name constraints that is not etcd's. `-Dchains.seed` and `-Dchains.count` give other chains; a
+/// Presents generated chains to a member and to the newest etcd. This class finds a rule for name
+/// constraints that is not etcd's. `-Dchains.seed` and `-Dchains.count` give other chains; a
 /// handshake has room for the roots of 1,500.
 @Tag("process")
 final class GeneratedChainsTest {

@@ -29,7 +29,7 @@ import sampo.peerport.PeerTls;
 
 /// Members that know each other by a secret. Handshakes run in memory, without sockets.
 ///
-/// Only this class finds keys that differ from those that a release derives from the same secret.
+/// This class finds keys that differ from those that a release derives from the same secret.
 @Tag("slow")
 final class SharedSecretTest {
 

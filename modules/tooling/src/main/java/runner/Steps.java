@@ -41,7 +41,8 @@ record Steps(Options options, Set<Stage> due) {
       "-Dsimulation.seeds=5000 -Dleases=100000 -Dtorture.minutes=5 -Ddifferential.requests=5000"
           + " -Ddifferential.steps=5000 -Ddifferential.member-changes=300 -Dflips.count=40"
           + " -Dmanual.procedures=all -Dmanual.seed=2 -Dpekko-leases=10000"
-          + " -Dfaults.sample=large";
+          + " -Dfaults.sample=large -Dchains.count=300 -Dimport.seeds=12 -Dcommands.seeds=6"
+          + " -Dbootstrap.nodes=10";
 
   /// A program of the module `src/test/go`, and the property by which tests find it.
   private record Tool(String name, String source, String property) {

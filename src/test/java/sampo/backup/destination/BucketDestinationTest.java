@@ -34,8 +34,8 @@ import sampo.tls.TestCa;
 
 /// Buckets of a real S3 server, also over a network that fails.
 ///
-/// Only this class finds a request that S3 rejects, or a transfer that does not continue after a
-/// broken connection.
+/// This class finds a request that S3 rejects, or a transfer that does not continue after a broken
+/// connection.
 @Tag("process")
 @Tag("slow")
 final class BucketDestinationTest implements DestinationContract {

@@ -30,8 +30,8 @@ import sampo.tls.TestCa;
 /// A command logs in as the AWS tools do. It is a process, because the SDK reads the environment. A
 /// server with a private CA has the place of STS and of SSO.
 ///
-/// Only this class finds a source of credentials whose classes the jar lacks, or that ignores the
-/// proxy or the CA.
+/// This class finds a source of credentials whose classes the jar lacks, or that ignores the proxy
+/// or the CA.
 @Tag("process")
 @Tag("slow")
 final class BucketLoginTest {

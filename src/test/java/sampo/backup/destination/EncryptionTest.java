@@ -22,7 +22,7 @@ import process.fixture.Processes;
 
 /// Encrypted files, with the real `age` as the checker.
 ///
-/// Only this class finds a file that Sampo reads again but `age` does not.
+/// This class finds a file that Sampo reads again but `age` does not.
 @Tag("process")
 @Tag("slow")
 final class EncryptionTest {

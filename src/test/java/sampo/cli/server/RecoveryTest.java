@@ -53,8 +53,8 @@ import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.etcd.etcdserverpb.RangeResponse;
 
-/// Members that keep one set of flags come back after each kind of loss, or wait and say why. Only
-/// this class finds a recovery that restores stale data, or bootstraps an empty cluster.
+/// Members that keep one set of flags come back after each kind of loss, or wait and say why. This
+/// class finds a recovery that restores stale data, or bootstraps an empty cluster.
 @Tag("process")
 @Tag("slow")
 final class RecoveryTest {

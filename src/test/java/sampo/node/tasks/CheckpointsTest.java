@@ -96,7 +96,7 @@ final class CheckpointsTest {
     assertThat(file).doesNotExist();
   }
 
-  /// Only this test finds a member that does not start its checkpoints.
+  /// This test finds a member that does not start its checkpoints.
   @Test
   @Tag("process")
   void anIdleMemberWritesACheckpointBeforeItIsDue() throws Exception {

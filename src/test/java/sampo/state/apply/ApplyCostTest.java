@@ -43,7 +43,7 @@ import sampo.storage.MemoryBackend;
 /// No request holds up the applier for long, or needs much memory, however small it is: the other
 /// requests of all clients wait meanwhile, on every member.
 ///
-/// Only this class finds a request whose cost grows faster than its size.
+/// This class finds a request whose cost grows faster than its size.
 @Tag("slow")
 final class ApplyCostTest {
 

@@ -21,8 +21,7 @@ import sampo.storage.MemoryBackend;
 /// Every proposal that passes the gate can be applied: it takes effect, or is refused with an error
 /// of etcd.
 ///
-/// Only this class finds a combination of fields that the gate admits and the applier does not
-/// expect.
+/// This class finds a combination of fields that the gate admits and the applier does not expect.
 @Tag("slow")
 final class ArbitraryProposalsTest {
 

@@ -27,7 +27,7 @@ import sampo.etcd.EtcdError;
 
 /// Tests how JSON web tokens are signed and verified.
 ///
-/// Only this class finds a forged token that is accepted, or an algorithm that does not work.
+/// This class finds a forged token that is accepted, or an algorithm that does not work.
 @Tag("slow")
 class JwtTokensTest {
 

@@ -28,8 +28,7 @@ import sampo.etcd.etcdserverpb.RangeResponse;
 import sampo.etcd.etcdserverpb.WatchResponse;
 import sampo.etcd.mvccpb.Event;
 
-/// Imports from the real etcd. Only this class finds a page or a watch of etcd that the import
-/// misreads.
+/// Imports from the real etcd. This class finds a page or a watch of etcd that the import misreads.
 @Tag("process")
 @Tag("slow")
 final class EtcdSourceTest extends ImportFixture {

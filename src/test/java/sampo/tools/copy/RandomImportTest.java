@@ -7,8 +7,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// [RandomImport] from Sampo to Sampo.
 ///
-/// Only this class finds a write that is lost when a change or a failure comes between two
-/// particular requests.
+/// This class finds a write that is lost when a change or a failure comes between two particular
+/// requests.
 @Tag("slow")
 final class RandomImportTest extends ImportFixture {
 

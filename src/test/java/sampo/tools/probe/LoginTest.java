@@ -37,7 +37,7 @@ import sampo.tools.client.Login;
 /// Calls in the name of a user, with authentication disabled and enabled, and after their token has
 /// become invalid.
 ///
-/// Only this class finds a call that fails or blocks while the token is replaced.
+/// This class finds a call that fails or blocks while the token is replaced.
 @Tag("slow")
 final class LoginTest {
 

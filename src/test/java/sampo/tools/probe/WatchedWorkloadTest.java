@@ -46,8 +46,7 @@ import sampo.tools.verify.Violation;
 /// Each workload has its own member. All workloads run at the same time, because they mostly wait:
 /// for leases to expire, for compactions and for watchers.
 ///
-/// Only this class finds a workload that records too little for its checkers to find a wrong
-/// response.
+/// This class finds a workload that records too little for its checkers to find a wrong response.
 @Tag("slow")
 final class WatchedWorkloadTest {
 

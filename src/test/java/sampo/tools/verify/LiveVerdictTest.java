@@ -26,7 +26,7 @@ import sampo.tools.verify.LiveModelServer.Behavior;
 
 /// The probe accepts correct servers, detects wrong ones, and deletes its keys.
 ///
-/// Only this class finds a verdict of `sampo verify` that is wrong although the checkers are right.
+/// This class finds a verdict of `sampo verify` that is wrong although the checkers are right.
 @Tag("slow")
 final class LiveVerdictTest {
 

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /// Verification of certificates, and reloading of files. Handshakes run in memory, without sockets.
 ///
-/// Only this class finds a revoked or replaced certificate that is still accepted.
+/// This class finds a revoked or replaced certificate that is still accepted.
 @Tag("slow")
 final class LiveTlsTest {
 

@@ -184,8 +184,8 @@ final class BodyFlowControlTest {
     return new UnfinishedCall(port.port(), "etcdserverpb.KV/Put", announced, sent);
   }
 
-  /// Clients that only announce large requests hold no memory that others need. Only this test
-  /// finds a port that never starts the timeout of their arrival.
+  /// Clients that only announce large requests hold no memory that others need. This test finds a
+  /// port that never starts the timeout of their arrival.
   @Test
   void unfinishedRequestsEnd() {
     var all = IntStream.range(0, 20).mapToObj(_ -> unfinished(500_000, 1000)).toList();
