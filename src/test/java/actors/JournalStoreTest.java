@@ -231,6 +231,16 @@ final class JournalStoreTest {
     }
   }
 
+  /// A start from a checkpoint does not read them, and the member would count as having them.
+  @Test
+  void refusesAJournalWithoutItsFirstEvents() throws IOException {
+    writeLog(new ArrayList<>());
+    Files.move(directory.resolve("journal/0000000000000000001"), directory.resolve("lost"));
+    try (var node = JournalNode.start(directory, 0)) {
+      assertThat(node.whyStopped()).contains("event 1 is missing");
+    }
+  }
+
   @Test
   void aWriteThatLeavesAGapStopsTheStore() {
     try (var node = JournalNode.start(directory, 0)) {

@@ -18,6 +18,10 @@ final class LessorTicksTest extends LeaseSteps {
   private List<Long> ticksAfter(Message message) {
     lessor.getAllEffects();
     lessor.run(message);
+    return ticks();
+  }
+
+  private List<Long> ticks() {
     return lessor.getAllEffects().stream()
         .filter(Effect.TimerScheduled.class::isInstance)
         .map(effect -> ((Effect.TimerScheduled<?>) effect).delay().toMillis())
@@ -31,6 +35,7 @@ final class LessorTicksTest extends LeaseSteps {
 
   @Test
   void ticksSeldomUntilAQuestionWaits() {
+    assertThat(ticks()).containsExactly(100L);
     follow(OTHER, 1);
     assertThat(ticksAfter(Lessor.Timer.TICK)).containsExactly(500L);
     assertThat(ticksAfter(Lessor.Timer.TICK)).isEmpty();

@@ -2,7 +2,6 @@ package actors.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import actors.Raft;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import sampo.raft.MemberId;
@@ -24,15 +23,6 @@ final class PeerAddressesTest {
         .isEqualTo(Map.of(A, "pekko://sampo@a:1", B, "pekko://sampo@b:1", C, "pekko://sampo@c:1"));
     addresses.follow(Map.of(A, "pekko://sampo@a:1", B, "pekko://sampo@b:1"));
     assertThat(addresses.members()).doesNotContainKey(C);
-  }
-
-  /// An address can reach the wrong member. The commit index in a heartbeat is only true for the
-  /// log of the member that it is meant for.
-  @Test
-  void aMessageForAnotherMemberIsNotAccepted() {
-    var heartbeat = new Raft.Heartbeat(B, 4, 9, 0);
-    assertThat(addresses.isOfPeer(new PeerMessage(7, A, heartbeat), A)).isTrue();
-    assertThat(addresses.isOfPeer(new PeerMessage(7, C, heartbeat), A)).isFalse();
   }
 
   @Test

@@ -2,8 +2,10 @@ package sampo.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +48,68 @@ final class HistoryFenceTest {
     assertThat(agree(old, knowing(1, 3, 6))).isFalse();
   }
 
+  @Test
+  void onlyTheSameUniqueMarkOfTheLastTermProvesOneHistory() {
+    var untagged = new TermMark(11, 2, 1, TermMark.UNTAGGED);
+    var one = at(2, marks(1, 1, 5).plus(untagged), Lineage.NONE);
+    assertThat(agree(one, at(2, marks(1, 1, 6).plus(untagged), Lineage.NONE))).isFalse();
+    var other = new HistoryFence(8, true, new EntryId(20, 3), marks(1, 1, 5), () -> Lineage.NONE);
+    assertThat(agree(other, at(2, marks(1, 1, 5), Lineage.NONE))).isFalse();
+  }
+
+  @Test
+  void aMemberThatCannotCompareTheHistoriesWaitsForTheFindingOfItsPeer() {
+    var ahead = knowing(1, 9, 5);
+    var behind = knowing(3, 4, 6);
+    assertThat(behind.admits(PEER, ahead.claimFor(PEER))).isTrue();
+    assertThat(behind.isUndecided(ahead.claimFor(PEER))).isTrue();
+    assertThat(knowing(3, 8, 5).isUndecided(ahead.claimFor(PEER))).isFalse();
+
+    assertThat(ahead.admits(PEER, behind.claimFor(PEER))).isFalse();
+    assertThat(behind.isUndecided(ahead.claimFor(PEER))).isFalse();
+    assertThat(behind.admits(PEER, ahead.claimFor(PEER))).isFalse();
+    var emptied = new HistoryFence(8, true, EntryId.ZERO, TermMarks.NONE, () -> Lineage.NONE);
+    assertThat(emptied.admits(PEER, ahead.claimFor(PEER))).isTrue();
+  }
+
+  /// The summary after a start with a log that has the entries after `base`, from `start` on in
+  /// memory. The terms 1, 2 and 3 begin at 1, 11 and 21; entry 22 says that 12 is committed.
+  private static LogSummary restarted(
+      TermMarks stored, EntryId base, int start, long term, Entry... memberships) {
+    var fence = new HistoryFence(5, true, base, stored, () -> Lineage.NONE);
+    var entries = new ArrayList<Entry>();
+    for (int index = start + 1; index <= 22; index++) {
+      var entry = Entry.noOp(index, (index + 9) / 10);
+      entries.add(index % 10 == 1 ? fence.tagFirst(entry) : fence.tagCommitted(entry, index - 10));
+    }
+    var last = new EntryId(start, (start + 9) / 10);
+    var terms = base.index() > 0 ? List.of(base) : List.of(new EntryId(1, 1), new EntryId(11, 2));
+    var alone = Membership.of(List.of(PEER));
+    var log = new RaftLog(base, last, start == 0 ? List.of() : terms, alone, List.of(), entries);
+    entries.addAll(0, List.of(memberships));
+    fence.recover(log, entries, base.index(), term);
+    return fence.claimFor(PEER).log();
+  }
+
+  @Test
+  void aRestartFindsTheMarksAndTheCommitIndexThatOnlyTheLogHas() {
+    assertThat(restarted(TermMarks.NONE, EntryId.ZERO, 0, 2))
+        .isEqualTo(new LogSummary(new EntryId(12, 2), 2, 0, marks(1, 3, 5)));
+    assertThat(restarted(TermMarks.NONE, EntryId.ZERO, 0, 1).committedIn())
+        .isEqualTo(LogSummary.UNKNOWN_TERM);
+    var first = marks(1, 1, 5).newest();
+    var third = marks(3, 3, 5).newest();
+    assertThat(restarted(marks(1, 1, 5), EntryId.ZERO, 11, 3).marks().all())
+        .containsExactly(first, new TermMark(11, 2, 1, TermMark.UNKNOWN), third);
+
+    var base = new EntryId(12, 2);
+    var bootstrap = EntryTags.withId(Entry.membership(1, 1, ByteString.EMPTY), 5);
+    assertThat(restarted(TermMarks.NONE, base, 12, 3, bootstrap).marks().all())
+        .containsExactly(first, third);
+    var later = Entry.membership(3, 1, ByteString.EMPTY);
+    assertThat(restarted(TermMarks.NONE, base, 12, 3, later).marks().all()).containsExactly(third);
+  }
+
   /// Leader Completeness. A follower or a deposed leader may have such entries as a stale tail.
   @Test
   void aLeaderThatLacksAnEntryCommittedBeforeItsTermIsOfAnotherHistory() {
@@ -56,6 +120,8 @@ final class HistoryFenceTest {
     assertThat(agree(survivor, other)).isTrue();
 
     other.leads(2);
+    assertThat(other.admits(PEER, survivor.claimFor(PEER))).isFalse();
+    survivor.committed(new EntryId(10, 1), 2);
     assertThat(other.admits(PEER, survivor.claimFor(PEER))).isFalse();
 
     survivor.committed(new EntryId(10, 1), 3);
@@ -88,7 +154,12 @@ final class HistoryFenceTest {
     assertContradict(log(10, 2), log(10, 1));
     assertContradict(log(20, 4, mark), log(5, 4));
     assertContradict(log(20, 4, mark), log(20, 4, new TermMark(5, 2, 1, 8)));
-    assertThat(log(4, 1, mark).contradicts(log(20, 4, new TermMark(5, 2, 1, 8)))).isFalse();
+    assertContradict(log(5, 3, mark), log(4, 2));
+
+    var committed = new LogSummary(new EntryId(20, 4), 4, 0, marks(2, 2, 8));
+    var tail = log(4, 1, new TermMark(11, 3, 1, 9));
+    assertThat(tail.contradicts(committed) || committed.contradicts(tail)).isFalse();
+    assertContradict(committed, new LogSummary(tail.committed(), 5, 5, tail.marks()));
   }
 
   @Test

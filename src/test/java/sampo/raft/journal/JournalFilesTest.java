@@ -27,6 +27,7 @@ import sampo.raft.Entry;
 final class JournalFilesTest {
 
   private static final int EVENTS = 40;
+  private static final int BLOCK = 32 * 1024;
 
   /// The size of the last event. It is larger than a block, so that LevelDB writes it in several
   /// fragments.
@@ -87,12 +88,25 @@ final class JournalFilesTest {
 
   @Test
   void refusesAFlippedBitInTheLastHeaderBeforeUnwrittenSpace() throws IOException {
-    for (int bit = 0; bit < 7 * Byte.SIZE; bit++) {
-      byte[] damaged = Arrays.copyOf(whole, whole.length + 200_000);
-      damaged[lastRecord + bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-      Files.write(log, damaged);
-      assertRefused("bit " + bit);
+    int lastFragment = whole.length / BLOCK * BLOCK;
+    for (int header : List.of(lastRecord, lastFragment)) {
+      for (int bit = 0; bit < 7 * Byte.SIZE; bit++) {
+        byte[] damaged = Arrays.copyOf(whole, whole.length + 200_000);
+        damaged[header + bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+        Files.write(log, damaged);
+        assertRefused("bit " + bit + " at " + header);
+      }
     }
+  }
+
+  @Test
+  void refusesAnOverwrittenChecksumOrLengthOfTheLastRecord() throws IOException {
+    overwrite(whole.length, lastRecord, lastRecord + 4, 0);
+    assertRefused("no checksum");
+    overwrite(whole.length, lastRecord + 4, lastRecord + 6, 0);
+    assertRefused("no length");
+    overwrite(whole.length, lastRecord + 4, lastRecord + 6, 0xff);
+    assertRefused("longer than a block");
   }
 
   @Test
@@ -110,20 +124,26 @@ final class JournalFilesTest {
   void acceptsALastRecordWithAnUnwrittenSector() throws IOException {
     int sector = 512;
     for (int at = (lastRecord / sector + 1) * sector; at + sector < whole.length; at += 16_384) {
-      byte[] torn = whole.clone();
-      Arrays.fill(torn, at, at + sector, (byte) 0);
-      Files.write(log, torn);
+      overwrite(whole.length, at, at + sector, 0);
       assertAccepted();
     }
     assertRecoversAllButTheLastEvent();
   }
 
+  /// LevelDB begins a log only when all writes to the one before are confirmed.
+  @Test
+  void refusesATornRecordInALogThatIsNotTheNewest() throws IOException {
+    Files.write(log, Arrays.copyOf(whole, lastRecord + 100));
+    Files.createFile(log.resolveSibling("999999.log"));
+    assertRefused("older log");
+  }
+
   @Test
   void refusesZerosBeforeTheLastRecord() throws IOException {
-    byte[] damaged = whole.clone();
-    Arrays.fill(damaged, 4096, 8192, (byte) 0);
-    Files.write(log, damaged);
-    assertRefused("hole");
+    overwrite(lastRecord, 4096, 8192, 0);
+    assertRefused("before small records");
+    overwrite(whole.length, 4096, lastRecord, 0);
+    assertRefused("before a record in fragments");
     try (var node = JournalNode.start(directory, 0)) {
       assertThat(node.whyStopped())
           .startsWith("the journal is damaged: the record at byte")
@@ -159,6 +179,13 @@ final class JournalFilesTest {
     Path fresh = directory.resolve("a/b/c");
     JournalFiles.prepare(fresh);
     assertThat(fresh).isDirectory();
+  }
+
+  /// Leaves the first `length` bytes of the log, with `value` in a range of them.
+  private void overwrite(int length, int from, int to, int value) throws IOException {
+    byte[] damaged = Arrays.copyOf(whole, length);
+    Arrays.fill(damaged, from, to, (byte) value);
+    Files.write(log, damaged);
   }
 
   private void assertRecoversAllButTheLastEvent() {

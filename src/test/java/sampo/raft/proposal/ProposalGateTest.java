@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -116,11 +117,29 @@ final class ProposalGateTest {
 
   /// Such a change could replace all voters.
   @Test
-  void aForcedChangeOfTheMembersIsNotForwarded() {
-    var forced = Proposal.newBuilder();
-    forced.getMemberChangeBuilder().setKind(MemberChange.Kind.FORCE);
-    assertThatThrownBy(() -> ProposalGate.admitForwarded(forced.build().toByteString()))
-        .isInstanceOf(EtcdException.class);
+  void onlyTheLeaderDecidesTheOutcomeOfAChangeOfTheMembers() {
+    var add = MemberChange.newBuilder().setKind(MemberChange.Kind.ADD);
+    for (var change :
+        List.of(
+            add.clone().setKind(MemberChange.Kind.FORCE),
+            add.clone().setKind(MemberChange.Kind.FIRST),
+            add.clone().setKindValue(99),
+            add.clone().addMembers(add.getMember()),
+            add.clone().setRefusal("no"))) {
+      refuses(EtcdError.PERMISSION_DENIED, Proposal.newBuilder().setMemberChange(change).build());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 7, 234, -1})
+  void aChangeOfTheMembersIsRecognizedAfterAnyId(long id) {
+    var proposal = Proposal.newBuilder().setId(id);
+    proposal.getMemberChangeBuilder().setKind(MemberChange.Kind.ADD);
+    assertThat(ProposalGate.changesMembers(ProposalGate.admit(proposal.build()))).isTrue();
+    proposal.getAuthEnableBuilder();
+    assertThat(ProposalGate.changesMembers(ProposalGate.admit(proposal.build()))).isFalse();
+    proposal.getDamagedMemberBuilder();
+    assertThat(ProposalGate.changesMembers(ProposalGate.admit(proposal.build()))).isFalse();
   }
 
   // Only the leader of a term decides in it that a lease has ended.
