@@ -43,10 +43,10 @@ sealed interface Order permits Stage, Order.InTurn, Order.Together {
                 inTurn(SLOW, PROCESSES, TORTURE), inTurn(MANUAL, AOT, GO, SAMPLES, SCRIPTS)),
             // The nodes have a network of their own too, and mostly wait for Kubernetes' timers.
             new Together(LONG, KUBERNETES));
+    var gate = new Together(inTurn(UNITS, SMOKE), inTurn(LINT, SIMULATOR, VET));
     return inTurn(
         SETUP,
-        new Together(inTurn(BUILD, UNITS, SMOKE), inTurn(CHECKS, TOOLS)),
-        new Together(SIMULATOR, inTurn(LINT, VET)),
+        new Together(inTurn(BUILD, gate), inTurn(CHECKS, TOOLS)),
         new Together(SEEDS, inRealTime));
   }
 
