@@ -24,6 +24,7 @@ import sampo.raft.HardState;
 import sampo.raft.MemberId;
 
 /// Compactions of a journal on real files, and restarts at each point of them.
+@Tag("slow")
 class JournalCompactionTest {
 
   /// A store that a snapshot has brought further than the log.
@@ -249,7 +250,6 @@ class JournalCompactionTest {
   // A large journal takes long, and Pekko refuses all writes after a call of the plugin has timed
   // out. Slow, because each write must beat the real timer of that circuit breaker.
   @Test
-  @Tag("slow")
   void writesGoOnHoweverLongADeletionTakes() {
     var settings = new HashMap<String, Object>(settings());
     settings.put("pekko.persistence.journal.leveldb.circuit-breaker.call-timeout", "2 s");

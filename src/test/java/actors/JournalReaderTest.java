@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ final class JournalReaderTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("slow")
   void aReadReturnsTheNextEntriesThatFitWhateverTheirSizes() {
     for (long seed = 1; seed <= 3; seed++) {
       var random = new Random(seed);

@@ -14,11 +14,13 @@ import java.util.function.Supplier;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.objectweb.asm.ClassReader;
 
 /// The program that changes the classes of the jar must not change what they do.
+@Tag("slow")
 final class FastStartTest {
 
   @TempDir Path folder;

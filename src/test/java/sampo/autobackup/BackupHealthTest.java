@@ -44,7 +44,8 @@ final class BackupHealthTest {
   private final List<ArchivedMember> members = new ArrayList<>();
 
   private ArchivedMember start(ArchivedLog log, String flags) throws InterruptedException {
-    var words = (flags + " --backup-dir=" + folder.resolve("saved")).strip().split(" ");
+    var words = (flags + " --backup-dir").strip().split(" ");
+    words[words.length - 1] += "=" + folder.resolve("saved");
     BackupSettings settings = Flags.parse(words).service().backups();
     members.add(new ArchivedMember(OWNER, log, settings, () -> now));
     pass(1, Duration.ZERO, false);

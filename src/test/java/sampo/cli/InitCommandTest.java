@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ final class InitCommandTest extends InitFixture {
     var printed =
         init("m1=10.0.0.1,m2=10.0.0.2 m3=10.0.0.3 --backups /mnt/b --client shop --client"
                 + " kube-apiserver")
+            .replaceAll("'" + Pattern.quote(temporary + "/") + "([^']*)'", "$1")
             .replace(temporary + "/", "")
             .lines()
             .filter(line -> line.startsWith("  "))

@@ -65,11 +65,9 @@ final class LongCommandsTest {
               "--",
               "sh",
               "-c",
-              "echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY $ETCD_WATCH_VALUE >> "
-                  + file
-                  + "; test $(wc -l < "
-                  + file
-                  + ") = 1");
+              "echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY $ETCD_WATCH_VALUE >>\"$0\";"
+                  + " test $(wc -l <\"$0\") = 1",
+              file.toString());
       assertThat(ran.exit()).isOne();
       assertThat(ran.err()).contains("exit status 1");
       assertThat(file).content().isEqualTo("\"PUT\" \"key\" \"a\\\"b\"\n\"PUT\" \"key\" \"end\"\n");

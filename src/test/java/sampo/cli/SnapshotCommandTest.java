@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,12 @@ final class SnapshotCommandTest {
 
   record Ran(int exit, String out, String err) {}
 
+  /// @param flags between spaces, unlike the words, which may be paths with spaces
+  private static Ran runWith(String flags, String... words) {
+    var all = Stream.concat(Stream.of(words), Stream.of(flags.split(" ")));
+    return run(all.toArray(String[]::new));
+  }
+
   static Ran run(String... words) {
     var out = new StringWriter();
     var err = new StringWriter();
@@ -91,18 +98,17 @@ final class SnapshotCommandTest {
   void aRestoreTakesTheFlagsOfEtcdutl() {
     String cluster = "--initial-cluster=m1=http://host1:2380,m2=http://host2:2380";
     String data = "--data-dir=" + folder.resolve("m1.etcd");
-    var wrong =
-        run(
-            ("snapshot restore " + file + " --name m1 " + data + " " + cluster)
-                .concat(" --initial-advertise-peer-urls http://host2:2380")
-                .split(" "));
+    String flags = "--name m1 " + cluster + " --initial-advertise-peer-urls ";
+    var wrong = runWith(flags + "http://host2:2380", "snapshot", "restore", file.toString(), data);
     assertThat(wrong.err()).contains("--initial-advertise-peer-urls has http://host2:2380");
+    flags += "http://host1:2380 --initial-cluster-token new --skip-hash-check=true";
     var ran =
-        run(
-            ("snapshot restore " + file + " --name m1 " + data + " " + cluster)
-                .concat(" --initial-cluster-token new --skip-hash-check=true --mark-compacted")
-                .concat(" --initial-advertise-peer-urls http://host1:2380 --bump-revision 5")
-                .split(" "));
+        runWith(
+            flags + " --mark-compacted --bump-revision 5",
+            "snapshot",
+            "restore",
+            file.toString(),
+            data);
     assertThat(ran.exit()).as(ran.err()).isZero();
     assertThat(ran.out()).contains("restored revision 2");
   }
@@ -208,13 +214,14 @@ final class SnapshotCommandTest {
   @Test
   void theFlagsOfAConnectionHaveNoEffect() {
     String flags =
-        " --endpoints=https://127.0.0.1:1 --cacert=none --cert none --key=none --user=root"
+        "--endpoints=https://127.0.0.1:1 --cacert=none --cert none --key=none --user=root"
             + " --dial-timeout=1s --command-timeout 1s --insecure-skip-tls-verify --debug"
             + " --insecure-transport=false --timeout=3s -w simple";
-    assertThat(run(("snapshot status " + file + flags).split(" ", -1)).out())
+    assertThat(runWith(flags, "snapshot", "status", file.toString()).out())
         .isEqualTo(status("simple"));
-    String restore = "snapshot restore " + file + " --data-dir=" + folder.resolve("data");
-    assertThat(run((restore + flags).split(" ", -1)).out()).startsWith("restored revision 2");
+    String data = "--data-dir=" + folder.resolve("data");
+    assertThat(runWith(flags, "snapshot", "restore", file.toString(), data).out())
+        .startsWith("restored revision 2");
   }
 
   /// The variable of a script was not set.

@@ -140,6 +140,7 @@ final class UnreachableTest {
 
   /// The application advertises a port at which nobody listens, as behind NAT.
   @Test
+  @Tag("slow")
   void aMemberThatCannotConnectToTheApplication() {
     int advertised = Ports.free();
     try (var client =

@@ -63,7 +63,7 @@ final class MappedTablesTest {
   private long mapped() throws IOException {
     try (var lines = Files.lines(Path.of("/proc/self/maps"))) {
       return lines
-          .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+          .map(line -> line.replaceFirst("^[^/]*", ""))
           .filter(file -> file.startsWith(directory.toString()) && file.matches(".*\\.(sst|ldb)"))
           .distinct()
           .count();

@@ -57,6 +57,7 @@ class StoreModelTest {
 
   /// Disk space is returned in steps of 32 MB, so only a larger store is compacted in parts.
   @Example
+  @Tag("slow")
   void aLargeStoreAgreesOnLevelDb() throws IOException {
     inDirectory(directory -> new Run(1, () -> NativeLevelDb.open(directory)).largeRounds());
   }
