@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import process.fixture.Ports;
 import sampo.SampoNode;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
@@ -77,9 +78,16 @@ final class MainTest {
         .contains("\"etcd Version: " + EtcdVersion.SERVER + "\"");
   }
 
+  /// The command checks that its ports are free, and the user's own cluster may have the defaults.
+  private static String serverAtFreePorts() {
+    return ("server --listen-client-urls=%1$s --advertise-client-urls=%1$s --listen-peer-urls=%2$s"
+            + " --initial-advertise-peer-urls=%2$s")
+        .formatted("http://127.0.0.1:" + Ports.free(), "http://127.0.0.1:" + Ports.free());
+  }
+
   @Test
   void environmentVariablesSetFlags() {
-    run(Map.of("ETCD_NAME", "a", "ETCD_HEARTBEAT_INTERVAL", "20"), "server");
+    run(Map.of("ETCD_NAME", "a", "ETCD_HEARTBEAT_INTERVAL", "20"), serverAtFreePorts());
     assertThat(started)
         .singleElement()
         .satisfies(
@@ -99,7 +107,7 @@ final class MainTest {
 
   @Test
   void aVariableOfAnotherFlagIsNoConflict() {
-    run(Map.of("ETCD_NAME", "a"), "server --heartbeat-interval=20");
+    run(Map.of("ETCD_NAME", "a"), serverAtFreePorts() + " --heartbeat-interval=20");
     assertThat(started).singleElement().satisfies(s -> assertThat(s.name()).isEqualTo("a"));
   }
 
