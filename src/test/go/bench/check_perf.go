@@ -64,6 +64,7 @@ func lastPerfVerdict(s system, directory, etcdctl string, runs uint) (verdict pe
 		command := exec.Command(etcdctl, "--endpoints="+endpoints, "check", "perf")
 		command.Env, command.Stderr = []string{}, os.Stderr // no variable ETCDCTL_* applies
 		output, _ := command.Output()                       // the exit code does not tell FAIL from an error
+		fmt.Fprintln(os.Stderr)                             // its progress bar does not end its line
 		verdict = checked(readPerfVerdict(string(output)))
 		printRow(s.name, fmt.Sprint(run+1), verdict.throughput, verdict.slowest, verdict.deviation, verdict.word)
 	}
