@@ -43,7 +43,7 @@ sealed interface Order permits Stage, Order.InTurn, Order.Together {
                 inTurn(SLOW, PROCESSES, TORTURE), inTurn(MANUAL, AOT, GO, SAMPLES, SCRIPTS)),
             // The nodes have a network of their own too, and mostly wait for Kubernetes' timers.
             new Together(LONG, KUBERNETES));
-    var gate = new Together(inTurn(UNITS, SMOKE), inTurn(LINT, SIMULATOR, VET));
+    var gate = new Together(UNITS, inTurn(LINT, SMOKE, SIMULATOR, VET));
     return inTurn(
         SETUP,
         new Together(inTurn(BUILD, gate), inTurn(CHECKS, TOOLS)),
