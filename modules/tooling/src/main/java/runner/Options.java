@@ -20,6 +20,7 @@ final class Options {
       Builds Sampo and tests it. A run continues after a failure, and ends with a summary.
 
         ops/test               the gate, which every change must pass
+        ops/test --ci          also the linters that need Go, as .ci/run does
         ops/test --all         also the second tier
         ops/test --release     also the packages, Kubernetes, the tag long, and larger sizes
         ops/test --stage A,B   only these stages; gate names all stages of the gate
@@ -82,6 +83,7 @@ final class Options {
 
   private void read(String word, ArrayDeque<String> rest) {
     switch (word) {
+      case "--ci" -> requested = requested == Tier.NONE ? Tier.CI : requested;
       case "--all" -> requested = isRelease() ? Tier.RELEASE : Tier.ALL;
       case "--release" -> requested = Tier.RELEASE;
       case "--continue" -> continues = true;

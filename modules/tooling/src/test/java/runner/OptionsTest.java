@@ -18,7 +18,8 @@ final class OptionsTest {
           """
           -o                      | [setup, build, checks, units, simulator, lint, smoke]
           --stage gate --busy     | [setup, build, checks, units, simulator, lint, smoke]
-          --stage gate,vet        | [setup, build, checks, units, simulator, lint, smoke, vet]
+          --ci                    | [setup, build, checks, units, simulator, lint, smoke, vet]
+          --ci --stage checks     | [checks]
           --stage checks          | [checks]
           --all --stage=Go,units  | [setup, build, units, tools, aot, go]
           --repeat 2              | [setup, build, units, tools, slow]
@@ -43,6 +44,14 @@ final class OptionsTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new Options(arguments.split(" ")))
         .withMessageContaining(advice);
+  }
+
+  /// `.ci/run` passes its arguments after `--ci`.
+  @Test
+  void aLargerTierIncludesThatOfCi() {
+    assertThat(new Options("--ci", "--all").stages)
+        .isEqualTo(new Options("--all").stages)
+        .contains(Stage.VET, Stage.PROCESSES);
   }
 
   @Test
