@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The variables that tests get, so that those of the user decide no result.
+/// The variables that tests get of those of the user.
 ///
 /// Commands download libraries, so they keep all that may lead to a proxy or a mirror. They lose
-/// what would configure the programs under test. The JVMs of JUnit download nothing, and get only
-/// the variables of a short list. `ops/test` sets the locale.
+/// what would configure the programs under test. The JVMs of JUnit get only the variables of a
+/// short list, with those of Maven, which builds the releases. `ops/test` sets the locale.
 final class Environment {
 
   private static final Pattern FOR_PROGRAMS_UNDER_TEST =
