@@ -95,7 +95,9 @@ final class GrpcServerTest {
   @Test
   void hugeRequestsAreRefusedUnread() {
     assertThatThrownBy(() -> kv.put(put("a", "x".repeat(9 << 20))))
-        .isInstanceOf(StatusRuntimeException.class);
+        .isInstanceOf(StatusRuntimeException.class)
+        .as("only a request that was read gets etcd's text")
+        .hasMessageNotContaining("received message larger than max");
     assertThat(kv.put(put("a", "1")).getHeader().getRevision()).isEqualTo(2);
   }
 
