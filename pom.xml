@@ -61,7 +61,6 @@
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- Only the server, whose tests are last, fails if it has no test with the name of -Dtest. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <library.failures.ignore>false</library.failures.ignore>
 
     <!--
       docs/internals/testing.md explains the tags. The phase `test` runs the tests without processes;
@@ -493,8 +492,6 @@
       <properties>
         <protobuf.skip>true</protobuf.skip>
         <mdep.skip>true</mdep.skip>
-        <!-- ops/test learns of these failures from its listener, and goes on to the tests of the server. -->
-        <library.failures.ignore>true</library.failures.ignore>
       </properties>
       <build>
         <pluginManagement>

@@ -16,7 +16,6 @@
 
   <properties>
     <maven.compiler.release>${application.release}</maven.compiler.release>
-    <maven.test.failure.ignore>${library.failures.ignore}</maven.test.failure.ignore>
     <!-- The starter has no public class to document. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
 

@@ -15,7 +15,6 @@
   <description>The programs behind ops/test and ops/release. These run from their sources; the module checks and tests them, and is not published.</description>
 
   <properties>
-    <maven.test.failure.ignore>${library.failures.ignore}</maven.test.failure.ignore>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.install.skip>true</maven.install.skip>

@@ -130,6 +130,16 @@ final class TidyTest {
         .isEmpty();
   }
 
+  /// Surefire would also ignore a JVM that it kills for a timeout, whose test reports no result.
+  @Test
+  void noPomIgnoresFailedTests() throws IOException {
+    try (var poms = Files.find(Path.of("modules"), 2, (file, _) -> file.endsWith("pom.xml"))) {
+      for (Path pom : Stream.concat(Stream.of(Path.of("pom.xml")), poms).toList()) {
+        assertThat(Files.readString(pom)).as("%s", pom).doesNotContain("failure.ignore");
+      }
+    }
+  }
+
   /// A package of both trees needs one description only.
   @Test
   void everyPackageIsDescribed() {

@@ -11,6 +11,10 @@ import java.util.stream.Stream;
 /// `target`, and every member keeps its data there.
 final class Leftovers {
 
+  /// Follows `sampo-test-` in the names of this run's directories in memory, which all checkouts of
+  /// a machine share. Tests get it as `-Dtest.run`.
+  static final String RUN = ProcessHandle.current().pid() + "-";
+
   private Leftovers() {}
 
   /// @param memory the directory in which tests keep files in memory
@@ -25,7 +29,7 @@ final class Leftovers {
     }
     addFiles(found, target.resolve("process"), "*");
     addFiles(found, target, "cluster-*");
-    addFiles(found, memory, "sampo-test-*");
+    addFiles(found, memory, "sampo-test-" + RUN + "*");
     return found;
   }
 

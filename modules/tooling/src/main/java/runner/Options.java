@@ -62,6 +62,7 @@ final class Options {
   boolean suspends;
   private Tier requested = Tier.NONE;
   private boolean repeats;
+  private boolean isCi;
 
   /// @throws IllegalArgumentException with a message for the user
   Options(String... arguments) {
@@ -78,12 +79,18 @@ final class Options {
     if (continues && repeats) {
       throw new IllegalArgumentException("--repeat runs stages again: leave out --continue");
     }
+    if (continues && isCi) {
+      throw new IllegalArgumentException("--ci runs every stage: leave out --continue");
+    }
     List.copyOf(stages).forEach(stage -> stages.addAll(stage.prerequisites()));
   }
 
   private void read(String word, ArrayDeque<String> rest) {
     switch (word) {
-      case "--ci" -> requested = requested == Tier.NONE ? Tier.CI : requested;
+      case "--ci" -> {
+        isCi = true;
+        requested = requested == Tier.NONE ? Tier.CI : requested;
+      }
       case "--all" -> requested = isRelease() ? Tier.RELEASE : Tier.ALL;
       case "--release" -> requested = Tier.RELEASE;
       case "--continue" -> continues = true;

@@ -179,6 +179,7 @@ record Steps(Options options, Set<Stage> due) {
       words.add("-Dtest.jvm=-XX:+UseSerialGC " + WITHOUT_C2);
     }
     words.add("-DtempDir=surefire-" + stage); // it may run beside another Surefire
+    words.add("-Dtest.run=" + Leftovers.RUN);
     if (stage == Stage.NAMED) {
       words.add(options.namedTests.orElseThrow());
     }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ final class TestRun {
   private final Set<Stage> due = EnumSet.noneOf(Stage.class);
   private final Summary summary = new Summary();
   private final Set<Stage> failed = ConcurrentHashMap.newKeySet();
+  private final Map<Stage, List<Result>> skips = new ConcurrentHashMap<>();
 
   /// @param steps those of a stage, in a run of some stages
   /// @param target the directory of that name in the root of the checkout
@@ -197,12 +199,22 @@ final class TestRun {
       boolean suspends = options.suspends && SUSPENDED.contains(stage);
       results.addAll(new StageRun(name, logs, suspends, out).run(steps.apply(stage, due)));
       if (stage.tier != Stage.Tier.NONE && options.rounds == 1) {
-        finished.keep(stage, results);
+        finished.keep(stage, withSkipsOfPreparations(stage, results));
+      }
+      if (stage.tier == Stage.Tier.NONE) {
+        skips.put(stage, results.stream().filter(one -> one.kind() == Kind.SKIPPED).toList());
       }
       return results;
     } catch (IOException | InterruptedException | RuntimeException failure) {
       return List.of(new Result(Kind.FAILED, name, failure.toString()));
     }
+  }
+
+  /// A stage that has run without a program, such as the newest etcd, is not whole either.
+  private List<Result> withSkipsOfPreparations(Stage stage, List<Result> results) {
+    var all = new ArrayList<>(results);
+    stage.prerequisites().forEach(one -> all.addAll(skips.getOrDefault(one, List.of())));
+    return all;
   }
 
   private List<Result> earlierFailures(Stage stage) throws IOException {

@@ -180,6 +180,16 @@ final class ContinuedRunTest {
   }
 
   @Test
+  void aStageWhosePreparationWasSkippedRunsAgain() throws Exception {
+    scripts.put(Stage.TOOLS, "echo 'skipped: no Go'");
+    assertThat(passes("--stage torture")).isTrue();
+    assertThat(passes("--stage torture --continue --may-skip none")).isFalse();
+    scripts.clear();
+    assertThat(passes("--stage torture --continue")).isTrue();
+    assertThat(ran).contains(Stage.TORTURE);
+  }
+
+  @Test
   void aSkippedTestRunsAgainUntilItIsNamed() throws Exception {
     scripts.put(Stage.CHECKS, "echo 'skipped: no Go'");
     assertThat(passes("--stage checks")).isTrue();

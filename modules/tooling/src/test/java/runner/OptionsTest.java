@@ -38,6 +38,7 @@ final class OptionsTest {
     "--locale de, de_DE.UTF-8",
     "--may-skip --all, none",
     "--repeat 2 --continue, leave out --continue",
+    "--ci --all --continue, leave out --continue",
     "smoke, --stage"
   })
   void aMistakeIsRejectedWithAdvice(String arguments, String advice) {
@@ -50,6 +51,7 @@ final class OptionsTest {
   @Test
   void aLargerTierIncludesThatOfCi() {
     assertThat(new Options("--ci", "--all").stages)
+        .isEqualTo(new Options("--all", "--ci").stages)
         .isEqualTo(new Options("--all").stages)
         .contains(Stage.VET, Stage.PROCESSES);
   }

@@ -189,6 +189,14 @@ final class TestRunTest {
   }
 
   @Test
+  void filesInMemoryCountOnlyForTheRunThatHasCreatedThem() throws Exception {
+    stage(Stage.SMOKE, Role.TEST, "mkdir \"$0/sampo-test-0-other\"");
+    assertThat(passes()).isTrue();
+    stage(Stage.SMOKE, Role.TEST, "mkdir \"$0/sampo-test-$PPID-own\"");
+    assertThat(passes()).isFalse();
+  }
+
+  @Test
   void noLogOfAnEarlierRunStays() throws Exception {
     assertThat(passes("--stage", "lint")).isTrue();
     assertThat(target.resolve("test-logs/lint.log")).exists();
