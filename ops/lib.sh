@@ -230,19 +230,13 @@ build_if_needed() {
   (($? == 0)) || exit 1 # bash 3.2 goes on after a subshell has failed
 }
 
-# Deletes the classes of a build with other poms or other names of resources. Maven keeps what it no longer builds or copies,
-# so a class that has moved to another module would be in the jar twice, and a deleted resource would stay.
+# Deletes the classes of a build with another pom.xml. Maven keeps what it no longer builds or copies, so a class that has
+# moved to another module would be in the jar twice.
 forget_other_builds() {
-  local layout
-  layout=$(
-    cd -- "$root" || exit
-    cat pom.xml modules/*/pom.xml 2>/dev/null || true
-    find src/*/resources modules/*/src/*/resources -type f 2>/dev/null || true
-  )
-  [[ $layout != "$(cat "$target/.built-pom" 2>/dev/null)" ]] || return 0
+  ! cmp -s "$root/pom.xml" "$target/.built-pom" || return 0
   rm -rf -- "$target"/{classes,test-classes,maven-status,generated-sources,protobuf-maven-plugin} "$root"/modules/*/target
   mkdir -p "$target"
-  printf '%s\n' "$layout" >"$target/.built-pom"
+  cp -- "$root/pom.xml" "$target/.built-pom"
 }
 
 # Builds the jar with the JDK in folder $1 and shows the current goal of Maven. All output goes to a log.

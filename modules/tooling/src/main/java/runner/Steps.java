@@ -24,9 +24,13 @@ record Steps(Options options, Set<Stage> due) {
   private static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
 
   /// Programs that run briefly are built faster without inlining and without data for debuggers.
+  /// Git would refuse to tell Go the version of a checkout that another user owns.
   private static final String GO_FLAGS =
-      "GOFLAGS=%s '-gcflags=all=-l -dwarf=false' '-ldflags=-s -w'"
+      "GOFLAGS=%s -buildvcs=false '-gcflags=all=-l -dwarf=false' '-ldflags=-s -w'"
           .formatted(System.getenv().getOrDefault("GOFLAGS", ""));
+
+  private static final String WITH_BUILD_LOCK =
+      "source ops/lib.sh; mkdir -p target; exec 9>target/.build-lock; lock_descriptor 9;";
 
   /// Runs its arguments with the locks and marks of `build_if_needed` in `ops/lib.sh`, because the
   /// user's own cluster may run meanwhile. Its members keep the jar that they have opened.
@@ -95,7 +99,11 @@ record Steps(Options options, Set<Stage> due) {
     steps.add(prepare("ops/dev/test-tools", options.tier().name().toLowerCase(Locale.ROOT)));
     options.locale.ifPresent(
         name -> steps.add(prepare("ops/dev/test-locale", name, TARGET + "/locales")));
-    steps.add(prepare("bash", "-ec", "source ops/lib.sh; forget_other_builds"));
+    // Maven's incremental build keeps deleted resources, and tests with the old values of
+    // constants. Only a run of named tests, whose results are not kept, may rely on it.
+    boolean isOnlyNamed = options.stages.stream().allMatch(one -> one.tier == Stage.Tier.NONE);
+    String forget = (isOnlyNamed ? "" : " rm -f target/.built-pom;") + " forget_other_builds";
+    steps.add(prepare("bash", "-ec", WITH_BUILD_LOCK + forget));
     steps.add(prepare("rm", "-rf", "target/process", "target/surefire-reports"));
     return steps;
   }
