@@ -170,6 +170,52 @@ final class SnapshotTransferTest {
     assertThat(receiver.results).containsExactly("installed");
   }
 
+  /// Late messages of an earlier attempt have parts of another state of the store.
+  @Test
+  void theMessagesOfAnotherTransferAreIgnored() {
+    sender.write(300);
+    var ended = new SnapshotTransfer.NoSnapshot(sender.id, 7, SnapshotTransfer.Reason.UNKNOWN);
+    network =
+        message ->
+            message instanceof Piece piece
+                ? List.of(
+                    new Piece(sender.id, 7, piece.number(), ByteString.EMPTY, true), ended, piece)
+                : List.of(message);
+    fetch();
+    tell(receiver.id, new Restored(7, null));
+    runUntil(() -> endedAttempts == 1);
+    assertThat(receiver.received).hasValue(0);
+    runUntil(() -> endedAttempts == 2);
+    assertThat(receiver.results).containsExactly("installed");
+    awaitReceived(1);
+  }
+
+  /// A late first request has begun the transfer again, with a backup of a later state.
+  @Test
+  void aReceiverThatHasPiecesOfAnotherBackupIsRefused() {
+    sender.write(2000);
+    tell(sender.id, new RequestPieces(receiver.id, 7, 0, 1));
+    tell(sender.id, new RequestPieces(receiver.id, 7, 1 + SnapshotTransfer.WINDOW, 1));
+    settle();
+    assertThat(sent)
+        .hasSize(2)
+        .endsWith(new SnapshotTransfer.NoSnapshot(sender.id, 7, SnapshotTransfer.Reason.UNKNOWN));
+    assertThat(sender.sending).containsExactly("begins 1 at 2001", "ends 1");
+  }
+
+  /// Other pieces have their places in the window.
+  @Test
+  void piecesBeforeTheWindowOrAfterTheEndAreNotSent() {
+    sender.write(1500);
+    for (long first : List.of(0L, 8L, 0L)) {
+      tell(sender.id, new RequestPieces(receiver.id, 7, first, SnapshotTransfer.WINDOW));
+    }
+    settle();
+    assertThat(sent)
+        .extracting(piece -> ((Piece) piece).number())
+        .containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L, 4L, 5L, 6L, 7L);
+  }
+
   @Test
   void aCorruptedPieceIsRefused() {
     sender.write(2000);
@@ -302,6 +348,13 @@ final class SnapshotTransferTest {
     assertThat(sender.sending).containsExactly("begins 1 at 101");
     tick(1);
     assertThat(sender.sending).containsExactly("begins 1 at 101", "ends 1");
+  }
+
+  @Test
+  void onlyOtherMembersGetTheStore() {
+    tell(sender.id, new RequestPieces(sender.id, 7, 0, 1));
+    settle();
+    assertThat(sent).isEmpty();
   }
 
   @Test

@@ -3,6 +3,7 @@ package sampo.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Nested;
@@ -15,6 +16,17 @@ final class ValuesTest {
   private static final MemberId B = new MemberId(2);
   private static final MemberId C = new MemberId(3);
   private static final Membership THREE = Membership.of(List.of(C, A, B));
+
+  /// Another number would make a member that restarts take entries as committed that are not.
+  @Test
+  void theTagsOfAnEntryAreOnlyTheNumbersThatItWasGiven() {
+    var plain = Entry.proposal(9, 2, ByteString.copyFrom(new byte[] {8, 7}));
+    assertThat(EntryTags.commitIndexOf(plain)).isZero();
+    assertThat(EntryTags.idOf(plain)).isEqualTo(TermMark.UNTAGGED);
+    var tagged = EntryTags.withCommitIndex(EntryTags.withId(plain, 6), 5);
+    assertThat(EntryTags.commitIndexOf(tagged)).isEqualTo(5);
+    assertThat(EntryTags.idOf(tagged)).isEqualTo(6);
+  }
 
   @Nested
   final class OfBallot {

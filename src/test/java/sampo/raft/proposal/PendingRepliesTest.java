@@ -73,6 +73,26 @@ final class PendingRepliesTest {
   }
 
   @Test
+  void aPartialResponseIsCompletedForTheClient() {
+    var put = put();
+    var reply = replies.register(put, PutResponse.class::cast);
+    replies.complete(put, () -> RESPONSE);
+    assertThat(reply).isCompletedWithValue(RESPONSE);
+  }
+
+  /// The write has taken effect, so the client must get no error after which it retries.
+  @Test
+  void aPartialResponseThatCannotBeCompletedIsLost() {
+    var put = put();
+    var reply = replies.register(put, PutResponse.class::cast);
+    reply.completeWith(
+        _ -> CompletableFuture.failedFuture(EtcdError.TOO_MANY_REQUESTS.exception()));
+    replies.complete(put, () -> RESPONSE);
+    assertThat(reply).isCompletedExceptionally();
+    assertThat(reply.exceptionNow()).hasMessage(EtcdError.RESPONSE_LOST.text());
+  }
+
+  @Test
   void theProposalOfAnotherMemberWithTheSameNumberAnswersNobody() {
     var others = create(2, 1);
     var foreign = put();

@@ -34,6 +34,7 @@ final class ReadQueueTest {
     for (int i = 0; i < 8; i++) {
       assertThat(submit()).as("the served reads have left the whole capacity").isNotDone();
     }
+    assertThat(wakes).as("a read after the take wakes the consumer again").hasValue(2);
   }
 
   @Test

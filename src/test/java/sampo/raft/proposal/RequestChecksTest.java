@@ -204,6 +204,18 @@ final class RequestChecksTest {
     }
 
     @Test
+    void earlierWritesCountAfterANestedTxnWithMoreOfThem() {
+      var one = nested(TxnRequest.newBuilder().addSuccess(put("a")).addSuccess(delete("m", "")));
+      var more = TxnRequest.newBuilder().addSuccess(put("b")).addSuccess(put("c"));
+      more.addSuccess(delete("x", "")).addSuccess(delete("z", ""));
+      var outer = TxnRequest.newBuilder().addSuccess(one).addSuccess(nested(more));
+      passes(outer);
+      passes(TxnRequest.newBuilder().addSuccess(nested(more)).addSuccess(one));
+      refuses(EtcdError.DUPLICATE_KEY, outer.clone().addSuccess(put("a")));
+      refuses(EtcdError.DUPLICATE_KEY, outer.clone().addSuccess(put("m")));
+    }
+
+    @Test
     void aNestedDeleteNeedsAKey() {
       refuses(EtcdError.KEY_NOT_PROVIDED, TxnRequest.newBuilder().addSuccess(delete("", "")));
     }
