@@ -12,7 +12,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sampo.raft.Entry;
@@ -20,8 +22,11 @@ import sampo.raft.EntryId;
 import sampo.raft.HardState;
 import sampo.raft.MemberId;
 import sampo.raft.journal.JournalIndex;
+import sampo.storage.RecordLog;
 
 final class JournalStoreTest {
+
+  private static final int VOLUME_BYTES = 4096;
 
   @TempDir Path directory;
 
@@ -241,6 +246,84 @@ final class JournalStoreTest {
     }
   }
 
+  /// Its volume is still there, and the replay takes the second event for the start of the log.
+  @Test
+  void refusesAJournalWithoutItsFirstEvent() throws IOException {
+    try (var node = startWithVolumes()) {
+      node.write(new HardState(2, null), List.of());
+    }
+    JournalRows.of(directory).delete(1);
+    try (var node = JournalNode.start(directory, 0)) {
+      assertThat(node.whyStopped()).contains("event 1 is missing");
+    }
+  }
+
+  @Test
+  void aCompactionDeletesTheEventsBeforeTheNewStartAndNoOther() throws IOException {
+    try (var node = startWithVolumes()) {
+      assertThat(node.compact(2)).isEqualTo(new EntryId(2, 1));
+      node.store.tell(new JournalStore.Read(2, 1, node.journal.getRef()));
+      assertThat(node.read(3, 1)).containsExactly(JournalNode.entry(3, 1, VOLUME_BYTES));
+      node.awaitDeletion();
+    }
+    assertThat(JournalRows.of(directory).events().firstKey()).isEqualTo(3);
+  }
+
+  /// [JournalFailureTest] has a simulated plugin. Here a file is in the place of the next volume.
+  @Test
+  void aWriteThatTheFilesRefuseIsNotConfirmed() throws IOException {
+    try (var node = startWithVolumes()) {
+      Files.createFile(directory.resolve("journal/0000000000000000006"));
+      node.store.tell(new JournalStore.Persist(null, entries(6, 6, 1), node.journal.getRef()));
+      assertThat(node.whyStopped()).contains("0000000000000000006");
+    }
+  }
+
+  /// The read would miss its event, and take the journal for damaged.
+  @Test
+  void aDeletionWaitsForAnEarlierRead() {
+    var mayRead = new CompletableFuture<Void>();
+    try (var node = startWithVolumes()) {
+      var reads = DispatcherSelector.fromConfig("sampo.dispatchers.replay");
+      node.kit.system().dispatchers().lookup(reads).execute(mayRead::join);
+      node.store.tell(new JournalStore.Read(1, 1, node.journal.getRef()));
+      assertThat(node.compact(2)).isEqualTo(new EntryId(2, 1));
+      node.write(new HardState(2, null), List.of());
+      CompletableFuture.runAsync(() -> {}, node.deletions()).join();
+      mayRead.complete(null);
+      assertThat(node.journal.expectMessageClass(Journal.EntriesFound.class).entries())
+          .containsExactly(JournalNode.entry(1, 1, VOLUME_BYTES));
+    } finally {
+      mayRead.complete(null);
+    }
+  }
+
+  /// Writes to files that have no name would be confirmed, and gone at the next start.
+  @Test
+  void aCheckReportsTheLossOfOlderFilesAndStopsTheJournalForThatOfTheNewest() throws IOException {
+    try (var node = startWithVolumes()) {
+      var older = node.kit.<RecordLog.Lost>createTestProbe();
+      List<Path> volumes = RecordLog.volumes(directory.resolve("journal"));
+      Files.move(volumes.getFirst(), directory.resolve("oldest"));
+      JournalPlugin.checkFiles(node.kit.system(), older.getRef()::tell);
+      assertThat(older.receiveMessage().lastNumber()).isEqualTo(1);
+
+      Files.move(volumes.getLast(), directory.resolve("newest"));
+      JournalPlugin.checkFiles(node.kit.system(), older.getRef()::tell);
+      assertThat(node.whyStopped()).startsWith("the journal is damaged").contains("is missing");
+    }
+  }
+
+  /// Starts a journal of five entries, each with an event and a volume of its own.
+  private JournalNode startWithVolumes() {
+    var node = JournalNode.start(directory, 0);
+    node.recovered();
+    for (int i = 1; i <= 5; i++) {
+      node.write(null, List.of(JournalNode.entry(i, 1, VOLUME_BYTES)));
+    }
+    return node;
+  }
+
   @Test
   void aWriteThatLeavesAGapStopsTheStore() {
     try (var node = JournalNode.start(directory, 0)) {
@@ -255,7 +338,7 @@ final class JournalStoreTest {
   void stopsAtOnceIfTheFilesCannotBeOpened() throws IOException {
     Files.createDirectories(directory.resolve("journal/0000000000000000001/LOCK"));
     try (var node = JournalNode.start(directory, 0)) {
-      assertThat(node.whyStopped()).contains("0000000000000000001/LOCK");
+      assertThat(node.whyStopped()).contains("0000000000000000001/LOCK").doesNotContain("damaged");
     }
   }
 

@@ -1,6 +1,7 @@
 package actors;
 
 import static actors.TestMember.B;
+import static actors.TestMember.D;
 import static actors.TestMember.ELECTION_TIMEOUT;
 import static actors.TestMember.SELF;
 import static actors.TestMember.entries;
@@ -22,6 +23,8 @@ import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
 import sampo.raft.Membership;
+import sampo.raft.proposal.wire.MemberChange;
+import sampo.raft.proposal.wire.Proposal;
 
 /// A member whose journal is being read.
 final class RecoveringTest {
@@ -158,6 +161,33 @@ final class RecoveringTest {
     member.flush();
 
     assertThat(member.sentTo(B)).containsExactly(new Raft.AppendEntriesAccepted(SELF, 3, 3));
+  }
+
+  @Test
+  void aCompactedLogIsNoLostJournal() {
+    var alone = TestMember.recovering(1);
+    var base = new EntryId(5, 1);
+    alone.tell(
+        new Raft.Recovered(
+            new HardState(1, SELF), base, base, List.of(base), List.of(), List.of(), 5));
+
+    assertThat(alone.role()).isEqualTo("follower");
+  }
+
+  /// It may have voted, and the members of its first start are no quorum of those of today.
+  @Test
+  void asksTheLatestMembersAfterTheLossOfItsJournal() {
+    var grown = TestMember.recoveringAfterLoss(3);
+    var change =
+        MemberChange.newBuilder().addAllMembers(Membership.of(List.of(SELF, B, D)).encode());
+    var proposal = Proposal.newBuilder().setMemberChange(change).build();
+    var members = Entry.membership(4, 1, proposal.toByteString());
+    var base = new EntryId(5, 1);
+    grown.tell(
+        new Raft.Recovered(
+            HardState.INITIAL, base, base, List.of(base), List.of(members), List.of(), 5));
+
+    assertThat(grown.sentTo(D)).hasExactlyElementsOfTypes(Raft.IsBootstrapped.class);
   }
 
   @Test

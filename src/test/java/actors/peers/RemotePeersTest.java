@@ -1,5 +1,7 @@
 package actors.peers;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import actors.Guardian;
 import actors.PeerSystems;
 import actors.Raft;
@@ -24,7 +26,11 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import sampo.raft.EntryId;
+import sampo.raft.HistoryFence;
+import sampo.raft.Lineage;
 import sampo.raft.MemberId;
+import sampo.raft.TermMarks;
 
 /// Actor systems with real remoting and the settings of a release. Running Raft actors must reach
 /// each other, whatever happens to another member or to the Pekko cluster.
@@ -111,6 +117,26 @@ final class RemotePeersTest {
     for (int i = 0; i < 20; i++) {
       connection.awaitDelivery();
     }
+  }
+
+  /// A message without a claim passes the fence of its receiver, whatever the history of its
+  /// sender.
+  @Test
+  void aMessageCarriesTheClaimOfItsSender() {
+    var fence = new HistoryFence(5, false, EntryId.ZERO, TermMarks.NONE, () -> Lineage.NONE);
+    var sender = start(1);
+    var receiver = start(2);
+    receiver.spawnRaft();
+    var peers = sender.peers(new PeerAddresses(7, systems.cluster().members(), fence));
+    var heartbeat = new Raft.Heartbeat(sender.id(), 1, 0, 1);
+    await("a heartbeat")
+        .until(
+            () -> {
+              peers.tell(receiver.id(), heartbeat);
+              return !receiver.received().isEmpty();
+            });
+    assertThat(receiver.received().peek())
+        .isEqualTo(new Raft.Claimed(heartbeat, fence.claimFor(receiver.id())));
   }
 
   /// The other members quarantine an actor system that leaves the Pekko cluster. This must affect
