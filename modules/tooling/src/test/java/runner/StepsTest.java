@@ -19,7 +19,7 @@ final class StepsTest {
   void onlyARunOfNamedTestsKeepsTheClassesOfAnEarlierBuild(String argument, boolean keeps)
       throws Exception {
     Path ops = Files.createDirectory(checkout.resolve("ops"));
-    Files.copy(Path.of("../../ops/lib.sh"), ops.resolve("lib.sh"));
+    Files.copy(Path.of("ops/lib.sh"), ops.resolve("lib.sh"));
     Files.writeString(checkout.resolve("pom.xml"), "");
     setUp(argument);
     Path classes = Files.createDirectories(checkout.resolve("target/test-classes"));
