@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import actors.Applier;
+import actors.Guardian;
+import actors.Journal;
+import actors.JournalStore;
 import actors.Lessor;
 import actors.Raft;
 import com.google.protobuf.ByteString;
@@ -78,7 +81,7 @@ final class BrokenPartsTest {
     return frontend.services().kv().put(put, CALLER);
   }
 
-  private <T> ActorRef<T> actor(String path) {
+  private static <T> ActorRef<T> actor(Core core, String path) {
     return ActorRefResolver.get(core.actors().system()).resolveActorRef("pekko://sampo" + path);
   }
 
@@ -103,6 +106,15 @@ final class BrokenPartsTest {
                 .tell(
                     new Applier.Apply(
                         List.of(new Entry(1, 1, Entry.Kind.NO_OP, ByteString.EMPTY)), true))),
+    JOURNAL(
+        "the journal failed: NullPointerException",
+        (core, _) ->
+            actor(core, Guardian.RAFT_PATH + "/journal").tell(new Journal.Write(null, null, null))),
+    JOURNAL_STORE(
+        "the journal failed: NullPointerException",
+        (core, _) ->
+            actor(core, Guardian.RAFT_PATH + "/journal-store")
+                .tell(new JournalStore.Persist(null, null, null))),
     CONNECTIONS(
         "a thread client-connections has ended",
         (_, frontend) -> frontend.threads().get(1).group().iterator().next().shutdownGracefully()),
@@ -149,7 +161,7 @@ final class BrokenPartsTest {
     var grant = LeaseGrantRequest.newBuilder().setID(7).setTTL(100).build();
     leases.grant(grant, CALLER).join();
     var waiting = new CompletableFuture<LeaseAnswer>();
-    actor(Lessor.PATH).tell(new Lessor.Ask(null, waiting));
+    actor(core, Lessor.PATH).tell(new Lessor.Ask(null, waiting));
     assertThatThrownBy(() -> waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .hasMessageContaining("etcdserver: leader changed");
     var renew = LeaseKeepAliveRequest.newBuilder().setID(7).build();
@@ -159,7 +171,7 @@ final class BrokenPartsTest {
 
   @Test
   void aRequestThatBreaksTheServerOfApplicationsEndsNeitherItNorItsClient() throws Exception {
-    ActorRef<AskProtocol.Ask> server = actor(AskProtocol.PATH);
+    ActorRef<AskProtocol.Ask> server = actor(core, AskProtocol.PATH);
     assertThat(ask(server, null)).isInstanceOf(AskProtocol.Failed.class);
     assertThat(ask(server, AskProtocol.Kind.STATUS)).isInstanceOf(AskProtocol.Done.class);
   }
