@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 /// @param files by their paths from the root of the checkout
 record Snapshot(SortedMap<String, File> files) {
 
+  /// A larger file, such as a heap dump, is known only by its size and the time of its last change.
+  private static final long MAX_READ_BYTES = 16 << 20;
+
   /// @param content a character for each byte; of a link, its target
   /// @param modified shows a change that has been undone
   record File(Type type, String content, FileTime modified) {}
@@ -62,7 +65,11 @@ record Snapshot(SortedMap<String, File> files) {
       return new File(Type.LINK, Files.readSymbolicLink(file).toString(), modified);
     }
     var type = Files.isExecutable(file) ? Type.EXECUTABLE : Type.PLAIN;
-    return new File(type, Files.readString(file, ISO_8859_1), modified);
+    long size = Files.size(file);
+    return new File(
+        type,
+        size > MAX_READ_BYTES ? size + " " + modified : Files.readString(file, ISO_8859_1),
+        modified);
   }
 
   /// Whether the files of a checkout are those of a commit.

@@ -2,8 +2,10 @@ package runner;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -89,8 +91,22 @@ final class TestRun {
     }
   }
 
-  /// @throws IllegalArgumentException if `--continue` cannot tell which files have changed
+  /// A checkout has one run at a time, because a run deletes the classes and results of others.
+  ///
+  /// @throws IllegalArgumentException if there is another run, or if `--continue` cannot tell which
+  ///   files have changed
   boolean passes() throws IOException {
+    Path file = Files.createDirectories(target).resolve("test-run.lock");
+    try (var lock = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      if (lock.tryLock() == null) {
+        throw new IllegalArgumentException(
+            "ops/test already runs in this checkout: wait until it ends, or use another clone");
+      }
+      return passesAlone();
+    }
+  }
+
+  private boolean passesAlone() throws IOException {
     long begun = System.nanoTime();
     if (options.continues) {
       takeOverFinishedStages();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -66,6 +67,17 @@ final class ContinuedRunTest {
     return new TestRun(
             new Options(arguments.split(" ")), (stage, _) -> stepsOf(stage), target, target, out)
         .passes();
+  }
+
+  @Test
+  void aHeapDumpInTheCheckoutIsAnInputLikeAnyOther() throws Exception {
+    try (var dump = new RandomAccessFile(checkout.resolve("java.hprof").toFile(), "rw")) {
+      dump.setLength(3L << 30);
+      assertThat(passes("--all")).isTrue();
+      dump.setLength(4L << 30);
+    }
+    assertThat(passes("--all --continue")).isTrue();
+    assertThat(ran).contains(Stage.TORTURE);
   }
 
   @Test

@@ -69,6 +69,26 @@ final class TestRunTest {
   }
 
   @Test
+  void aSecondRunInACheckoutIsRefusedBeforeItDeletesAnything() throws Exception {
+    Programs.assumeOnPath("python3");
+    Path log =
+        Files.createFile(Files.createDirectory(target.resolve("test-logs")).resolve("a.log"));
+    var lock = target.resolve("test-run.lock").toString();
+    var hold = "import fcntl, sys; f = open(sys.argv[1], 'w'); fcntl.lockf(f, fcntl.LOCK_EX);";
+    var first =
+        new ProcessBuilder("python3", "-uc", hold + "print(); sys.stdin.read()", lock).start();
+    try (var _ = first.getOutputStream()) {
+      assertThat(first.getInputStream().read()).isEqualTo('\n');
+      assertThatIllegalArgumentException()
+          .isThrownBy(this::passes)
+          .withMessageContaining("already runs");
+      assertThat(log).exists();
+    }
+    first.waitFor();
+    assertThat(passes()).isTrue();
+  }
+
+  @Test
   void aRunContinuesAfterAFailureAndDoesNotRetry() throws Exception {
     stage(Stage.UNITS, Role.TEST, "echo ran >>\"$0/runs\"; exit 3", "true");
     stage(Stage.SCRIPTS, Role.TEST, "true");
