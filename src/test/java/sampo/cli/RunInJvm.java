@@ -31,8 +31,20 @@ public final class RunInJvm {
     return run(endpoint, enough, () -> {}, words);
   }
 
+  /// Runs a command, and returns each of its writes to the standard output.
+  public static List<String> writes(String endpoint, List<String> words) throws Exception {
+    var out = new Lines();
+    run(endpoint, 0, () -> {}, words, out);
+    return out.writes;
+  }
+
   /// @param then runs once the command has printed enough lines, before it is interrupted
   static Ran run(String endpoint, int enough, Action then, List<String> words) throws Exception {
+    return run(endpoint, enough, then, words, new Lines());
+  }
+
+  private static Ran run(String endpoint, int enough, Action then, List<String> words, Lines out)
+      throws Exception {
     var err = new StringWriter();
     var exit = new CompletableFuture<Integer>();
     var all = new ArrayList<>(List.of("--endpoints", endpoint));
@@ -40,7 +52,7 @@ public final class RunInJvm {
     var arranged = all.toArray(String[]::new);
     var program = Main.commandLine(LONG_TIMEOUTS, arranged).setErr(new PrintWriter(err, true));
     var console = System.out;
-    try (var out = new Lines()) {
+    try {
       System.setOut(new PrintStream(out, true, UTF_8));
       var thread = Thread.ofPlatform().start(() -> exit.complete(program.execute(arranged)));
       if (enough > 0) {
@@ -61,6 +73,8 @@ public final class RunInJvm {
 
   /// Output of which a test can await lines.
   private static final class Lines extends ByteArrayOutputStream {
+    private final List<String> writes = new ArrayList<>();
+
     synchronized void await(int count) throws InterruptedException {
       while (toString(UTF_8).lines().count() < count) {
         wait();
@@ -70,6 +84,7 @@ public final class RunInJvm {
     @Override
     public synchronized void write(byte[] bytes, int from, int length) {
       super.write(bytes, from, length);
+      writes.add(new String(bytes, from, length, UTF_8));
       notifyAll();
     }
   }

@@ -100,12 +100,14 @@ public final class MoveCheck implements Callable<Integer> {
     if (!findings.print(name, Set.copyOf(accepted), err)) {
       return 1;
     }
-    System.out.printf(
-        "ready for the move: members and token %x, peers with %s%n",
-        settings.initialCluster().clusterId(),
+    String peers =
         secret
             .map(one -> "the secret " + one)
-            .orElse(NewMember.verifiesPeers(settings) ? "certificates" : "no authentication"));
+            .orElse(NewMember.verifiesPeers(settings) ? "certificates" : "no authentication");
+    // One write, which printf is not: the checks of several machines share one output.
+    System.out.print(
+        "ready for the move: members and token %x, peers with %s%n"
+            .formatted(settings.initialCluster().clusterId(), peers));
     return 0;
   }
 

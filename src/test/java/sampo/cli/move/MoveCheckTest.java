@@ -19,6 +19,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +156,18 @@ final class MoveCheckTest {
       all.sorted().forEach(state::add);
     }
     return state;
+  }
+
+  /// The guide checks all machines at once, and compares the lines in their common output.
+  @Test
+  void theVerdictIsOneWrite() throws Exception {
+    start(Program.ETCD, Map.of());
+    var words = new ArrayList<>(List.of("check", "move", "--service-user=" + USER, "--"));
+    words.addAll(set(flags));
+    assertThat(RunInJvm.writes(endpoint, words))
+        .singleElement()
+        .asString()
+        .matches("ready for the move: .*\\R");
   }
 
   @ParameterizedTest
