@@ -10,6 +10,9 @@ const { div, p, span, strong } = tags;
 
 const HASHING = ["Authenticate", "UserAdd", "UserChangePassword"];
 
+// The wait from which `doctor` also calls a member saturated. A lack of CPU time causes shorter ones without any load.
+const LONG_DELAY_MICROS = 1_000_000;
+
 const STAGES = [
   ["queue", "waiting in the queue", "The member has more requests than it can serve: see the busiest clients."],
   ["disk", "waiting for the disk", "See the disk syncs of each member in the view Cluster."],
@@ -26,7 +29,7 @@ function Stages({ of }) {
   STAGES.map(([name]) => span({ class: "stage " + name, key: name, style: { flexGrow: of[name] / total } })));
 }
 
-function Answer({ load }) {
+export function Answer({ load }) {
   // Hashing a password is slow by design, and counts as time in the queue.
   const slowest = load.slowest.filter((r) => !HASHING.includes(r.kind)).slice(0, 20);
   const total = sum(slowest, (r) => r.totalMicros);
@@ -37,12 +40,13 @@ function Answer({ load }) {
     .map((stage) => [sum(slowest, (r) => r.stages[stage[0]]), ...stage.slice(1)])
     .sort((x, y) => y[0] - x[0])[0];
   const part = Math.max(...STAGES.map(([name]) => sum(slowest, (r) => r.stages[name]))) / total;
-  // Even at an idle member, some stage is the longest. Only delayed clients show an overload.
-  const unsaturated = what === STAGES[0][1] && !load.delays.some((d) => d.queue !== "passwords");
+  // Even at an idle member, some stage is the longest. Only a long delay of a client shows an overload.
+  const causeUnknown = what === STAGES[0][1]
+    && !load.delays.some((d) => d.queue !== "passwords" && d.micros >= LONG_DELAY_MICROS);
   return div({ class: "answer" },
     p({ class: "big" }, "The slowest requests spend ", strong(`${Math.round(100 * part)} %`), ` of their time ${what}.`),
     p(`The slowest took ${micros(slowest[0].totalMicros)}. `,
-      unsaturated ? "No queue delays a client now. A startup, an election or a lack of CPU time also lets requests wait." : advice),
+      causeUnknown ? "A startup, an election, a lack of CPU time or a burst of requests can cause that." : advice),
     heavy && work > 0 && heavy.micros / work > 0.5 && load.clients.length > 1 && p(
       `${heavy.address}${heavy.user ? ` (${visible(heavy.user)})` : ""} causes ${Math.round(100 * heavy.micros / work)} % of the work.`));
 }

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 import process.fixture.Browser;
 import process.fixture.Bytes;
@@ -86,8 +88,36 @@ final class FalseAlarmsTest {
       browser.find("input[name=user]").sendKeys("root");
       browser.find("input[name=password]").sendKeys("root", Keys.ENTER);
       browser.awaitMatch(".answer", "slow");
-      assertThat(browser.text(".answer")).doesNotContain("more requests than it can serve");
+      assertThat(browser.text(".answer"))
+          .as(browser::text)
+          .doesNotContain("more requests than it can serve");
     }
+  }
+
+  /// A machine that lacks CPU time has short waits without any load, even for the page's requests.
+  @ParameterizedTest
+  @CsvSource({
+    "bulk-reads, 10000, false",
+    "proposals, 999999, false",
+    "proposals, 1000000, true",
+    "bulk-reads, 1000000, true",
+    "passwords, 5000000, false"
+  })
+  void onlyAWaitOfASecondIsAnOverload(String queue, long micros, boolean isOverload) {
+    browser.open(first.flags().clientUrl());
+    var script =
+        """
+        const url = document.querySelector("[type=module]").src.replace("app.js", "load.js");
+        const { Answer } = await import(url);
+        const stages = {queue: 400000, disk: 0, replication: 0, apply: 100000, send: 0};
+        const slowest = [{kind: "Range", totalMicros: 500000, stages}];
+        const text = (node) => typeof node === "string" ? node
+            : [node?.props?.children ?? []].flat().map(text).join("");
+        return text(Answer({load: {slowest, clients: [], delays: [{queue: "%s", micros: %s}]}}))
+        """;
+    var answer = (String) browser.run(script.formatted(queue, micros));
+    assertThat(answer).contains("80 % of their time waiting in the queue");
+    assertThat(answer.contains("more requests than it can serve")).as(answer).isEqualTo(isOverload);
   }
 
   @Test
