@@ -46,7 +46,7 @@ record Steps(Options options, Set<Stage> due) {
           + " -Ddifferential.steps=5000 -Ddifferential.member-changes=300 -Dflips.count=40"
           + " -Dmanual.procedures=all -Dmanual.seed=2 -Dpekko-leases=10000"
           + " -Dfaults.sample=large -Dchains.count=300 -Dimport.seeds=12 -Dcommands.seeds=6"
-          + " -Dbootstrap.nodes=10";
+          + " -Dbootstrap.nodes=10 -Dtwin.seeds=63";
 
   /// A program of the module `src/test/go`, and the property by which tests find it.
   private record Tool(String name, String source, String property) {
