@@ -141,8 +141,8 @@ final class Leader extends Role {
   }
 
   private Behavior<Message> onProposeAsLeader(Raft.ProposeAsLeader propose) {
-    if (propose.term() == state.term() && takesProposals()) {
-      proposals.append(propose.proposals());
+    if (propose.term() == state.term() && !transfer.isInProgress()) {
+      proposals.appendOfLessor(propose.proposals());
     }
     return this;
   }

@@ -22,7 +22,8 @@ import sampo.raft.proposal.RequestId;
 ///
 /// The leader is full while its uncommitted entries and the forwarded proposals that wait have
 /// [RaftSettings#maxUncommittedBytes] or more. It then holds its own proposals back until a commit
-/// makes room, and rejects forwarded ones, apart from a few that end an alarm ([AlarmReserve]).
+/// makes room, and rejects forwarded ones, apart from a few that end an alarm ([AlarmReserve]). The
+/// proposals of its lessor have room there too.
 ///
 /// A rejected proposal is never applied: only the first copy of a message counts, no other leader
 /// takes a message of this term, and its member proposes nothing again that has failed.
@@ -127,6 +128,20 @@ final class LeaderProposals {
     } catch (EtcdException | InvalidProtocolBufferException refused) {
       state.refuse(from, refused);
     }
+  }
+
+  /// Appends the proposals of the lessor for which there is room. It proposes the others again.
+  void appendOfLessor(List<ByteString> proposals) {
+    boolean isFull = isFull();
+    var admitted = new ArrayList<ByteString>();
+    for (ByteString proposal : proposals) {
+      long index = state.log().lastIndex() + admitted.size() + 1;
+      if (!isFull
+          || reserve.admitsOfLessor(ProposalGate.view(proposal), index, state.commitIndex())) {
+        admitted.add(proposal);
+      }
+    }
+    append(admitted);
   }
 
   /// Appends the forwarded proposals that wait.

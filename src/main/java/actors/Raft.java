@@ -356,8 +356,8 @@ public final class Raft {
   public sealed interface ForLeader extends Local {}
 
   /// Proposals that only the leader of `term` may make, and only in that term. Any other member
-  /// drops them, and so does the leader where it would hold proposals back. A decision of a leader
-  /// therefore never takes effect in the term of another.
+  /// drops them, and so does a leader that hands over or has used up its reserve. A decision of a
+  /// leader therefore never takes effect in the term of another.
   public record ProposeAsLeader(long term, List<ByteString> proposals) implements ForLeader {}
 
   /// Asks the leader to transfer leadership (thesis §3.10).

@@ -5,6 +5,7 @@ import static actors.TestMember.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,10 +19,12 @@ import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.proposal.AlarmReserve;
 import sampo.raft.proposal.RequestId;
+import sampo.raft.proposal.wire.LeaseCheckpoints;
+import sampo.raft.proposal.wire.LeaseGrantId;
 import sampo.raft.proposal.wire.Proposal;
 
 /// A leader with too many uncommitted entries rejects forwarded proposals for good, and keeps room
-/// for the end of an alarm.
+/// for the end of an alarm and for leases.
 final class FullLeaderTest {
 
   private static final long TERM = 5;
@@ -130,6 +133,26 @@ final class FullLeaderTest {
     commitAll();
     fill();
     forward(102, COMPACTION);
+    assertThat(leader.lastIndex()).isEqualTo(full + 1);
+  }
+
+  @Test
+  void expiriesAndCheckpointsOfLeasesHaveBoundedRoomsOfTheirOwn() {
+    var lease = LeaseGrantId.newBuilder().setId(Long.MAX_VALUE).build();
+    var expiries = LeaseProposals.expiries(Collections.nCopies(100_000, lease));
+    var checkpoint =
+        Proposal.newBuilder().setLeaseCheckpoints(LeaseCheckpoints.getDefaultInstance());
+    var checkpoints = Collections.nCopies(100, checkpoint.build().toByteString());
+
+    leader.tell(new Raft.ProposeAsLeader(TERM, checkpoints));
+    assertThat(leader.lastIndex()).isEqualTo(full + AlarmReserve.PROPOSALS);
+    leader.tell(new Raft.ProposeAsLeader(TERM, expiries));
+    forward(1, COMPACTION);
+    assertThat(leader.lastIndex()).isEqualTo(full + 2 * AlarmReserve.PROPOSALS + 1);
+
+    commitAll();
+    fill();
+    leader.tell(new Raft.ProposeAsLeader(TERM, expiries.subList(0, 1)));
     assertThat(leader.lastIndex()).isEqualTo(full + 1);
   }
 

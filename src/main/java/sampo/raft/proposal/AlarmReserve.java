@@ -5,10 +5,11 @@ import sampo.raft.proposal.wire.Proposal;
 
 /// The room that a full leader keeps for the proposals that end an alarm: the compaction, and the
 /// change of the alarm itself. Clients that retry their writes would otherwise keep the leader
-/// full, and the alarm on. Not thread-safe.
+/// full, and the alarm on. They would also delay the expiry of leases, and the renewals that wait
+/// for a checkpoint. Not thread-safe.
 ///
-/// Each of the two kinds has a room of its own, so that compactions cannot take that of alarms. A
-/// room is free again once its last proposal is committed, which bounds the uncommitted entries.
+/// Each kind has a room of its own, so that one cannot take that of another. A room is free again
+/// once its last proposal is committed, which bounds the uncommitted entries.
 public final class AlarmReserve {
 
   /// The most proposals in a room.
@@ -19,6 +20,8 @@ public final class AlarmReserve {
 
   private final Room alarms = new Room();
   private final Room compactions = new Room();
+  private final Room expiries = new Room();
+  private final Room checkpoints = new Room();
 
   private static final class Room {
     private int taken;
@@ -48,5 +51,10 @@ public final class AlarmReserve {
       return alarms.admits(index, commitIndex);
     }
     return proposal.hasCompaction() && compactions.admits(index, commitIndex);
+  }
+
+  /// The same for a proposal of the leader's lessor, which limits its size.
+  public boolean admitsOfLessor(Proposal proposal, long index, long commitIndex) {
+    return (proposal.hasLeaseExpiries() ? expiries : checkpoints).admits(index, commitIndex);
   }
 }
