@@ -1,6 +1,6 @@
 // The frame of the page: navigation, login, and the state of the cluster in one word.
 
-import { api, clock, Command, login, tags, useEffect, useRef, useState, view } from "./lib.js";
+import { api, base64OfText, clock, Command, login, tags, useEffect, useRef, useState, view } from "./lib.js";
 import { summary, useMembers } from "./members.js";
 import { Cluster } from "./cluster.js";
 import { Load } from "./load.js";
@@ -25,6 +25,18 @@ async function describe() {
   return { ...session, leases };
 }
 
+// The links of the page have a key in base64, with its slashes escaped. Anything else is a name that somebody has typed.
+function keyIn(text) {
+  let decoded = text;
+  try {
+    decoded = decodeURIComponent(text);
+    if (text === "new" || ((!text.includes("/") || text.endsWith("=")) && btoa(atob(decoded)) === decoded)) return decoded;
+  } catch (typed) {
+    // It has a percent sign of its own, or is no base64.
+  }
+  return base64OfText(decoded);
+}
+
 function useHash() {
   const read = () => location.hash.slice(1).split("/");
   const [parts, setParts] = useState(read());
@@ -33,9 +45,9 @@ function useHash() {
     addEventListener("hashchange", changed);
     return () => removeEventListener("hashchange", changed);
   }, []);
-  const name = VIEWS[parts[0]] ? parts[0] : "cluster";
+  const name = Object.hasOwn(VIEWS, parts[0]) ? parts[0] : "cluster";
   const inside = parts[1] === "below" && parts.length > 2;
-  const key = parts[1] && decodeURIComponent(parts.slice(inside ? 2 : 1).join("/"));
+  const key = keyIn(parts.slice(inside ? 2 : 1).join("/"));
   return [name, inside ? { below: key } : { selected: key }];
 }
 
@@ -133,4 +145,21 @@ function App() {
 
 const place = document.getElementById("page");
 place.textContent = "";
+
+// After an exception, parts of the page may no longer follow the cluster. So none of it stays, and the notice needs no preact.
+function fail(cause) {
+  const element = (tag, properties, ...children) => {
+    const made = Object.assign(document.createElement(tag), properties);
+    made.append(...children);
+    return made;
+  };
+  document.body.replaceChildren(element("main", {}, element("div", { className: "problem", role: "alert" },
+    element("p", {}, `This page has failed, and does not know the state of the cluster: ${cause}`),
+    element("button", { onclick: () => { location.hash = ""; location.reload(); } }, "Load it again"))));
+  preact.render(null, place);
+}
+// A browser also reports notices without an exception here, such as that of a late resize.
+addEventListener("error", (event) => event.error && fail(event.error));
+addEventListener("unhandledrejection", (event) => fail(event.reason));
+
 preact.render(view(App), place);

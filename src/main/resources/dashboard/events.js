@@ -1,9 +1,10 @@
-// The events of the cluster as one list: elections, changes of members, alarms, and the last recovery.
+// The events of the cluster as one list: elections, outages, changes of members, alarms, and the last recovery.
 
-import { clock, count, Section, Table, view } from "./lib.js";
+import { clock, count, duration, Section, Table, view } from "./lib.js";
 import { elections, nameOf, reason, useReports } from "./members.js";
 
-/** @typedef {{uptimeSeconds: number, time: number, elections: {time: number}[], recovery?: string, recoveryMillis: number}} Report */
+/** @typedef {{time: number, millis: number, ended: boolean}} Outage */
+/** @typedef {{uptimeSeconds: number, time: number, elections: {time: number}[], outages?: Outage[], recovery?: string, recoveryMillis: number}} Report */
 /** @typedef {{id: string, name: string, report?: Report}} Member */
 /** @typedef {{time: number, kind: string, member: string, name: string, detail: string, after: number, until: number}} Change */
 /** @typedef {{member: Member, data: {since?: number, events: Change[]}}} Found */
@@ -56,6 +57,9 @@ export function events(members, found) {
   return [
     ...elections(members).map((/** @type {{time: number, to: string, term: number}} */ one) =>
       ({ time: one.time, what: `${name(one.to)} was elected in term ${count(one.term)}`, detail: reason(one, members) })),
+    ...members.flatMap((m) => (m.report?.outages ?? []).map(({ time, millis, ended }) => ({ time,
+      what: `${nameOf(m)} ${ended ? "had" : "has had"} no leader for ${duration(millis / 1000)}`,
+      detail: `Its clients ${ended ? "could" : "can"} neither write nor read linearizably.` }))),
     ...changes.reverse().map(({ time, kind, member, detail }) => kind in OF_MEMBER
       ? { time, what: `${name(member)} ${OF_MEMBER[kind]}`, detail }
       : { time, what: `The alarm ${detail} was ${kind.toLowerCase()}`,

@@ -35,7 +35,9 @@ export function Answer({ load }) {
   const total = sum(slowest, (r) => r.totalMicros);
   const heavy = [...load.clients].sort((x, y) => y.micros - x.micros)[0];
   const work = sum(load.clients, (c) => c.micros);
-  if (!total) return div({ class: "answer" }, p({ class: "big" }, "No request was slow in the last minutes."));
+  const hashingLeads = load.slowest[0] !== slowest[0];
+  if (!total) return div({ class: "answer" }, p({ class: "big" },
+    hashingLeads ? "Only requests that hash a password were slow in the last minutes." : "No request was slow in the last minutes."));
   const [, what, advice] = STAGES
     .map((stage) => [sum(slowest, (r) => r.stages[stage[0]]), ...stage.slice(1)])
     .sort((x, y) => y[0] - x[0])[0];
@@ -45,7 +47,7 @@ export function Answer({ load }) {
     && !load.delays.some((d) => d.queue !== "passwords" && d.micros >= LONG_DELAY_MICROS);
   return div({ class: "answer" },
     p({ class: "big" }, "The slowest requests spend ", strong(`${Math.round(100 * part)} %`), ` of their time ${what}.`),
-    p(`The slowest took ${micros(slowest[0].totalMicros)}. `,
+    p(`${hashingLeads ? "Apart from requests that hash a password, the" : "The"} slowest took ${micros(slowest[0].totalMicros)}. `,
       causeUnknown ? "A startup, an election, a lack of CPU time or a burst of requests can cause that." : advice),
     heavy && work > 0 && heavy.micros / work > 0.5 && load.clients.length > 1 && p(
       `${heavy.address}${heavy.user ? ` (${visible(heavy.user)})` : ""} causes ${Math.round(100 * heavy.micros / work)} % of the work.`));

@@ -107,6 +107,7 @@ public final class MemberReport implements AutoCloseable {
     json.add("errors", errors);
     json.add("roundTrips", roundTrips());
     json.add("elections", elections());
+    json.add("outages", outages());
     json.add("transfers", actors.transfers().json());
     addCauses(json);
     return json;
@@ -166,6 +167,20 @@ public final class MemberReport implements AutoCloseable {
     }
     json.add("stood", stood);
     json.add("resigned", resigned);
+  }
+
+  private JsonArray outages() {
+    long now = parts.time().nanoTime();
+    long millis = parts.time().millis();
+    var all = new JsonArray();
+    for (var outage : parts.leaderHistory().outages()) {
+      var json = new JsonObject();
+      json.addProperty("time", millis - Duration.ofNanos(now - outage.sinceNanos()).toMillis());
+      json.addProperty("millis", outage.duration().toMillis());
+      json.addProperty("ended", outage.hasEnded());
+      all.add(json);
+    }
+    return all;
   }
 
   private JsonArray elections() {

@@ -3,6 +3,7 @@ package sampo.service.request;
 import actors.RaftStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -56,11 +57,18 @@ public final class LeaderHistory implements TimeoutCause {
   /// The latest changes, the newest last.
   private final Deque<Change> changes = new ArrayDeque<>();
 
+  private final Deque<Outage> outages = new ArrayDeque<>();
+
   /// A change of leaders.
   ///
   /// @param from the leader before; null if this member had known none
   /// @param nanos when this member learned it, in units of [System#nanoTime]
   public record Change(@Nullable MemberId from, MemberId to, long term, long nanos) {}
+
+  /// A time in which this member knew no leader, and that was longer than a usual election.
+  ///
+  /// @param sinceNanos in units of [System#nanoTime]
+  public record Outage(long sinceNanos, Duration duration, boolean hasEnded) {}
 
   /// Records the current leader.
   ///
@@ -92,6 +100,7 @@ public final class LeaderHistory implements TimeoutCause {
       last = new Sighting(leader, now);
       if (leader != null) {
         note(leader, now);
+        noteOutage(before, now);
       }
     }
   }
@@ -107,6 +116,31 @@ public final class LeaderHistory implements TimeoutCause {
     if (changes.size() > KEPT_CHANGES) {
       changes.remove();
     }
+  }
+
+  private synchronized void noteOutage(Sighting before, long now) {
+    var known = outages.peekLast();
+    if (isOutage(before, now) && (known == null || known.sinceNanos != before.sinceNanos)) {
+      outages.add(new Outage(before.sinceNanos, Duration.ofNanos(now - before.sinceNanos), true));
+      if (outages.size() > KEPT_CHANGES) {
+        outages.remove();
+      }
+    }
+  }
+
+  private boolean isOutage(Sighting seen, long now) {
+    return seen.leader == null && now - seen.sinceNanos > twoElectionsNanos;
+  }
+
+  /// The latest outages since the start of this member, the oldest first.
+  public synchronized List<Outage> outages() {
+    var all = new ArrayList<>(outages);
+    var seen = last;
+    long now = nanoTime.getAsLong();
+    if (isOutage(seen, now)) {
+      all.add(new Outage(seen.sinceNanos, Duration.ofNanos(now - seen.sinceNanos), false));
+    }
+    return all;
   }
 
   /// The latest changes of leaders since the start of this member, the oldest first.

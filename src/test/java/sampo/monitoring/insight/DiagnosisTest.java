@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +34,12 @@ final class DiagnosisTest {
     assertThat(found.findings().getFirst().text())
         .startsWith("10.0.0.1:5 has waited 2,000 ms for the log")
         .contains(text);
+  }
+
+  @Test
+  void thePageCallsAMemberSaturatedFromTheSameDelay() throws IOException {
+    assertThat(Files.readString(Path.of("src/main/resources/dashboard/load.js")).replace("_", ""))
+        .contains("const LONGDELAYMICROS = " + Diagnosis.LONG_DELAY.toNanos() / 1000 + ";");
   }
 
   @Test

@@ -73,6 +73,25 @@ final class LeaderHistoryTest {
     assertThat(leaderHistory.of(seconds(109))).isEqualTo(EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST);
   }
 
+  @Test
+  void aTimeWithoutALeaderIsAnOutageIfItIsLongerThanAnElection() {
+    now.set(seconds(102));
+    see(OTHER);
+    now.set(seconds(110));
+    see(null);
+    now.set(seconds(130));
+    var outage = Duration.ofSeconds(20);
+    assertThat(leaderHistory.outages())
+        .containsExactly(new LeaderHistory.Outage(seconds(110), outage, false));
+
+    see(OTHER);
+    now.set(seconds(140));
+    see(THIRD);
+
+    assertThat(leaderHistory.outages())
+        .containsExactly(new LeaderHistory.Outage(seconds(110), outage, true));
+  }
+
   private void see(@Nullable MemberId leader) {
     status = led(leader);
     leaderHistory.observe();
