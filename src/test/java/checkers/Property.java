@@ -113,6 +113,8 @@ public enum Property {
   RETENTION_KEPT,
   /// The same after a wall clock has jumped.
   AGE_IGNORES_WALL_CLOCK,
+  /// History beyond the retention stops no write, also if no member has counted its age.
+  EXPIRED_HISTORY_YIELDS,
   /// A member compacts nothing that its archive cannot restore, with the same exception.
   ARCHIVED_FIRST,
   /// A compaction for room takes no more history than restores the margin.

@@ -67,7 +67,8 @@ final class SpaceCompactions {
       return;
     }
     boolean needsRoom = needsRoom(at);
-    if (isYoung && !(needsRoom && mayPassRetention(at))) {
+    if (isYoung
+        && !(needsRoom && (mayPassRetention(at) || mayBelieveRecordedTimes(at, revision)))) {
       var rule = hasClockErred ? Property.AGE_IGNORES_WALL_CLOCK : Property.RETENTION_KEPT;
       fail(rule, at, revision, "which is younger than the retention");
     } else if (!needsRoom) {
@@ -99,6 +100,34 @@ final class SpaceCompactions {
   private boolean mayPassRetention(SpaceMember at) {
     return protects(at)
         || (setup.isKubernetes() && (at.isAlarmed() || at.machine.disk().room() < LARGEST));
+  }
+
+  /// Recorded times count only for the last of the room. They can be too early: by a clock that
+  /// errs or drifts, and because a leader dates an entry before it is committed.
+  private boolean mayBelieveRecordedTimes(SpaceMember at, long revision) {
+    var retention = setup.retention();
+    double free = 1 - (double) at.store.view().liveBytes() / QUOTA;
+    boolean isLast = free <= PROTECTED_MARGIN + slack(at) || at.isAlarmed() || setup.hasSmallDisk();
+    if (retention == null || !isLast) {
+      return false;
+    }
+    var mark = at.store.times().markOf(revision);
+    var since = at.machine.member().wallClock.instant().minus(retention);
+    return hasClockErred || (mark != null && !mark.time().isAfter(since));
+  }
+
+  /// The newest revision that has a true age.
+  long olderThan(Duration age) {
+    long since = cluster.eventQueue().now() - age.toNanos();
+    return revisions.entrySet().stream()
+        .filter(one -> one.getValue().nanos <= since)
+        .mapToLong(Map.Entry::getKey)
+        .reduce(0, Math::max);
+  }
+
+  /// Whether a store that was compacted to a revision would be far from its limit.
+  boolean leavesRoom(SpaceMember at, long revision) {
+    return revision > at.store.view().compactRevision() && freeAfter(at, revision) > MARGIN;
   }
 
   private boolean needsRoom(SpaceMember at) {

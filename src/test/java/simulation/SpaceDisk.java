@@ -66,6 +66,10 @@ final class SpaceDisk implements Compactor.Disk, Compactor.AgesFile {
             });
   }
 
+  void loseAges() {
+    ages = "";
+  }
+
   @Override
   public String read() {
     return ages;

@@ -60,6 +60,12 @@ final class SpaceMutations {
             retention.expired(),\
             """),
         Mutation.of(
+            "recorded times count although there is room",
+            Property.AGE_IGNORES_WALL_CLOCK,
+            RULE,
+            "use.fill.leavesAtMost(LAST_MARGIN)",
+            "true"),
+        Mutation.of(
             "a member's own compaction waits for no watcher",
             Property.WATCHERS_SPARED,
             "sampo.state.mvcc.Store",
@@ -84,7 +90,13 @@ final class SpaceMutations {
             Property.DISK_IS_A_LIMIT,
             RULE,
             "Need need = need(evidence, use);",
-            "Need need = use.limit == Limit.DISK ? Need.NONE : need(evidence, use);"));
+            "Need need = use.limit == Limit.DISK ? Need.NONE : need(evidence, use);"),
+        Mutation.of(
+            "a retention without ages begins at zero",
+            Property.EXPIRED_HISTORY_YIELDS,
+            "sampo.service.space.Retention",
+            "Math.max(expired, recorded)",
+            "expired"));
   }
 
   private static List<Mutation> ofWrites() {

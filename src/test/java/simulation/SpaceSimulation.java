@@ -1,6 +1,7 @@
 package simulation;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
+import static java.util.Objects.requireNonNull;
 import static simulation.SpaceSetup.VALUE;
 
 import checkers.Checker;
@@ -28,6 +29,8 @@ import sampo.state.mvcc.read.Resource;
 ///    modest one replaces a small key. Wall clocks jump, and the archive has outages.
 /// 2. The faults end, and the runaways' keys are deleted. Every member must accept writes again.
 /// 3. The other two clients go on, so that history alone fills the store. Writes must resume again.
+/// 4. With only a retention, all members stop for a while, and some lose their ages. Writes must
+///    then get the room that they have with release 0.5.0.
 ///
 /// [SpaceCompactions], [SpaceWatcher], [SpaceWrites] and [SpaceForwards] check the rules.
 final class SpaceSimulation extends Simulation {
@@ -54,6 +57,7 @@ final class SpaceSimulation extends Simulation {
   private final long election;
   private Phase phase = Phase.RUNAWAYS;
   private boolean hasFaults = true;
+  private boolean hasRightClocks;
   private long newest = 1;
   private int ticks;
 
@@ -167,6 +171,12 @@ final class SpaceSimulation extends Simulation {
   /// Runs ten times in an election timeout.
   private void tick() {
     ticks++;
+    if (hasRightClocks) {
+      long now = cluster.eventQueue().now();
+      cluster
+          .members()
+          .forEach(one -> one.wallClock.setError((long) (now - now / one.clockRate()) / 1_000_000));
+    }
     var running = running();
     writes.observe(running);
     for (var at : running) {
@@ -182,7 +192,7 @@ final class SpaceSimulation extends Simulation {
     if (phase != Phase.QUIET && !running.isEmpty()) {
       var at = running.get(random.nextInt(running.size()));
       write(at);
-      if (setup.hasWrongClocks() && random.nextInt(30) == 0) {
+      if (setup.hasWrongClocks() && !hasRightClocks && random.nextInt(30) == 0) {
         at.machine.member().wallClock.setError(random.nextInt(-1, 2) * TWO_DAYS);
         compactions.noteWrongClock();
       }
@@ -253,7 +263,48 @@ final class SpaceSimulation extends Simulation {
     cluster.runFor(25 * election);
     phase = Phase.QUIET;
     awaitWrites("/registry/r0/after-history-");
+    if (setup.flags() == SpaceSetup.Flags.RETENTION) {
+      restartAll(requireNonNull(setup.retention()));
+    }
     super.stopClients();
+  }
+
+  /// The twin is 0.5.0, which compacts after a startup what its recorded times show as expired.
+  /// etcd counts from its startup, as a member without ages does, and so has no more room than
+  /// either.
+  private void restartAll(Duration retention) {
+    // Times are recorded to a second, and read once a second.
+    var expiry = retention.plusSeconds(2);
+    hasRightClocks = true;
+    cluster.runFor(2 * expiry.toNanos());
+    long datedFrom = newest;
+    rewrite(70);
+    for (var machine : machines.values()) {
+      machine.member().crash(false);
+      if (random.nextInt(4) > 0) {
+        machine.disk().loseAges();
+      }
+    }
+    cluster.runFor(expiry.toNanos() * random.nextInt(1, 5) / 3);
+    long twin = compactions.olderThan(expiry);
+    cluster.members().forEach(SimulatedMember::start);
+    awaitConvergence();
+    cluster.runFor(cluster.limits().requestTimeout().toNanos());
+    if (twin > datedFrom) {
+      writes.compareWith(at -> compactions.leavesRoom(at, twin));
+      cluster.tally().add("restarts after which the twin compacts");
+    }
+    rewrite(70);
+  }
+
+  /// Adds history, one write after the other.
+  private void rewrite(int percent) {
+    for (int i = 0; i < percent; i++) {
+      var running = running();
+      var at = running.get(random.nextInt(running.size()));
+      writes.put(at, "/large", VALUE);
+      awaitLiveness(Property.CLIENTS_SERVED, "a write does not end", () -> at.writes == 0);
+    }
   }
 
   /// A client retries at each tick, which can keep a leader with a small limit full.

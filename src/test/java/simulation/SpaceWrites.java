@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.EtcdError;
 import sampo.etcd.EtcdException;
@@ -26,6 +27,7 @@ import sampo.util.threads.Failures;
 /// - A put that is rejected is never applied. Each value has a number of its own.
 /// - The modest writer never gets PREFIX_FULL. It has one key at a time, so it does not grow.
 /// - If all members protect the quota, it never gets NO_SPACE without an [Excuse].
+/// - Nor does any writer, where a twin has room ([#compareWith]).
 final class SpaceWrites {
 
   static final String MODEST = "/registry/leases/";
@@ -57,6 +59,7 @@ final class SpaceWrites {
   private final Map<SpaceMember, Compaction> compactions = new HashMap<>();
   private long lastWithoutAlarm;
   private int number;
+  private Predicate<SpaceMember> twinHasRoom = _ -> false;
 
   SpaceWrites(SimulatedCluster cluster, SpaceSetup setup) {
     this.cluster = cluster;
@@ -71,6 +74,11 @@ final class SpaceWrites {
   /// The keys of which a put has succeeded.
   Set<String> acknowledged() {
     return acknowledged;
+  }
+
+  /// From now on, a write must get the room that another implementation would have.
+  void compareWith(Predicate<SpaceMember> twin) {
+    twinHasRoom = twin;
   }
 
   void put(SpaceMember at, String key, int bytes) {
@@ -104,6 +112,12 @@ final class SpaceWrites {
       }
       if (key.startsWith(MODEST)) {
         checkModest(at, error);
+      }
+      if (error == EtcdError.NO_SPACE && twinHasRoom.test(at)) {
+        if (excuse() == null) {
+          cluster.fail(Property.EXPIRED_HISTORY_YIELDS.violation(at + " lacks its twin's room"));
+        }
+        cluster.tally().add("excused: writes without the room of the twin");
       }
     } else {
       cluster.fail(Failures.cause(failure));

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.service.space.Compactor;
 
-/// The file with the ages of revisions. Without it, their retention begins again. Thread-safe.
+/// The file with the ages of revisions. Without it, history stays longer. Thread-safe.
 public final class StoredAges implements Compactor.AgesFile {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");

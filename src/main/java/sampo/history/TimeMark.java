@@ -59,6 +59,11 @@ public record TimeMark(
         after, Math.min(last, revision), firstMillis, lastMillis, user, clock, stepped);
   }
 
+  /// This mark with all revisions since an earlier one.
+  public TimeMark following(TimeMark earlier) {
+    return new TimeMark(earlier.last, last, firstMillis, lastMillis, "", clock, stepped);
+  }
+
   public TimeMark withoutUser() {
     return new TimeMark(after, last, firstMillis, lastMillis, "", clock, stepped);
   }

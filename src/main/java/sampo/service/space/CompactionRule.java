@@ -12,12 +12,15 @@ import java.util.List;
 /// |---|---|---|
 /// | none | due and archived | the same |
 /// | high | expired and archived | due and archived |
-/// | tight | settled and archived | due |
-/// | full | archived; then all, if writes are overdue | due; the same if Kubernetes is stopped |
+/// | tight | settled and archived | due; dated, for the last of the room |
+/// | full | archived; then all, if writes are overdue | dated; the same if Kubernetes is stopped |
 final class CompactionRule {
 
   /// From 75 % on. That is below the levels at which `doctor` and the alerts report a store.
   private static final double HIGH_MARGIN = 0.25;
+
+  /// From 97 % on, the next writes would raise the alarm. Only then is a wall clock believed.
+  private static final double LAST_MARGIN = 0.03;
 
   private CompactionRule() {}
 
@@ -56,10 +59,17 @@ final class CompactionRule {
   ///
   /// @param due expired when the retention was last due
   /// @param expired older than the retention
+  /// @param dated older than a periodic retention, possibly only by a wall clock
   /// @param settled older than a request timeout, so that clients had the time to resume from it
   /// @param restorable in the archive, with all revisions before it; `newest` without an archive
   record Revisions(
-      long compacted, long due, long expired, long settled, long restorable, long newest) {}
+      long compacted,
+      long due,
+      long expired,
+      long dated,
+      long settled,
+      long restorable,
+      long newest) {}
 
   /// @param fill with the write that waits or was rejected. It reaches 1 where writes stop, which
   ///   under the alarm is the level at which that ends.
@@ -98,7 +108,7 @@ final class CompactionRule {
 
   /// History fills a limit.
   ///
-  /// @param isYoung whether the compaction passes the retention
+  /// @param isYoung whether the compaction passes the retention, as the member has counted it
   /// @param isUnarchived whether it passes what the archive restores
   record MakeRoom(long revision, Limit limit, boolean isYoung, boolean isUnarchived)
       implements Decision {}
@@ -167,7 +177,7 @@ final class CompactionRule {
       boolean helps = evidence.files == Files.UNRETURNED || isOverdue;
       return mayPass && helps ? new GiveBack() : Keep.SPARED;
     }
-    long revision = mayPass ? reach(evidence, need) : revisions.due;
+    long revision = mayPass ? reach(evidence, need) : beyondRetention(evidence, use);
     if (revision > revisions.compacted) { // only then is the walk of the index worth its time
       double share = use.fill.excess(need == Need.HIGH ? HIGH_MARGIN : use.margin);
       revision = Math.min(revision, evidence.history.revisionThatFrees(use.limit, share));
@@ -176,6 +186,14 @@ final class CompactionRule {
         ? new MakeRoom(
             revision, use.limit, revision > revisions.expired, revision > revisions.restorable)
         : Keep.SPARED;
+  }
+
+  /// A disk gets the space back only later, so its whole margin is the last of its room.
+  private static long beyondRetention(Evidence evidence, Use use) {
+    Revisions revisions = evidence.revisions;
+    boolean isLast =
+        evidence.isAlarmed || use.limit == Limit.DISK || use.fill.leavesAtMost(LAST_MARGIN);
+    return isLast ? Math.max(revisions.due, revisions.dated) : revisions.due;
   }
 
   private static long reach(Evidence evidence, Need need) {

@@ -166,7 +166,13 @@ public final class Compactor {
     View view = sources.store.view();
     this.firstRevision = view.revision();
     this.retention =
-        new Retention(settings.autoCompaction(), sources.ages, sources.thread, view, askedAt);
+        new Retention(
+            settings.autoCompaction(),
+            sources.ages,
+            sources.thread,
+            member.time()::millis,
+            view,
+            askedAt);
   }
 
   void sawKubernetes() {
@@ -191,7 +197,8 @@ public final class Compactor {
     recent.record(now, view.revision());
     retention.tick(view, now);
     boolean isStopped = isStopped();
-    unawaitedAt = protects && isStopped && !quota.isAlarmed() ? unawaitedAt : now;
+    unawaitedAt =
+        (protects || hasDatedHistory()) && isStopped && !quota.isAlarmed() ? unawaitedAt : now;
     // A write waits for half of the timeout, so a stalled watcher fails none.
     var lag = now - unawaitedAt >= timeout.toNanos() / 3 ? timeout.dividedBy(3) : timeout;
     sources.store.events().spareWatchersAfter(recent.olderThan(lag, now));
@@ -200,10 +207,17 @@ public final class Compactor {
     }
     if (isStopped || now - askedAt >= member.limits().electionTimeout().toNanos()) {
       askedAt = now;
-      if (retention.due() > Math.max(0, view.compactRevision()) || mandate() != Mandate.NONE) {
+      if (retention.due() > Math.max(0, view.compactRevision())
+          || hasDatedHistory()
+          || mandate() != Mandate.NONE) {
         run(requests, freed);
       }
     }
+  }
+
+  /// Whether the store still has the rows of revisions that are older than a periodic retention.
+  boolean hasDatedHistory() {
+    return retention.dated() > Math.max(1, sources.store.sweptRevision());
   }
 
   private boolean isStopped() {
@@ -276,6 +290,7 @@ public final class Compactor {
             Math.max(0, view.compactRevision()),
             retention.due(),
             retention.expired(),
+            retention.dated(),
             settled,
             Math.min(view.revision(), sources.archive.restorable()),
             view.revision());
@@ -335,6 +350,10 @@ public final class Compactor {
 
   private void log(CompactionRule.MakeRoom room) {
     boolean isYoung = room.isYoung() && retention.isSet();
+    String young =
+        room.revision() <= retention.dated()
+            ? ". Only its recorded times show that this history is older than the retention"
+            : ". This has removed history within --auto-compaction-retention";
     LOGGER
         .atLevel(isYoung || room.isUnarchived() ? Level.WARN : Level.INFO)
         .log(
@@ -342,7 +361,7 @@ public final class Compactor {
                 + " for writes{}{}",
             room.revision(),
             room.limit().name().toLowerCase(Locale.ROOT),
-            isYoung ? ". This has removed history within --auto-compaction-retention" : "",
+            isYoung ? young : "",
             room.isUnarchived() ? ". The archive cannot restore all of this history" : "");
   }
 }

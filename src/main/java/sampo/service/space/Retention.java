@@ -2,15 +2,21 @@ package sampo.service.space;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import sampo.config.AutoCompaction;
+import sampo.history.ClockReading;
+import sampo.history.HistoryException;
 import sampo.state.mvcc.View;
 
 /// Tells which revisions `--auto-compaction-retention` lets go, on the schedule of etcd
 /// (https://etcd.io/docs/latest/op-guide/maintenance/#auto-compaction).
 ///
 /// The age of a revision is the time for which this member has run since it applied it. Each member
-/// counts, so that a new leader knows the ages, and a file carries them over a restart. Only one
-/// thread may call [#tick], which does not block.
+/// counts, so that a new leader knows the ages, and a file carries them over a restart.
+///
+/// That count is too low for revisions from before the startup if the member was stopped, has no
+/// such file, or has received them from a peer. [#dated] also asks the times that the store
+/// records, which are those of wall clocks. Only one thread may call [#tick], which does not block.
 final class Retention {
 
   /// Without a retention, history of this age goes once the store is three quarters full. Under
@@ -30,20 +36,35 @@ final class Retention {
   private final RevisionAges ages;
   private final Compactor.AgesFile file;
   private final Executor writer;
+  private final LongSupplier wallClock;
+  private final long startedAt;
+  private final long startedMillis;
   private long sampledAt;
   private long dueAt;
   private long writtenAt;
   private volatile long expired;
   private volatile long due;
+  private volatile long recorded;
 
+  /// @param writer runs what reads or writes the disk
+  /// @param wallClock in milliseconds
   /// @param now nanoseconds of the monotonic clock
-  Retention(AutoCompaction setting, Compactor.AgesFile file, Executor writer, View view, long now) {
+  Retention(
+      AutoCompaction setting,
+      Compactor.AgesFile file,
+      Executor writer,
+      LongSupplier wallClock,
+      View view,
+      long now) {
     this.setting = setting;
     this.file = file;
     this.writer = writer;
     this.period = setting instanceof AutoCompaction.Periodic(var time) ? time : UNSET;
     this.interval = Math.min(period.toNanos(), LONGEST_INTERVAL.toNanos());
     this.ages = new RevisionAges(period);
+    this.wallClock = wallClock;
+    this.startedAt = now;
+    this.startedMillis = wallClock.getAsLong();
     this.sampledAt = now;
     this.writtenAt = now;
     this.dueAt = now;
@@ -52,6 +73,7 @@ final class Retention {
       if (text.startsWith(header(view))) {
         ages.restore(text.substring(header(view).length()), now, view.revision());
       }
+      writer.execute(() -> readTimes(view, now));
     }
     ages.record(now, view.revision());
   }
@@ -86,7 +108,28 @@ final class Retention {
         && view.compactRevision() < view.revision()
         && now - writtenAt >= LEAST_BETWEEN_WRITES.toNanos()) {
       writtenAt = now;
-      writer.execute(() -> file.write(header(view) + ages.toText(now)));
+      writer.execute(
+          () -> {
+            file.write(header(view) + ages.toText(now));
+            readTimes(view, now);
+          });
+    }
+  }
+
+  /// Dates only revisions that were written before the startup, because this process has counted
+  /// the others. It goes on for a second period, for those that the member had to catch up with.
+  private void readTimes(View view, long now) {
+    var uptime = Duration.ofNanos(now - startedAt);
+    if (uptime.dividedBy(2).compareTo(period) > 0) {
+      return;
+    }
+    // After a step of the wall clock, the earlier of both readings keeps more.
+    var wall = ClockReading.of(Math.min(wallClock.getAsLong(), startedMillis + uptime.toMillis()));
+    try {
+      recorded =
+          view.times().revisionOlderThan(uptime.compareTo(period) > 0 ? uptime : period, wall);
+    } catch (HistoryException unknown) {
+      // No time is that old, or a clock has stepped since. The last result stays true.
     }
   }
 
@@ -97,6 +140,12 @@ final class Retention {
   /// The newest revision that is older than the retention; 0 if there is none.
   long expired() {
     return expired;
+  }
+
+  /// The newest revision that is older than a periodic retention, by the count or by its recorded
+  /// time; 0 if there is none. A wrong clock can make it too high.
+  long dated() {
+    return setting instanceof AutoCompaction.Periodic ? Math.max(expired, recorded) : 0;
   }
 
   /// The value of [#expired] when a compaction was last due: once per period, and at least hourly.

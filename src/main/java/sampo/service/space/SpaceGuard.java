@@ -25,6 +25,8 @@ import sampo.state.mvcc.View;
 /// 2. A write that may create keys in a full prefix is rejected ([PrefixLimits]).
 /// 3. A write for which only history leaves no room waits, and its member compacts.
 /// 4. If that takes too long, or current keys fill the store, the [Quota] raises the alarm.
+///
+/// Without the flag, steps 3 and 4 apply while the store has history beyond a periodic retention.
 public final class SpaceGuard implements RaftRequests.SpaceCheck {
 
   private final MemberContext member;
@@ -67,7 +69,7 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
     boolean isAlarmed = quota.isAlarmed();
     if (isAlarmed) {
       noteKubernetes(request);
-    } else if (!checksPrefixes) {
+    } else if (!checksPrefixes && !compactor.hasDatedHistory()) {
       var rejected = quota.check(requests, request, flow);
       if (rejected != null) {
         noteRejected(request);
@@ -142,7 +144,8 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
   }
 
   private boolean mayWait(long cost, long sinceNanos) {
-    return protects
+    // Without the flag, nothing hastens the rewriting that a full disk waits for.
+    return (protects || (compactor.hasDatedHistory() && cost <= disk.room()))
         && !quota.isAlarmed()
         && member.time().nanoTime() - sinceNanos < member.limits().requestTimeout().toNanos() / 2
         && compactor.canMakeRoomFor(cost);
@@ -166,7 +169,7 @@ public final class SpaceGuard implements RaftRequests.SpaceCheck {
     compactor.tick(requests, this::release);
     boolean hasRoom = quota.fits(0);
     // Writes in flight can take the store above its limit until the compaction is done.
-    if (quota.isAlarmed() || !protects || !(hasRoom || mayWait(0, lastRoomNanos))) {
+    if (quota.isAlarmed() || (hasRoom ? !protects : !mayWait(0, lastRoomNanos))) {
       quota.tick(requests, protects || (quota.isAlarmed() && compactor.mandate() != Mandate.NONE));
     }
   }

@@ -1,7 +1,9 @@
 package sampo.state.mvcc;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.AbstractList;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +32,10 @@ public final class RevisionTimes {
 
   /// Old marks are deleted this many at a time, and this many late for readers that are running.
   private static final int CHUNK = 1024;
+
+  /// The first mark of each chunk stays as a sample, for a retention that is longer than the marks
+  /// cover. This many are kept: two years of writes in every second.
+  static final int MAX_SAMPLES = 1 << 16;
 
   private final Backend backend;
   private final LongSupplier revision;
@@ -100,8 +106,12 @@ public final class RevisionTimes {
   static void trim(long number, Backend.Sink sink) {
     long end = number - MAX_MARKS - CHUNK;
     if (end > 0 && number % CHUNK == 0) {
-      for (long old = end - CHUNK; old < end; old++) {
+      for (long old = end - CHUNK + 1; old < end; old++) {
         sink.delete(key(old));
+      }
+      long sample = number - (long) MAX_SAMPLES * CHUNK;
+      if (sample >= 0) {
+        sink.delete(key(sample));
       }
     }
   }
@@ -129,6 +139,39 @@ public final class RevisionTimes {
     var marks = new Marks();
     return new Timeline(marks, marks.steps(), current)
         .find(moment, now, now.stepped() - steppedAtNewest);
+  }
+
+  /// A revision that the store had `age` ago or earlier: that of [#find], or else that of a sample.
+  ///
+  /// @throws HistoryException if the age is ambiguous, or greater than that of all samples
+  public long revisionOlderThan(Duration age, ClockReading now) {
+    var moment = new Moment.Ago(age);
+    try {
+      return find(moment, now).revision();
+    } catch (HistoryException unknown) {
+      if (!unknown.isTooOld()) {
+        throw unknown;
+      }
+      return samplesBackTo(now.millis() - age.toMillis()).find(moment, now, 0).revision();
+    }
+  }
+
+  /// The revisions between two samples get the time of the later one, so none seems too old.
+  private Timeline samplesBackTo(long millis) {
+    long current = revision.getAsLong();
+    OpenMark last = newest;
+    var samples = new ArrayDeque<TimeMark>(last.number() < 0 ? List.of() : List.of(last.mark()));
+    long number = Math.floorDiv(last.number() - 1, CHUNK) * CHUNK;
+    for (; number >= 0 && samples.getFirst().lastMillis() > millis; number -= CHUNK) {
+      byte[] value = backend.get(key(number));
+      if (value == null) { // older releases keep no samples
+        break;
+      }
+      TimeMark earlier = parse(number, value).mark();
+      samples.addFirst(samples.removeFirst().following(earlier));
+      samples.addFirst(earlier);
+    }
+    return Timeline.of(samples, current);
   }
 
   /// The mark that contains a revision; null if its time is not recorded.

@@ -14,12 +14,15 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sampo.config.AutoCompaction;
 import sampo.datadir.StoredAges;
 import sampo.etcd.etcdserverpb.AlarmRequest;
 import sampo.etcd.etcdserverpb.AlarmRequest.AlarmAction;
 import sampo.etcd.etcdserverpb.AlarmType;
 import sampo.fixture.JvmMember;
+import sampo.fixture.ManualTime;
 import sampo.history.ClockReading;
 import sampo.raft.MemberId;
 import sampo.service.request.Caller;
@@ -152,7 +155,13 @@ final class AutoCompactionTest {
       }
       var setting = new AutoCompaction.Periodic(Duration.ofMinutes(3));
       var retention =
-          new Retention(setting, new StoredAges(directory), Runnable::run, store.view(), 0);
+          new Retention(
+              setting,
+              new StoredAges(directory),
+              Runnable::run,
+              () -> right + 2000,
+              store.view(),
+              0);
 
       retention.tick(store.view(), Duration.ofSeconds(160).toNanos());
       assertThat(retention.due()).isZero();
@@ -178,6 +187,72 @@ final class AutoCompactionTest {
     stored.write(text);
     pass(keepingMinutes(10), 5, MINUTE);
     assertThat(compacted).isNotEmpty();
+  }
+
+  /// Writes half percents of the quota, which a leader has dated some minutes before each startup.
+  private void writeDated(int count, int minutes) {
+    member.dateWritesAt(ManualTime.START.minus(Duration.ofMinutes(minutes)));
+    new GuardedMember(member, false).puts(count, _ -> "k", VALUE);
+    member.dateWritesAt(ManualTime.START);
+  }
+
+  /// No tick comes between these writes, so they have to wait for the compaction.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void historyOfUncountedAgeGivesItsRoomToWrites(boolean leads) {
+    writeDated(120, 11);
+    if (!leads) {
+      member.cluster().elect(member.cluster().add(new MemberId(1)));
+    }
+    var running = keepingMinutes(10);
+
+    assertThat(running.puts(180, _ -> "k", VALUE)).isEqualTo(GuardedMember.OK);
+    assertThat(running.isAlarmed()).isFalse();
+  }
+
+  @Test
+  void aMemberThatCatchesUpAfterItsStartupDatesWhatItReceives() {
+    var running = keepingMinutes(10);
+    writeDated(120, 11);
+    pass(running, 1, MINUTE);
+
+    assertThat(running.puts(180, _ -> "k", VALUE)).isEqualTo(GuardedMember.OK);
+  }
+
+  /// The member cannot tell these times from those of a wrong clock.
+  @Test
+  void recordedTimesRemoveNothingWhileThereIsRoom() {
+    writeDated(120, 2 * 24 * 60);
+    var running = keepingMinutes(10);
+    running.puts(71, _ -> "k", VALUE);
+    pass(running, 2, Duration.ofSeconds(1));
+    assertThat(compacted).isEmpty();
+
+    running.puts(4, _ -> "k", VALUE);
+    running.pass(1);
+
+    assertThat(running.view().compactRevision()).isBetween(30L, 40L);
+  }
+
+  @Test
+  void historyWithinTheRetentionByItsRecordedTimesStays() {
+    writeDated(20, 11);
+    writeDated(100, 9);
+    var running = keepingMinutes(10);
+
+    assertThat(running.puts(120, _ -> "k", VALUE)).isEqualTo("NO_SPACE");
+    assertThat(running.view().compactRevision()).isEqualTo(21);
+  }
+
+  @Test
+  void aMemberThatHasRunForTwoRetentionsBelievesNoClock() {
+    var running = keepingMinutes(10);
+    pass(running, 20, MINUTE);
+    writeDated(120, 2 * 24 * 60);
+    pass(running, 1, MINUTE);
+
+    assertThat(running.puts(120, _ -> "k", VALUE)).isEqualTo("NO_SPACE");
+    assertThat(running.view().compactRevision()).isOne();
   }
 
   @Test

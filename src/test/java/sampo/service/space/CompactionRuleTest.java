@@ -27,8 +27,9 @@ final class CompactionRuleTest {
   private static final int SEEDS = 20_000;
   private static final long NEWEST = 100_000;
   private static final double MARGIN = 0.03;
+  private static final double MARGIN_WITHOUT_THE_FLAG = 0.1;
 
-  private static Evidence evidence(SplittableRandom random) {
+  private static Evidence evidence(SplittableRandom random, double margin) {
     long compacted = revision(random, NEWEST / 2);
     long expired = revision(random, NEWEST);
     long restorable = random.nextBoolean() ? NEWEST : revision(random, NEWEST);
@@ -37,6 +38,7 @@ final class CompactionRuleTest {
             compacted,
             revision(random, expired + 1),
             expired,
+            random.nextBoolean() ? expired : Math.max(expired, revision(random, NEWEST)),
             revision(random, NEWEST),
             restorable,
             NEWEST);
@@ -46,7 +48,7 @@ final class CompactionRuleTest {
         random.nextInt(4) == 0,
         oneOf(random, Writes.values()),
         revisions,
-        Stream.of(Limit.values()).map(limit -> new Use(limit, fill(random), MARGIN)).toList(),
+        Stream.of(Limit.values()).map(limit -> new Use(limit, fill(random), margin)).toList(),
         oneOf(random, Files.values()),
         (_, share) -> Math.min(NEWEST, compacted + (long) Math.ceil(share * (NEWEST - compacted))));
   }
@@ -67,9 +69,16 @@ final class CompactionRuleTest {
   /// Checks a property wherever it applies, and that it applies often.
   private static void forAll(
       BiPredicate<Evidence, Decision> applies, BiConsumer<Evidence, Decision> property) {
+    forAll(MARGIN, applies, property);
+  }
+
+  private static void forAll(
+      double margin,
+      BiPredicate<Evidence, Decision> applies,
+      BiConsumer<Evidence, Decision> property) {
     int applied = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Evidence evidence = evidence(new SplittableRandom(seed));
+      Evidence evidence = evidence(new SplittableRandom(seed), margin);
       Decision decision = CompactionRule.decide(evidence);
       if (applies.test(evidence, decision)) {
         applied++;
@@ -114,14 +123,14 @@ final class CompactionRuleTest {
   @Test
   void theNewestRevisionsGoOnlyForAWriteThatDoesNotFit() {
     forAll(
-        (e, d) -> target(d) > Math.max(e.revisions().expired(), e.revisions().settled()),
+        (e, d) -> target(d) > Math.max(e.revisions().dated(), e.revisions().settled()),
         (e, d) -> assertThat(reason(e, d).used()).isGreaterThanOrEqualTo(1));
   }
 
   @Test
   void historyThatNeitherHasExpiredNorIsArchivedGoesLast() {
     forAll(
-        (e, d) -> target(d) > Math.max(e.revisions().expired(), e.revisions().restorable()),
+        (e, d) -> target(d) > Math.max(e.revisions().dated(), e.revisions().restorable()),
         (e, _) -> {
           assertThat(e.writes()).isEqualTo(Writes.OVERDUE);
           assertThat(e.revisions().restorable()).isLessThanOrEqualTo(e.revisions().compacted());
@@ -131,7 +140,7 @@ final class CompactionRuleTest {
   @Test
   void withoutTheFlagOnlyAStoppedKubernetesPassesTheRetention() {
     forAll(
-        (e, d) -> e.mandate() != Mandate.PROTECTION && target(d) > e.revisions().due(),
+        (e, d) -> e.mandate() != Mandate.PROTECTION && target(d) > e.revisions().dated(),
         (e, d) -> {
           assertThat(e.mandate()).isEqualTo(Mandate.KUBERNETES);
           assertThat(reason(e, d).used()).isGreaterThanOrEqualTo(1);
@@ -140,6 +149,19 @@ final class CompactionRuleTest {
     forAll(
         (_, d) -> d instanceof GiveBack,
         (e, _) -> assertThat(e.mandate()).isNotEqualTo(Mandate.NONE));
+  }
+
+  @Test
+  void whatOnlyAWallClockCallsExpiredGoesOnlyForTheLastOfTheRoom() {
+    forAll(
+        MARGIN_WITHOUT_THE_FLAG,
+        (e, d) -> e.mandate() == Mandate.NONE && target(d) > e.revisions().expired(),
+        (e, d) ->
+            assertThat(
+                    reason(e, d).used() >= 0.97
+                        || e.isAlarmed()
+                        || ((MakeRoom) d).limit() == Limit.DISK)
+                .isTrue());
   }
 
   @Test

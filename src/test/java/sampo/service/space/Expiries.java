@@ -22,7 +22,7 @@ public final class Expiries {
     for (var time = RETENTION.dividedBy(10);
         time.compareTo(RETENTION) <= 0;
         time = time.plusMillis(100)) {
-      var retention = new Retention(setting, () -> text, Runnable::run, view, 0);
+      var retention = new Retention(setting, () -> text, Runnable::run, () -> 0, view, 0);
       retention.tick(view, time.toNanos());
       if (retention.expired() > last) {
         last = retention.expired();

@@ -309,4 +309,57 @@ final class RevisionTimesTest {
     assertThat(at(5000)).isOne();
     assertThatThrownBy(() -> at(4999)).hasMessageContaining("older than");
   }
+
+  /// Writes revision `n + 2` at second `n`. The clock steps forward at second 3000.
+  private RevisionTimes afterSteadyWrites(int seconds, long step) {
+    backend.write(
+        sink -> {
+          for (int n = 0; n < seconds; n++) {
+            long stepped = n < 3000 ? 0 : step;
+            long time = START + n * 1000L + stepped;
+            var mark = new TimeMark(n + 1L, n + 2L, time, time, "", 7, stepped);
+            RevisionTimes.write(OpenMark.of(n, stepped == 0 ? 0 : 3000, mark), sink);
+            RevisionTimes.trim(n, sink);
+          }
+        },
+        false);
+    return new RevisionTimes(backend, () -> seconds + 1L);
+  }
+
+  @Test
+  void samplesDateRevisionsThatAreOlderThanAllMarks() {
+    int seconds = RevisionTimes.MAX_MARKS + 9000;
+    var times = afterSteadyWrites(seconds, 0);
+    var now = ClockReading.of(START + seconds * 1000L);
+
+    for (long second : List.of(0, 1, 1023, 1024, 1025, 5000, 8999, 9000, 9001)) {
+      assertThat(times.revisionOlderThan(Duration.ofSeconds(seconds - second), now))
+          .isEqualTo(2 + (second < 9000 ? second / 1024 * 1024 : second));
+    }
+    assertThatThrownBy(() -> times.revisionOlderThan(Duration.ofSeconds(seconds + 1L), now))
+        .hasMessageContaining("older than");
+
+    // The number of samples is bounded too.
+    backend.write(sink -> RevisionTimes.trim(RevisionTimes.MAX_SAMPLES * 1024L, sink), false);
+    assertThatThrownBy(() -> times.revisionOlderThan(Duration.ofSeconds(seconds), now))
+        .hasMessageContaining("older than");
+  }
+
+  @Test
+  void aStepOfTheClockDoesNotAgeSamples() {
+    int seconds = RevisionTimes.MAX_MARKS + 9000;
+    long step = Duration.ofDays(30).toMillis();
+    var times = afterSteadyWrites(seconds, step);
+    var now = ClockReading.of(START + seconds * 1000L + step);
+
+    assertThatThrownBy(() -> times.revisionOlderThan(Duration.ofDays(14), now))
+        .hasMessageContaining("ambiguous");
+  }
+
+  @Test
+  void aStoreWithoutTimesHasNoOldRevision() {
+    write("", -1);
+    assertThatThrownBy(() -> store.times().revisionOlderThan(Duration.ofDays(1), LATER))
+        .isInstanceOf(HistoryException.class);
+  }
 }
