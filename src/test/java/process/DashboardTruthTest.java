@@ -64,12 +64,12 @@ final class DashboardTruthTest {
     browser.awaitText("If one more member fails");
   }
 
-  /// The exceptions are those of a view, of the frame, of a handler and of a promise.
+  /// The exceptions are those of a view, of an effect, of a handler and of a promise.
   @ParameterizedTest
   @ValueSource(
       strings = {
         "Intl.DateTimeFormat = fail; location.hash = '#health'",
-        "Object.hasOwn = fail",
+        "document.__defineSetter__('title', fail); location.hash = '#load'",
         "addEventListener('click', fail, {once: true}); document.body.click()",
         "Promise.resolve().then(fail)"
       })
