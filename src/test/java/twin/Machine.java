@@ -97,14 +97,18 @@ final class Machine {
     }
   }
 
+  /// The warnings and errors since the last startup.
+  List<String> complaints() {
+    List<String> lines = member.log();
+    return Server.complaints(lines.subList(linesBeforeStart, lines.size()));
+  }
+
   /// The outcome of a member that does not serve.
   Outcome refusal() throws IOException {
-    List<String> lines = member.log();
-    var complaints = Server.complaints(lines.subList(linesBeforeStart, lines.size()));
     boolean waits = member.isRunning();
     return refusal(
         member.name() + (waits ? " waits" : " ends"),
-        complaints,
+        complaints(),
         waits ? List.of() : Trees.changed(at(Place.DATA), files),
         at(Place.DATA));
   }

@@ -25,7 +25,8 @@ import twin.Step.Place;
 /// One sequence on the processes of one server.
 final class Trial implements AutoCloseable {
 
-  /// A member that listens for its peers and has not served for so long counts as waiting.
+  /// A member that listens for its peers and has not served for so long counts as waiting, if it
+  /// names a cause. Otherwise the machine may only be busy.
   private static final Duration WAITING = Duration.ofSeconds(30);
 
   /// The time between a swap and the restart, in which a member looks at its files several times.
@@ -174,8 +175,7 @@ final class Trial implements AutoCloseable {
     within(
         Member.TIMEOUT,
         () -> silent.stream().allMatch(each -> !each.member().isRunning() || each.listens()));
-    within(
-        WAITING,
+    Callable<Boolean> allServeOrEnd =
         () -> {
           for (Machine machine : List.copyOf(silent)) {
             var keys = machine.read();
@@ -185,7 +185,11 @@ final class Trial implements AutoCloseable {
             }
           }
           return silent.stream().noneMatch(each -> each.member().isRunning());
-        });
+        };
+    if (!within(WAITING, allServeOrEnd)
+        && silent.stream().anyMatch(each -> each.complaints().isEmpty())) {
+      within(Member.TIMEOUT, allServeOrEnd);
+    }
     for (Machine machine : silent) {
       outcomes.add(machine.refusal());
     }
