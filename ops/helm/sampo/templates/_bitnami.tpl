@@ -134,8 +134,10 @@ which a namespace may forbid, so releases with Sampo's own name stay without it.
     {{- include "sampo.errorIfNew" (list $ "extraEnvVars: ETCD_DATA_DIR is outside of the volume, so the data are lost with the pod: remove the variable") }}
   {{- else if and (eq .name "ETCD_INITIAL_CLUSTER_STATE") (has $value (list "new" "existing")) }}
     {{- include "sampo.errorIfNew" (list $ "extraEnvVars: with ETCD_INITIAL_CLUSTER_STATE=%s, pods do not add themselves to the cluster: remove the variable" $value) }}
-  {{- else if and (regexMatch "^ETCD_(START_FROM_SNAPSHOT|DISASTER_RECOVERY)$" .name) (has $value (list "yes" "true")) }}
-    {{- include "sampo.errorIfNew" (list $ "extraEnvVars: %s has no effect: use the values of startFromSnapshot and disasterRecovery" .name) }}
+  {{- else if and (regexMatch "^ETCD_(START_FROM_SNAPSHOT|DISASTER_RECOVERY)$" .name) (has (lower $value) (list "yes" "true" "1")) }}
+    {{- include "sampo.errorUnlessRunning" (list $ "extraEnvVars: %s is not for this chart: use the values of startFromSnapshot and disasterRecovery" .name) }}
+  {{- else if and (eq .name "ALLOW_NONE_AUTHENTICATION") (has (lower $value) (list "no" "false" "0")) (not (include "sampo.hasRoot" $)) }}
+    {{- include "sampo.errorUnlessRunning" (list $ "extraEnvVars: ALLOW_NONE_AUTHENTICATION asks for authentication, which is off: set auth.rbac.create=true") }}
   {{- else if or $missing (regexMatch "^(ALLOW_NONE_AUTHENTICATION|BITNAMI_.*|GO(MAXPROCS|GC|MEMLIMIT)|ETCD_(ON_K8S|CLUSTER_DOMAIN|DISABLE_(PRESTOP|STORE_MEMBER_ID)))$" .name) }}
     {{- include "sampo.add" (list $ "unused" (print "extraEnvVars." .name)) }}
   {{- end }}

@@ -7,7 +7,7 @@ were written for other charts. It fails with all errors at once, and leaves the 
   {{- $_ = set . "Review" (dict "names" (.Files.Get "names.yaml" | fromYaml) "errors" list "warnings" list "unused" list "ofOthers" list) }}
   {{- $_ = include "sampo.sortNames" (list . "." .Values) }}
   {{- if not .Review.errors }}
-    {{- range list "adoptOlderNames" "adoptImage" "adoptResources" "adoptLabels" "reviewAuth" "reviewStorage" "reviewPaths" "reviewVariables" "reviewEffects" "reviewPredecessor" }}
+    {{- range list "adoptOlderNames" "adoptImage" "adoptResources" "adoptLabels" "reviewTexts" "reviewAuth" "reviewStorage" "reviewPaths" "reviewVariables" "reviewEffects" "reviewPredecessor" }}
       {{- $_ = include (print "sampo." .) $ }}
     {{- end }}
   {{- end }}
@@ -38,6 +38,14 @@ Those charts have rejected all names of other charts. */}}
 {{- include (ternary "sampo.error" "sampo.warn" (hasKey (first .).Review "hasOtherNames")) . }}
 {{- end }}
 
+{{- /* For a value that asks for protection or for data in vain: as errorIfNew, but also an error for a release that has no
+members yet. One that runs must still be upgraded. */}}
+{{- define "sampo.errorUnlessRunning" -}}
+{{- $ := first . }}
+{{- $runs := or $.Release.IsUpgrade (lookup "apps/v1" "StatefulSet" $.Release.Namespace (include "sampo.fullname" $)) }}
+{{- include (empty $runs | ternary "sampo.error" "sampo.errorIfNew") . }}
+{{- end }}
+
 {{- define "sampo.format" -}}
 {{- $arguments := prepend (rest .) "" }}
 {{- range $i, $part := splitList "%s" (first .) }}{{ index $arguments $i }}{{ $part }}{{ end }}
@@ -59,6 +67,21 @@ These values belong to a parent or to another chart, and have no effect here: {{
 {{- end }}
 {{- end }}
 
+{{- /* YAML reads 0123456 as 42798, 1.10 as 1.1 and "no" as false, and the chart never sees what was written. Helm makes floats
+of the numbers in files; the integers of --set are exact. The password counts only until its secret exists. */}}
+{{- define "sampo.reviewTexts" -}}
+{{- $rbac := .Values.auth.rbac }}
+{{- $texts := dict "auth.rbac.rootPassword" $rbac.rootPassword "initialClusterToken" .Values.initialClusterToken "image.tag" .Values.image.tag
+  "startFromSnapshot.snapshotFilename" (.Values.startFromSnapshot).snapshotFilename }}
+{{- range $name, $value := $texts }}
+  {{- if or (kindIs "float64" $value) (kindIs "bool" $value) }}
+    {{- $installs := and (eq $name "auth.rbac.rootPassword") (include "sampo.hasRoot" $) (not $rbac.existingSecret)
+      (not (lookup "v1" "Secret" $.Release.Namespace (include "sampo.fullname" $))) }}
+    {{- include (empty $installs | ternary "sampo.warn" "sampo.error") (list $ "%s is a number or a boolean in YAML, which may have changed it: put it in quotes" $name) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "sampo.reviewAuth" -}}
 {{- $rbac := .Values.auth.rbac }}
 {{- $client := .Values.auth.client }}
@@ -68,16 +91,18 @@ These values belong to a parent or to another chart, and have no effect here: {{
     {{- /* Bitnami's older charts know only "enabled", and "create" may be this chart's default. Its newer ones enable
     authentication here. A password, or a value that only they have, shows that they are meant. */}}
     {{- $meant := or $rbac.rootPassword $rbac.existingSecret (not (dig "allowNoneAuthentication" true $rbac)) (not $token.enabled) }}
-    {{- include (empty $meant | ternary "sampo.warn" "sampo.errorIfNew") (list . "auth.rbac.enabled=false switches authentication off, although auth.rbac.create is true: give both the same value") }}
+    {{- $finding := empty $meant | ternary "sampo.warn" "sampo.errorIfNew" }}
+    {{- if not (dig "allowNoneAuthentication" true $rbac) }}{{ $finding = "sampo.errorUnlessRunning" }}{{ end }}
+    {{- include $finding (list . "auth.rbac.enabled=false switches authentication off, although auth.rbac.create is true: give both the same value") }}
   {{- else if not (dig "allowNoneAuthentication" (ne (toString .Values.allowNoneAuthentication) "false") $rbac) }}
-    {{- include "sampo.errorIfNew" (list . "auth.rbac.allowNoneAuthentication=false has no effect, and clients need no user: set auth.rbac.create=true") }}
+    {{- include "sampo.errorUnlessRunning" (list . "auth.rbac.allowNoneAuthentication=false has no effect, and clients need no user: set auth.rbac.create=true") }}
   {{- else if or $rbac.rootPassword $rbac.existingSecret }}
     {{- include "sampo.warn" (list . "auth.rbac.rootPassword and existingSecret have no effect, and clients need no user: set auth.rbac.create=true") }}
   {{- end }}
 {{- end }}
 {{- range list "enableAuthentication" "useAutoTLS" "existingSecret" }}
   {{- if and (index $client .) (not $client.secureTransport) }}
-    {{- include "sampo.errorIfNew" (list $ "auth.client.%s has no effect, and clients connect without TLS: set auth.client.secureTransport=true" .) }}
+    {{- include "sampo.errorUnlessRunning" (list $ "auth.client.%s has no effect, and clients connect without TLS: set auth.client.secureTransport=true" .) }}
   {{- end }}
 {{- end }}
 {{- if and $client.secureTransport $client.caFilename (not $client.enableAuthentication) }}

@@ -180,8 +180,8 @@ func TestPodsCanRunWithValuesForBitnamisDefaults(t *testing.T) {
 // Released charts have accepted these values, so none is an error.
 func TestAValueWithoutEffectIsReported(t *testing.T) {
 	for values, note := range map[string]string{
-		"auth: {client: {existingSecret: tls}}":                             "clients connect without TLS",
 		"auth: {rbac: {enabled: false}}":                                    "switches authentication off",
+		"initialClusterToken: 0123":                                         "put it in quotes",
 		"auth: {token: {type: JWT}}":                                        "write simple or jwt",
 		"persistence: {enabled: 'false'}":                                   "counts as true",
 		"global: {storageclass: fast}":                                      "global.storageClass",
@@ -203,6 +203,32 @@ func TestAValueWithoutEffectIsReported(t *testing.T) {
 	for _, values := range []string{"{}", everything} {
 		if found := statefulSet(t, values).Annotations["sampo/notes"]; found != "" {
 			t.Errorf("values that work have the notes %s", found)
+		}
+	}
+}
+
+// A release that runs must still be upgraded, so there these values are only reported.
+func TestAValueThatWouldFailOpenStopsAnInstallation(t *testing.T) {
+	running, err := render(t, "{}")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for values, reason := range map[string]string{
+		"auth: {client: {existingSecret: tls}}":                                                           "clients connect without TLS",
+		"auth: {client: {useAutoTLS: true}}":                                                              "clients connect without TLS",
+		"auth: {rbac: {create: false, allowNoneAuthentication: false}}":                                   "clients need no user",
+		"auth: {rbac: {enabled: false, allowNoneAuthentication: false}}":                                  "switches authentication off",
+		"auth: {rbac: {rootPassword: 0123456}}":                                                           "put it in quotes",
+		"auth: {rbac: {rootPassword: no}}":                                                                "put it in quotes",
+		"extraEnvVars: [{name: ETCD_DISASTER_RECOVERY, value: 'yes'}]":                                    "use the values of startFromSnapshot",
+		"{auth: {rbac: {create: false}}, extraEnvVars: [{name: ALLOW_NONE_AUTHENTICATION, value: 'no'}]}": "asks for authentication",
+	} {
+		if _, err := render(t, values); err == nil || !strings.Contains(err.Error(), reason) {
+			t.Errorf("%s: the reason is not %q: %v", values, reason, err)
+		}
+		objects, err := render(t, values, running["StatefulSet/my-sampo"], running["Secret/my-sampo"])
+		if err != nil || !strings.Contains(notes(objects), reason) {
+			t.Errorf("%s: an upgrade does not note %q: %v", values, reason, err)
 		}
 	}
 }

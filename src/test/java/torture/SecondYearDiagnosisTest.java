@@ -220,15 +220,15 @@ final class SecondYearDiagnosisTest {
     var url = secure.getFirst().replace("https", scheme);
     var password = Files.writeString(directory.resolve("password"), "first\n");
     var both = Stream.of("m1", "m2").map(name -> MemberFlags.alone(directory, name)).toList();
-    nodes.add(
-        Nodes.start(
-            MemberFlags.together(both)
-                .getFirst()
-                .with(
-                    "--listen-client-urls=" + url,
-                    "--cert-file=" + directory.resolve("member.pem"),
-                    "--key-file=" + directory.resolve("member-key.pem"),
-                    "--auth-root-password-file=" + password)));
+    var flags =
+        MemberFlags.together(both)
+            .getFirst()
+            .with("--listen-client-urls=" + url, "--auth-root-password-file=" + password);
+    var withTls =
+        flags.with(
+            "--cert-file=" + directory.resolve("member.pem"),
+            "--key-file=" + directory.resolve("member-key.pem"));
+    nodes.add(Nodes.start(scheme.equals("https") ? withTls : flags));
     var line = List.of("doctor", "--wait=1s", "--cacert=" + directory.resolve("ca.pem"));
     var ran = RunInJvm.run(url, 0, line.subList(0, scheme.equals("http") ? 2 : 3));
     assertThat(ran.out() + ran.err())

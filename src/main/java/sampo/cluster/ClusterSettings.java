@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sampo.config.InvalidSettings;
+import sampo.util.text.Verbatim;
 
 /// The section `sampo.cluster`, which `sampo-pekko.conf` documents.
 ///
@@ -105,6 +106,13 @@ record ClusterSettings(
   /// @throws InvalidSettings if neither the name nor the host tells
   Optional<String> ownMember(Optional<String> host, Function<String, List<InetAddress>> resolve) {
     if (!name.isEmpty()) {
+      var doubt = Verbatim.doubt(name).filter(_ -> !members.containsKey(name));
+      if (doubt.isPresent()) {
+        throw new InvalidSettings(
+            ("%s.name \"%s\" %s, so this node would run no member: write one of %s, or a"
+                    + " substitution without quotes, such as ${HOSTNAME}")
+                .formatted(SECTION, name, doubt.get(), members.keySet()));
+      }
       return Optional.of(name).filter(members::containsKey);
     }
     String remedy =

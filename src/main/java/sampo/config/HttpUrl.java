@@ -116,6 +116,11 @@ public record HttpUrl(String text, boolean secure, String host, int port)
     return host.matches("[0.:]+");
   }
 
+  /// Whether only this machine reaches the host.
+  public boolean isLoopback() {
+    return HostAddresses.isLoopback(host);
+  }
+
   public boolean isUnixSocket() {
     return port == UNIX_SOCKET;
   }

@@ -56,6 +56,27 @@ public record MembershipSettings(
     return notes;
   }
 
+  /// These settings with `--initial-snapshot`.
+  MembershipSettings restoring(String snapshot) {
+    return new MembershipSettings(
+        strictReconfigCheck,
+        maxLearners,
+        electionTickAdvance,
+        forceNewCluster,
+        bumpAmount,
+        leaveOnScaleIn,
+        role,
+        new RestoreSettings(
+            restore.automatic(),
+            snapshot,
+            restore.to(),
+            restore.timeline(),
+            restore.identity(),
+            restore.declaredAt(),
+            restore.acceptsLoss()),
+        survivor);
+  }
+
   /// These settings with or without `--force-new-cluster`.
   MembershipSettings forced(boolean isForced) {
     return new MembershipSettings(

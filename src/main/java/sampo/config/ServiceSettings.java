@@ -13,7 +13,11 @@ public record ServiceSettings(
 
   /// These settings with or without `--force-new-cluster`.
   ServiceSettings forced(boolean isForced) {
+    return with(membership.forced(isForced));
+  }
+
+  ServiceSettings with(MembershipSettings other) {
     return new ServiceSettings(
-        requests, connections, http, space, watch, integrity, membership.forced(isForced), backups);
+        requests, connections, http, space, watch, integrity, other, backups);
   }
 }

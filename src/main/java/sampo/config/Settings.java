@@ -175,6 +175,12 @@ public record Settings(
             members, initialCluster.token(), initialCluster.origin(), initialCluster.identity()));
   }
 
+  /// These settings with `--initial-snapshot`, and with the state `auto` that it needs.
+  public Settings restoring(String snapshot) {
+    return with(
+        initialCluster, ClusterState.AUTO, service.with(service.membership().restoring(snapshot)));
+  }
+
   /// These settings with `--force-new-cluster`.
   public Settings forced() {
     return with(initialCluster, initialClusterState, service.forced(true));

@@ -61,9 +61,8 @@ final class HttpServices implements AutoCloseable {
     var access = access(parts, member);
     var memory = member.memory();
     var routes = routes(parts, member, services);
-    // As in etcd, probes and scrapers may name the metrics URLs by any address.
     var monitoring =
-        new HttpConnections.Site(routes.observing(), StreamEndpoint.NONE, access.forAnyHost());
+        new HttpConnections.Site(routes.observing(), StreamEndpoint.NONE, access.forAnyAddress());
     var observing = new HttpConnections(monitoring, limits, memory, member.time());
     var jsonReader =
         Executors.newSingleThreadExecutor(new DefaultThreadFactory("json-requests", true));
@@ -116,7 +115,8 @@ final class HttpServices implements AutoCloseable {
         Set.copyOf(settings.cors()),
         refused,
         parts.certificates()::userOf,
-        settings.certificateLogin());
+        settings.certificateLogin(),
+        false);
   }
 
   /// Drops the responses that arrive after the executor has stopped: their clients are gone.

@@ -77,7 +77,9 @@ final class StartupProbes implements AutoCloseable {
     this.tls = open.add(Certificates.open(settings, new NodeConfig(settings), new Metrics()));
     this.ports = open.add(HttpPorts.inPlaceOfGrpc());
     try {
-      listen(settings.service().http().metricsUrls(), Endpoint.now(this::probe), AccessRules.OPEN);
+      var http = settings.service().http();
+      var access = new AccessRules(Set.copyOf(http.hosts()), Set.of(), _ -> false);
+      listen(http.metricsUrls(), Endpoint.now(this::probe), access.forAnyAddress());
     } catch (IOException taken) {
       open.close();
       throw new InvalidSettings("cannot listen for probes: " + taken.getMessage());

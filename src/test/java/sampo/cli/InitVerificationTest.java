@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import process.fixture.Program;
 import sampo.backup.destination.Encryption;
+import sampo.tls.ClientContext;
 
 /// `sampo init` reports files that are valid alone, and do not work together.
 ///
@@ -62,6 +64,8 @@ final class InitVerificationTest extends InitFixture {
           admin/cluster.yml | snapshot-count: 5 | cluster.yml: --snapshot-count
           admin/variables | AWS_SESSION_TOKEN="${SECRET}" | nothing is expanded
           admin/variables | AWS_ACCESS_KEY_ID=id | need both
+          admin/cluster.yml | listen-peer-urls: http://127.0.0.1:2380 | has only a loopback address
+          admin/cluster.yml | data-dir: ~/data | nothing has expanded
           """)
   void anEditThatCannotWorkGetsAWarning(String file, String line, String warning) throws Exception {
     init(ONE);
@@ -70,6 +74,33 @@ final class InitVerificationTest extends InitFixture {
     var path = directory.resolve(file);
     Files.writeString(path, Files.readString(path) + line.replace("RECIPIENT", recipient) + "\n");
     assertThat(init("--days 9")).contains("Warning", warning);
+  }
+
+  @Test
+  void aCommentIsNoPartOfAUser() {
+    init(ONE + " --client shop");
+    sh("rm -r clients/shop");
+    for (String user : List.of("shop#web", "${USER}", "\"shop\"")) {
+      sh("echo 'shop=%s' >admin/clients".formatted(user));
+      assertRejected("--renew --days 9", "write only its name");
+    }
+    sh("echo 'shop = shop # the web shop' >admin/clients");
+    init("--renew --days 9");
+    assertThat(ClientContext.commonName(directory.resolve("clients/shop/cert.pem")))
+        .isEqualTo("shop");
+  }
+
+  @Test
+  void emptiedOriginalsAreReportedWithTheWayBack() {
+    init(ONE);
+    String settings = sh("cat m1/sampo.yml; : >admin/cluster.yml");
+    assertRejected("--days 9", "If the file was emptied, delete it");
+    sh("rm admin/cluster.yml");
+    init("--days 9");
+    assertThat(sh("cat m1/sampo.yml; : >admin/variables")).isEqualTo(settings);
+    assertThat(init("--days 9")).contains("admin/variables is empty");
+    sh("echo 'secret # of May' | tee admin/root-password >m1/root-password");
+    assertThat(init("--days 9")).contains("root-password has a comment");
   }
 
   @Test

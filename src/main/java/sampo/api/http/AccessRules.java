@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.util.NetUtil;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,12 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// @param names returns the user name in the client certificate of a connection; null for none
 /// @param logsIn whether that name logs in at the JSON gateway (`--grpc-gateway-cert-auth`). A
 ///   browser presents its certificate for the requests of any web page, so these are rejected.
+/// @param anyAddress whether IP addresses and `localhost` are allowed besides `hosts`
 public record AccessRules(
     Set<String> hosts,
     Set<String> origins,
     Predicate<SSLSession> users,
     Function<SSLSession, @Nullable String> names,
-    boolean logsIn) {
+    boolean logsIn,
+    boolean anyAddress) {
 
   /// etcd's defaults: no restrictions.
   public static final AccessRules OPEN = new AccessRules(Set.of(), Set.of(), _ -> false);
@@ -56,17 +59,26 @@ public record AccessRules(
 
   /// Rules under which no certificate logs a user in.
   public AccessRules(Set<String> hosts, Set<String> origins, Predicate<SSLSession> users) {
-    this(hosts, origins, users, _ -> null, false);
+    this(hosts, origins, users, _ -> null, false, false);
   }
 
-  /// These rules without `--host-whitelist`.
-  public AccessRules forAnyHost() {
-    return new AccessRules(Set.of(), origins, users, names, logsIn);
+  /// These rules for the metrics URLs. Probes and scrapers use addresses that nobody can list in
+  /// advance, and DNS rebinding needs a name.
+  public AccessRules forAnyAddress() {
+    return new AccessRules(hosts, origins, users, names, logsIn, true);
   }
 
   /// Whether a request with this `Host` header is allowed.
   boolean servesHost(@Nullable String header) {
-    return allows(hosts, name(header == null ? "" : header));
+    String host = name(header == null ? "" : header);
+    return allows(hosts, host) || (anyAddress && needsNoDns(host));
+  }
+
+  private static boolean needsNoDns(String host) {
+    return host.isEmpty()
+        || host.equalsIgnoreCase("localhost")
+        || NetUtil.isValidIpV4Address(host)
+        || NetUtil.isValidIpV6Address(host);
   }
 
   /// The response to a request that the JSON gateway does not accept with the certificate of its

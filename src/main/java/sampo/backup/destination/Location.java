@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import sampo.storage.Directories;
+import sampo.util.text.Verbatim;
 
 /// Where backups are, as an operator names it. `toString` returns that name.
 public sealed interface Location {
@@ -99,11 +100,9 @@ public sealed interface Location {
 
   /// Why a text is probably not the path that was meant; empty if it is a plain one.
   private static String doubt(String text, boolean isWindows) {
-    if (text.matches("(?s)[\\h\"'`“”‘’].*|.*[\\h\"'`“”‘’]|.*[\\p{Cntrl}\\p{Cf}].*")) {
-      return "has quotes, spaces or invisible characters around it or in it";
-    }
-    if (text.matches("~.*|\\$.*|.*(/\\$\\w|\\$[{(]|\\{\\{|%\\w+%|<.*>).*")) {
-      return "has a ~, a variable or a placeholder that nothing has expanded";
+    var verbatim = Verbatim.doubt(text);
+    if (verbatim.isPresent()) {
+      return verbatim.get();
     }
     // On Windows, a drive letter and backslashes belong to a local path.
     String path = isWindows ? text.replace('\\', '/').replaceFirst("^[A-Za-z]:/", "/") : text;

@@ -75,9 +75,20 @@ record ContainerVolume(
                   + " write to %s. %s")
               .formatted(used, meant, advice(meant)));
     } else {
-      return new Configuration(given.settings().storedIn(meant), given.flags(), notes);
+      return new Configuration(
+          given.settings().storedIn(meant), given.flags(), notes, given.unmet());
     }
-    return new Configuration(given.settings(), given.flags(), notes);
+    return new Configuration(given.settings(), given.flags(), notes, given.unmet());
+  }
+
+  /// Bitnami's image reads this file without being told, and it may ask for TLS.
+  ///
+  /// @param given was not read from a file
+  Configuration noteUnreadFile(Configuration given) {
+    Path file = root.resolve("opt/bitnami/etcd/conf/etcd.yaml");
+    return Files.exists(file)
+        ? given.withUnmet(file + " is not read: name it in ETCD_CONFIG_FILE")
+        : given;
   }
 
   private Stream<Path> candidates(Configuration configuration) {

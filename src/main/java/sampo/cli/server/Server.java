@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -26,6 +27,7 @@ import sampo.config.ApplicationConf;
 import sampo.config.AuthSettings;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
+import sampo.config.flags.ClusterRequests;
 import sampo.config.flags.Configuration;
 import sampo.config.flags.Environment;
 import sampo.config.flags.FlagNames;
@@ -93,6 +95,7 @@ public final class Server implements Callable<Integer> {
     Logging.configure(configuration.settings().log());
     var etcd = new EtcdLines(configuration);
     configuration.notes(ApplicationConf.load()).forEach(LOGGER::warn);
+    configuration.requireMet();
     var notice = noticeInImage(configuration.settings());
     MemoryLimit.check(LOGGER);
     CertificateParser.useInHandshakes();
@@ -132,9 +135,9 @@ public final class Server implements Callable<Integer> {
       return start(settings, start, words -> program.get().execute(words.toArray(String[]::new)));
     } catch (InvalidSettings rejected) {
       // A second JVM would find a pipe empty, and start with the default settings.
-      Path file = spec.findOption("--config-file").getValue();
+      Path file = configFile();
       if (rejected.getCause() instanceof IndexTooLarge
-          && (file == null || file.toString().isEmpty() || Files.isRegularFile(file))) {
+          && (file == null || Files.isRegularFile(file))) {
         LargerHeap.restart(LOGGER);
       }
       throw rejected;
@@ -157,10 +160,19 @@ public final class Server implements Callable<Integer> {
     return member;
   }
 
+  private @Nullable Path configFile() {
+    Path file = spec.findOption("--config-file").getValue();
+    return file == null || file.toString().isEmpty() ? null : file;
+  }
+
   private Configuration configuration() {
     try {
       var given = Configuration.of(flags, spec.commandLine().getParseResult(), environment);
-      return environment.isInImage() ? ContainerVolume.ofThisProcess().select(given) : given;
+      if (environment.isInImage()) {
+        var container = ContainerVolume.ofThisProcess();
+        given = container.select(configFile() == null ? container.noteUnreadFile(given) : given);
+      }
+      return new ClusterRequests(environment, ApplicationConf.load()).apply(given);
     } catch (InvalidSettings wrong) {
       throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
     }

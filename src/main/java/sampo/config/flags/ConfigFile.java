@@ -48,7 +48,9 @@ record ConfigFile(Path file, CommandSpec command) {
   /// @param flags in the order of the file
   /// @param sources the place of each flag in the file
   /// @param notes one line for each key that has no effect
-  record Content(List<Flag> flags, Map<String, Source> sources, List<String> notes) {
+  /// @param unmet as [Configuration#unmet]
+  record Content(
+      List<Flag> flags, Map<String, Source> sources, List<String> notes, List<String> unmet) {
 
     String[] arguments() {
       return flags.stream().map(Flag::asArgument).toArray(String[]::new);
@@ -63,8 +65,9 @@ record ConfigFile(Path file, CommandSpec command) {
 
   /// @param text the content in place of that on the disk, unless it is null
   Content read(@Nullable String text) {
-    var content = new Content(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
-    var top = entries(load(text), content.notes);
+    var content =
+        new Content(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
+    var top = entries(load(text, content), content.notes);
     for (Entry entry : top) {
       ConfigSection section = ConfigSection.ofKey(entry.name());
       if (section == null) {
@@ -118,7 +121,7 @@ record ConfigFile(Path file, CommandSpec command) {
     }
   }
 
-  private @Nullable Node load(@Nullable String given) {
+  private @Nullable Node load(@Nullable String given, Content content) {
     String text = "";
     try {
       if (given == null && Files.size(file) > LARGEST_BYTES) {
@@ -127,6 +130,10 @@ record ConfigFile(Path file, CommandSpec command) {
       text =
           YamlText.withoutTabs(
               given != null ? given : TextDecoder.decode(Files.readAllBytes(file)));
+      if (text.isBlank()) {
+        content.unmet.add(
+            file + " is empty: bring its settings back, or write {} for the defaults");
+      }
       // As in etcd, further documents are ignored.
       var documents = new Yaml().composeAll(new StringReader(text)).iterator();
       return documents.hasNext() ? documents.next() : null;

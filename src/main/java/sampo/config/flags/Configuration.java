@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -20,7 +21,31 @@ import sampo.config.Settings;
 ///
 /// @param flags the value of each flag that has one, for the log
 /// @param notes one line for each setting that has no effect, for the log
-public record Configuration(Settings settings, Map<String, Object> flags, List<String> notes) {
+/// @param unmet one line for each setting that asks for protection or for data in vain
+public record Configuration(
+    Settings settings, Map<String, Object> flags, List<String> notes, List<String> unmet) {
+
+  /// Rejects a member without data that would lack the protection or the data which its settings
+  /// ask for. One with data only warns, because earlier releases have served with these settings.
+  ///
+  /// @throws InvalidSettings with all that is [#unmet]
+  public void requireMet() {
+    if (!unmet.isEmpty() && !Flags.mayHaveData(settings.dataDir())) {
+      throw new InvalidSettings(
+          String.join(". ", unmet)
+              + ". A new member does not start until that is corrected or removed");
+    }
+  }
+
+  /// This configuration with one more line among both its [#notes()] and its [#unmet].
+  public Configuration withUnmet(String line) {
+    return new Configuration(
+        settings, flags, plus(notes, List.of(line)), plus(unmet, List.of(line)));
+  }
+
+  private static List<String> plus(List<String> some, List<String> more) {
+    return Stream.concat(some.stream(), more.stream()).toList();
+  }
 
   /// Parses command-line flags, or the configuration file that they name. Environment variables are
   /// ignored.
@@ -52,11 +77,17 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
   /// @param flags parsed from the command line and the environment
   /// @throws InvalidSettings if a value is wrong, or if values contradict each other
   public static Configuration of(Flags flags, ParseResult parsed, Environment environment) {
-    var command = parsed.commandSpec();
     Path file = flags.configFile();
-    if (file != null) {
-      return ofFile(new ConfigFile(file, command), environment, parsed);
-    }
+    var read =
+        file == null
+            ? ofFlags(flags, parsed, environment)
+            : ofFile(new ConfigFile(file, parsed.commandSpec()), environment, parsed);
+    var unread = UnreadRequests.of(read.flags, file != null, parsed, environment);
+    return new Configuration(read.settings, read.flags, read.notes, plus(read.unmet, unread));
+  }
+
+  private static Configuration ofFlags(Flags flags, ParseResult parsed, Environment environment) {
+    var command = parsed.commandSpec();
     environment.requireNoConflict(parsed);
     List<String> notes = new ArrayList<>(UnsupportedFlags.notes(command));
     for (String variable : environment.unknown(command)) {
@@ -73,8 +104,9 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
       throw new InvalidSettings(environment.explain(String.valueOf(wrong.getMessage())));
     }
     notes.addAll(settings.notes());
-    notes.addAll(IdleFlags.notes(command, settings));
-    return new Configuration(settings, values(command), notes);
+    var idle = IdleFlags.find(command, settings);
+    notes.addAll(idle.notes());
+    return new Configuration(settings, values(command), notes, idle.unmet());
   }
 
   /// The [#notes()], and one line for each setting below `sampo` that has no effect.
@@ -111,7 +143,7 @@ public record Configuration(Settings settings, Map<String, Object> flags, List<S
       List<String> notes = new ArrayList<>(content.notes());
       notes.addAll(read.notes);
       notes.addAll(hidden);
-      return new Configuration(read.settings, read.flags, notes);
+      return new Configuration(read.settings, read.flags, notes, plus(content.unmet(), read.unmet));
     } catch (InvalidSettings wrong) {
       var explained = Source.explain(String.valueOf(wrong.getMessage()), content.sources()::get);
       throw new InvalidSettings(file.file() + ": " + explained);

@@ -77,30 +77,10 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
         .collect(Collectors.toMap(OF_IMAGE::get, this::value));
   }
 
-  /// A line for each variable that has an effect in some container image, but not here.
+  /// A line for each variable that has an effect only in the container image.
   List<String> ofImages() {
-    return isInImage() ? ofBitnami() : outsideImage();
-  }
-
-  /// Users of Bitnami's image rely on these to require a password, and to restore a backup.
-  private List<String> ofBitnami() {
-    var notes = new ArrayList<String>();
-    if (value("ALLOW_NONE_AUTHENTICATION").matches("(?i)no|false|0") && imageSettings().isEmpty()) {
-      notes.add(
-          "ALLOW_NONE_AUTHENTICATION has no effect, and the member starts even if authentication"
-              + " is off: set ETCD_ROOT_PASSWORD");
-    }
-    if (value("ETCD_START_FROM_SNAPSHOT").matches("(?i)yes|true|1")) {
-      notes.add(
-          "ETCD_START_FROM_SNAPSHOT has no effect, and a new cluster may begin empty: set"
-              + " ETCD_INITIAL_SNAPSHOT to the path of the backup");
-    }
-    return notes;
-  }
-
-  private List<String> outsideImage() {
     return OF_IMAGE.keySet().stream()
-        .filter(this::isSet)
+        .filter(name -> !isInImage() && isSet(name))
         .sorted()
         .map(
             name ->
@@ -196,6 +176,7 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
         .filter(name -> name.startsWith("ETCD_") && isSet(name))
         .filter(name -> !known.contains(name) && !NO_FLAGS.contains(name))
         .filter(name -> !(isInImage() && OF_IMAGE.containsKey(name)))
+        .filter(name -> !(isInImage() && ClusterRequests.OF_RESTORE.contains(name)))
         .sorted()
         .toList();
   }
@@ -239,12 +220,12 @@ public record Environment(Map<String, String> variables) implements IDefaultValu
     return values;
   }
 
-  private boolean isSet(String variable) {
+  boolean isSet(String variable) {
     return !value(variable).isEmpty();
   }
 
   /// As in etcd, its variables keep their white space.
-  private String value(String variable) {
+  String value(String variable) {
     String value = variables.getOrDefault(variable, "");
     return variable.startsWith("SAMPO_") ? value.strip() : value;
   }

@@ -142,12 +142,20 @@ public final class Flags {
   /// Parses command-line flags, written as `--name=a` or `--name a`. Environment variables are
   /// ignored. Flags that have no effect are logged.
   ///
-  /// @throws InvalidSettings if a flag is unknown or a value is wrong, or a library is too old
+  /// @throws InvalidSettings if a flag is unknown or a value is wrong, if a library is too old, or
+  ///   if a member without data would lack the protection or the data that a flag asks for
   public static Settings parse(String... flags) {
     Libraries.requireUsable();
     var configuration = Configuration.parse(flags);
     Settings settings = configuration.settings();
     RecoveryFlags.requireNoneForEmbedded(settings.service().membership());
+    if (settings.service().membership().restore().isOn()) {
+      configuration =
+          configuration.withUnmet(
+              "--initial-snapshot has no effect in an application: restore the data directory"
+                  + " with \"sampo snapshot restore\" first");
+    }
+    configuration.requireMet();
     configuration.notes().forEach(LoggerFactory.getLogger("sampo.node")::warn);
     return settings;
   }
@@ -177,7 +185,7 @@ public final class Flags {
       var members = state.joinsByItself() ? first.including(name, peerUrls) : first;
       return settings(peerUrls, members, state, null);
     } catch (InvalidSettings wrong) {
-      if (peerUrls.isEmpty() || peerListeners().isEmpty() || !mayHaveData()) {
+      if (peerUrls.isEmpty() || peerListeners().isEmpty() || !mayHaveData(folder())) {
         throw wrong;
       }
       // An error of any other flag occurs again.
@@ -193,9 +201,9 @@ public final class Flags {
 
   /// Whether a member or a restore has written the directory. The startup then finds out whether
   /// the data name the members ([GivenFlags#requireConsistent]).
-  private boolean mayHaveData() {
+  static boolean mayHaveData(Path dataDir) {
     return Stream.of("member/manifest", "member/wal", "member.taking-over")
-        .map(folder()::resolve)
+        .map(dataDir::resolve)
         .anyMatch(Files::exists);
   }
 

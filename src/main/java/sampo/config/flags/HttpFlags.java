@@ -36,8 +36,8 @@ final class HttpFlags {
       split = ",",
       defaultValue = "*",
       description =
-          "Host names accepted in HTTP requests without TLS, except at --listen-metrics-urls"
-              + " (default: *).")
+          "Host names accepted in HTTP requests without TLS (default: *). --listen-metrics-urls"
+              + " also accepts IP addresses and localhost.")
   private List<String> hosts = List.of();
 
   @Option(

@@ -1,9 +1,11 @@
 package sampo.config.flags;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -16,25 +18,33 @@ import sampo.config.IntegritySettings.FeatureGate;
 import sampo.config.Settings;
 import sampo.tls.CertificateSource;
 import sampo.util.text.Characters;
+import sampo.util.text.Verbatim;
 
 /// Finds the flags that are accepted, but do not do what they seem to: they need another flag, or
-/// their value matches nothing. Releases have served with them, so they are not rejected. A flag
-/// with its default value is never reported, because templates set all flags.
+/// their value matches nothing. Releases have served with them, so only those that leave a member
+/// without its protection or its data are [Configuration#unmet]. A flag with its default value is
+/// never reported, because templates set all flags.
 final class IdleFlags {
+
+  /// The flags with a name or a path that do not have the type [Path].
+  private static final Set<String> VERBATIM =
+      Set.of("--name", "--initial-cluster-token", "--initial-snapshot-identity", "--log-outputs");
 
   private final CommandSpec command;
   private final Settings settings;
   private final List<String> notes = new ArrayList<>();
+  private final List<String> unmet = new ArrayList<>();
+
+  /// The lines for [Configuration#notes()] and [Configuration#unmet].
+  record Found(List<String> notes, List<String> unmet) {}
 
   private IdleFlags(CommandSpec command, Settings settings) {
     this.command = command;
     this.settings = settings;
   }
 
-  /// One line for each such flag.
-  ///
   /// @param command has the parsed values, from which the settings were made
-  static List<String> notes(CommandSpec command, Settings settings) {
+  static Found find(CommandSpec command, Settings settings) {
     var idle = new IdleFlags(command, settings);
     idle.checkClientCertificates();
     idle.checkOtherTls();
@@ -42,20 +52,91 @@ final class IdleFlags {
     idle.checkValues();
     idle.checkQuotas();
     idle.checkPriorities();
-    return idle.notes;
+    idle.checkSchemes();
+    idle.checkVerbatim();
+    idle.checkLoopback();
+    return new Found(idle.notes, idle.unmet);
+  }
+
+  /// [Settings#notes] has the warnings.
+  private void checkSchemes() {
+    var security = settings.security();
+    if (security.clients().isOn() && settings.clientSockets().stream().noneMatch(HttpUrl::secure)) {
+      unmet.add("certificates for clients have no effect: give --listen-client-urls with https");
+    }
+    if (security.peers().isOn()
+        && !security.peers().isForAllUrls()
+        && settings.listenPeerUrls().stream().noneMatch(HttpUrl::secure)) {
+      unmet.add("certificates for peers have no effect: give all peer URLs with https");
+    }
+  }
+
+  /// Only the data directory is created. A wrong path of a file fails when that is opened.
+  private void checkVerbatim() {
+    for (var option : command.options()) {
+      Object value = option.getValue();
+      String flag = option.longestName();
+      if (value instanceof Path || (value != null && VERBATIM.contains(flag))) {
+        var items = value instanceof Collection<?> all ? all : List.of(value);
+        for (Object item : items) {
+          Verbatim.unprocessed(item.toString())
+              .ifPresent(why -> notes.add(note(flag, item.toString(), why)));
+        }
+      }
+    }
+    if (value("data-dir") instanceof Path directory) {
+      String advice = ": write the path itself, or create the directory if this name is meant";
+      Verbatim.doubtOfNew(directory)
+          .ifPresent(why -> unmet.add(note("--data-dir", directory.toString(), why + advice)));
+    }
+  }
+
+  /// A proxy may forward to a loopback address, so these are only notes.
+  private void checkLoopback() {
+    var own = settings.initialAdvertisePeerUrls();
+    checkListener(
+        "--listen-client-urls", settings.listenClientUrls(), settings.advertiseClientUrls());
+    checkListener("--listen-peer-urls", List.of(settings.listenPeerUrls().getFirst()), own);
+    var all = settings.initialCluster().members().values().stream().flatMap(List::stream).toList();
+    if (all.stream().anyMatch(IdleFlags::isRemote)) {
+      all.stream()
+          .filter(HttpUrl::isLoopback)
+          .map(
+              ("--initial-cluster: members on other machines cannot reach %s: give the"
+                      + " address of its machine")
+                  ::formatted)
+          .forEach(notes::add);
+    }
+  }
+
+  private void checkListener(String flag, List<HttpUrl> listened, List<HttpUrl> advertised) {
+    if (listened.stream().allMatch(HttpUrl::isLoopback)) {
+      advertised.stream()
+          .filter(IdleFlags::isRemote)
+          .map(
+              url ->
+                  ("%s has only a loopback address, but other machines are told to use"
+                          + " %s: listen at that address, or at 0.0.0.0")
+                      .formatted(flag, url))
+          .forEach(notes::add);
+    }
+  }
+
+  private static boolean isRemote(HttpUrl url) {
+    return !url.isLoopback() && !url.isUnixSocket() && !url.isWildcard();
   }
 
   private void checkClientCertificates() {
     var tls = settings.security().clients();
     if (!has("cert-file")) {
-      report(
+      reportUnmet(
           "without --cert-file and --key-file, so no client needs a certificate",
           "trusted-ca-file",
           "client-cert-auth",
           "client-crl-file",
           "client-cert-allowed-hostname");
     } else if (!tls.requiresClientCertificate()) {
-      report("without --trusted-ca-file", "client-crl-file", "client-cert-allowed-hostname");
+      reportUnmet("without --trusted-ca-file", "client-crl-file", "client-cert-allowed-hostname");
     } else {
       var urls = new ArrayList<>(settings.listenClientUrls());
       urls.addAll(settings.service().http().httpUrls());
@@ -74,7 +155,7 @@ final class IdleFlags {
 
   private void checkOtherTls() {
     if (!has("peer-cert-file")) {
-      report(
+      reportUnmet(
           "without --peer-cert-file and --peer-key-file",
           "peer-trusted-ca-file",
           "peer-client-cert-auth",
@@ -203,6 +284,13 @@ final class IdleFlags {
         notes.add("--%s has no effect %s".formatted(flag, condition));
       }
     }
+  }
+
+  /// As [#report], for flags that ask for protection.
+  private void reportUnmet(String condition, String... flags) {
+    int before = notes.size();
+    report(condition, flags);
+    unmet.addAll(notes.subList(before, notes.size()));
   }
 
   /// Whether a flag has a value other than its default.

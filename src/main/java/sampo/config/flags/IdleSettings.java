@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import sampo.config.ApplicationConf;
 import sampo.config.Settings;
+import sampo.util.text.Verbatim;
 
 /// Finds the settings below `sampo` that have no effect on a member, as [IdleFlags] does for flags.
 final class IdleSettings {
@@ -54,6 +55,10 @@ final class IdleSettings {
     }
     if (!config.getString("sampo.auth.root-password-file").isEmpty()) {
       idle.report("sampo.auth.root-password", "beside sampo.auth.root-password-file");
+    }
+    for (String name : List.of("sampo.audit.file", "sampo.auth.root-password-file")) {
+      String path = config.getString(name);
+      Verbatim.unprocessed(path).ifPresent(why -> idle.notes.add(IdleFlags.note(name, path, why)));
     }
     idle.check("sampo.audit.prefixes", Literals::prefix);
     idle.check("sampo.audit.users", Literals::name);

@@ -191,7 +191,7 @@ public final class UnsupportedFlags {
     return value == null ? "" : value.toString();
   }
 
-  private static boolean asks(String value) {
+  static boolean asks(String value) {
     return switch (value) {
       case "", "off" -> false;
       default -> !Boolean.FALSE.equals(GoSyntax.parseBoolean(value));

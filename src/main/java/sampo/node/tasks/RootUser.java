@@ -34,6 +34,7 @@ import sampo.state.auth.Passwords;
 import sampo.storage.IoFailure;
 import sampo.tls.SecretLines;
 import sampo.util.text.TextDecoder;
+import sampo.util.text.Verbatim;
 import sampo.util.threads.Failures;
 
 /// Enables authentication for a member that has a root password, which serves no client until then.
@@ -92,6 +93,8 @@ public final class RootUser {
     if (!file.isEmpty() && password.lines().count() > 1) {
       LOGGER.warn("all lines of {} together are the password of root, also comments", file);
     }
+    Verbatim.doubtOfPassword(password)
+        .ifPresent(why -> LOGGER.warn("the password of root {}", why));
     permissions.serveNobodyUntilEnforced();
     return new RootUser(auth, permissions, password, file, config.getBoolean(RESET));
   }

@@ -3,11 +3,13 @@ package sampo.tools.init;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sampo.config.InvalidSettings;
 import sampo.tls.ClientContext;
+import sampo.util.text.Verbatim;
 
 /// The applications of a cluster. Their directories are outside of `admin`, and are given away, so
 /// `admin/clients` lists them: a renewal must not skip one.
@@ -32,7 +34,9 @@ final class Clients {
     request.passwordClients().forEach(name -> add(users, name, ""));
     var all = new TreeMap<String, String>();
     if (files.has(LIST)) {
-      files.lines(LIST, Clients::parse).forEach(one -> all.put(one.getKey(), one.getValue()));
+      files
+          .lines(LIST, line -> parse(line, users))
+          .forEach(one -> all.put(one.getKey(), one.getValue()));
     }
     all.putAll(users);
     if (!all.isEmpty()) {
@@ -57,10 +61,19 @@ final class Clients {
     return all;
   }
 
-  private static Map.Entry<String, String> parse(String line) {
-    String[] parts = line.split("=", 2);
+  /// @param certified the users in the certificates that exist, which count instead of the line
+  private static Map.Entry<String, String> parse(String line, Map<String, String> certified) {
+    String[] parts = Verbatim.withoutComment(line).split("\\h*=\\h*", 2);
     if (parts.length < 2 || !NAME.matcher(parts[0]).matches()) {
       throw new InvalidSettings("expected NAME=USER, or NAME= for a client with a password");
+    }
+    var doubt =
+        Verbatim.doubt(parts[1])
+            .or(() -> Optional.of("has a # or a ;").filter(_ -> parts[1].matches(".*[#;].*")));
+    if (doubt.isPresent() && !certified.containsKey(parts[0])) {
+      throw new InvalidSettings(
+          "the user %s: write only its name, and a space and # before a comment"
+              .formatted(doubt.get()));
     }
     return Map.entry(parts[0], parts[1]);
   }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import sampo.backup.destination.Location;
 import sampo.config.InvalidSettings;
 import sampo.tls.CertifiedKey.Subject;
+import sampo.util.text.Verbatim;
 
 /// One run of `sampo init`. The directory `admin` has the originals, and the others follow from it.
 ///
@@ -163,7 +164,7 @@ public final class ClusterDirectory {
   }
 
   private List<Machine> machines() throws IOException {
-    return files.lines(MACHINES, line -> Machine.parse(line.replaceFirst("\\s#.*", ""))).stream()
+    return files.lines(MACHINES, line -> Machine.parse(Verbatim.withoutComment(line))).stream()
         .flatMap(List::stream)
         .toList();
   }
@@ -203,6 +204,12 @@ public final class ClusterDirectory {
   }
 
   private Map<String, String> variables() throws IOException {
+    if (files.text(VARIABLES).isBlank()) {
+      warnings.add(
+          "%s is empty, so the machines get none of its former variables. Copy them from"
+              + " /etc/sampo/variables of a member, or write a comment line if there are none.",
+          files.path(VARIABLES));
+    }
     var variables = new TreeMap<String, String>();
     files
         .lines(VARIABLES, Variables::parse)

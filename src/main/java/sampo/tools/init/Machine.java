@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import sampo.config.HostAddresses;
 import sampo.config.InvalidSettings;
 import sampo.config.Urls;
 
@@ -97,7 +98,7 @@ public record Machine(String name, List<String> hosts) {
   }
 
   boolean isLoopback() {
-    return host().matches("localhost|127\\.[\\d.]+|::1");
+    return HostAddresses.isLoopback(host());
   }
 
   /// Whether both would have one directory, also on a file system that ignores case, or one URL.

@@ -32,6 +32,8 @@ final class MemberFiles {
   private static final Pattern URLS =
       Pattern.compile("(?s)\nname: '[^\n]*\nadvertise-client-urls: .*");
 
+  private static final Pattern TOKEN = Pattern.compile("(?im)^[^#\\n]*initial-cluster-token");
+
   /// A path that needs no quotes in a shell or in a unit of systemd.
   private static final String PLAIN_PATH = "(/[\\w.+@-]+)+";
 
@@ -53,6 +55,13 @@ final class MemberFiles {
     this.machines = machines;
     // A member reads only the first document, so nothing may end it before the URLs.
     this.shared = files.text(SHARED).replaceAll("(?m)^(---|\\.\\.\\.)\\h*$", "");
+    if (!TOKEN.matcher(shared).find()) {
+      throw new InvalidSettings(
+          ("%s has no initial-cluster-token, so the machines would get the settings of another"
+                  + " cluster. Add that line. If the file was emptied, delete it: sampo init then"
+                  + " takes it from the directories of the machines")
+              .formatted(files.path(SHARED)));
+    }
     var read =
         Configuration.parse(
             files.path(SHARED), shared + "advertise-client-urls: https://localhost:2379\n");

@@ -16,6 +16,7 @@ import sampo.state.auth.Passwords;
 import sampo.storage.IoFailure;
 import sampo.tls.SecretLines;
 import sampo.util.text.TextDecoder;
+import sampo.util.text.Verbatim;
 
 /// The secrets in `admin`, of which each machine gets a copy. Only `--root-password-file` replaces
 /// one.
@@ -114,7 +115,10 @@ final class Secrets {
       }
     }
     String copy = machine.name() + "/" + PASSWORD;
-    flaw(files.text(copy)).ifPresent(flaw -> warnings.add("%s %s.", files.path(copy), flaw));
+    String text = files.text(copy);
+    flaw(text)
+        .or(() -> Verbatim.doubtOfPassword(password(text)))
+        .ifPresent(flaw -> warnings.add("%s %s.", files.path(copy), flaw));
   }
 
   private void copy(String original, String copy) throws IOException {

@@ -169,12 +169,12 @@ final class Verification {
 
   /// A name may stand for any address but that of the loopback device.
   private static boolean serves(HttpUrl listening, HttpUrl endpoint, Machine machine) {
-    boolean isLocal = new Machine("", List.of(listening.host())).isLoopback();
     return listening.secure() == endpoint.secure()
         && listening.port() == endpoint.port()
         && (listening.isWildcard()
             || listening.host().equals(machine.host())
-            || (isLocal == machine.isLoopback() && !machine.host().matches("[\\d.]+")));
+            || (listening.isLoopback() == machine.isLoopback()
+                && !machine.host().matches("[\\d.]+")));
   }
 
   private void peerSecret(String name) throws IOException {

@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -199,6 +200,15 @@ final class RoutesTest {
       assertThat(exchange(restricted, named + "Origin: https://good.example\r\n"))
           .contains("access-control-allow-origin: https://good.example\r\n");
     }
+  }
+
+  @Test
+  void theMetricsUrlsAcceptAddressesButOnlyListedNames() {
+    var access = new AccessRules(Set.of("sampo.example"), Set.of(), _ -> false).forAnyAddress();
+    assertThat(List.of("10.0.0.1:2381", "[fd00::1]:2381", "localhost", "sampo.example:2381"))
+        .allMatch(access::servesHost);
+    assertThat(List.of("other.example", "10.0.0.1.other.example:2381"))
+        .noneMatch(access::servesHost);
   }
 
   /// Sends a request and reads until the server closes the connection.

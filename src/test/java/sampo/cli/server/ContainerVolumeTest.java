@@ -38,7 +38,18 @@ final class ContainerVolumeTest {
   private Configuration inWorkingDirectory() {
     var given = Configuration.parse();
     return new Configuration(
-        given.settings().storedIn(root.resolve(OWN)), given.flags(), given.notes());
+        given.settings().storedIn(root.resolve(OWN)), given.flags(), given.notes(), given.unmet());
+  }
+
+  @Test
+  void aFileThatOnlyBitnamisImageReadsIsUnmet() throws IOException {
+    var container = container("opt/bitnami/etcd/conf", true);
+    assertThat(container.noteUnreadFile(Configuration.parse()).unmet()).isEmpty();
+    Files.createFile(root.resolve("opt/bitnami/etcd/conf/etcd.yaml"));
+    assertThat(container.noteUnreadFile(Configuration.parse()).unmet())
+        .singleElement()
+        .asString()
+        .endsWith("name it in ETCD_CONFIG_FILE");
   }
 
   @ParameterizedTest

@@ -86,8 +86,8 @@ final class ConfigurationTest {
     var configuration =
         parse(
             "--listen-peer-urls=http://127.0.0.1:1,http://127.0.0.1:2",
-            "--initial-advertise-peer-urls=http://m1:2",
-            "--initial-cluster=default=http://m1:2");
+            "--initial-advertise-peer-urls=http://localhost:2",
+            "--initial-cluster=default=http://localhost:2");
     assertThat(configuration.settings().listenPeerUrls().getFirst().port()).isEqualTo(2);
     assertThat(configuration.notes())
         .singleElement()

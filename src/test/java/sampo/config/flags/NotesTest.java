@@ -25,7 +25,7 @@ import sampo.config.ApplicationConf;
 final class NotesTest {
 
   private static final String TLS =
-      "--listen-client-urls=https://127.0.0.1:1 --advertise-client-urls=https://h:1 --cert-file=c"
+      "--listen-client-urls=https://0.0.0.0:1 --advertise-client-urls=https://h:1 --cert-file=c"
           + " --key-file=k";
 
   private static List<String> notes(String flags) {
@@ -110,7 +110,7 @@ final class NotesTest {
         "TLS --trusted-ca-file=ca --client-cert-auth --grpc-gateway-cert-auth",
         "TLS --trusted-ca-file=ca --client-cert-allowed-hostname=*.example.com",
         "--peer-cert-file=c --peer-key-file=k --peer-cert-allowed-cn=*.example.com"
-            + " --listen-peer-urls=https://127.0.0.1:2 --initial-advertise-peer-urls=https://h:2",
+            + " --listen-peer-urls=https://0.0.0.0:2 --initial-advertise-peer-urls=https://h:2",
         "--leader-priority=default=2,later=0"
       })
   void flagsThatWorkAndDefaultsAreNotReported(String flags) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
+import sampo.util.text.Verbatim;
 
 /// The TLS contexts that were built from one state of the files.
 ///
@@ -43,7 +44,10 @@ record Contexts(
         try {
           bytes.put(file, Files.readAllBytes(file));
         } catch (NoSuchFileException missing) {
-          throw new InvalidTls(file + " does not exist");
+          throw new InvalidTls(
+              file
+                  + " does not exist"
+                  + Verbatim.doubtOfNew(file).map(why -> ": its path " + why).orElse(""));
         } catch (AccessDeniedException denied) {
           throw new InvalidTls(
               "cannot read %s: permission denied; let this user read it".formatted(file));

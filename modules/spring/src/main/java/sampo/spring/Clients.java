@@ -2,8 +2,12 @@ package sampo.spring;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -14,6 +18,7 @@ import sampo.client.SampoClient;
 import sampo.client.SampoClientBuilder;
 import sampo.config.InvalidSettings;
 import sampo.tls.InvalidTls;
+import sampo.util.text.Verbatim;
 
 /// Creates a client from the properties of an application.
 final class Clients {
@@ -37,6 +42,7 @@ final class Clients {
           .ifBound(value -> builder.setting(name, value));
     }
     apply(properties, builder);
+    doubts(environment).forEach(LoggerFactory.getLogger(Clients.class)::warn);
     try {
       return builder.connect();
     } catch (ClientException.WrongAddress wrong) {
@@ -44,6 +50,22 @@ final class Clients {
     } catch (InvalidTls invalid) {
       throw new InvalidSettings("sampo.tls: " + invalid.getMessage());
     }
+  }
+
+  /// One line for each password that may not be the one in the application's file. YAML reads
+  /// 0123456 as 42798 and `yes` as `true`, and Spring keeps a placeholder that it cannot resolve.
+  static List<String> doubts(ConfigurableEnvironment environment) {
+    var doubts = new ArrayList<String>();
+    for (String name : List.of("sampo.password", CLIENT + ".password")) {
+      var binder = Binder.get(environment);
+      Object value = binder.bind(name, Object.class).orElse("");
+      var doubt =
+          value instanceof CharSequence text
+              ? Verbatim.doubtOfPassword(text.toString())
+              : Optional.of("is no text in YAML, which may have changed it: put it in quotes");
+      doubt.ifPresent(why -> doubts.add(name + " " + why));
+    }
+    return doubts;
   }
 
   /// The names of all settings of the client, and the other names below `sampo.client` that the

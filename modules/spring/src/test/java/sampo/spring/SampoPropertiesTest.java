@@ -3,18 +3,23 @@ package sampo.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
 final class SampoPropertiesTest {
@@ -62,6 +67,29 @@ final class SampoPropertiesTest {
               assertThat(reportsOf(context.getStartupFailure()))
                   .anySatisfy(text -> assertThat(text).contains(report));
             });
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          sampo.password: 0123456        | put it in quotes
+          sampo.client.password: yes     | put it in quotes
+          sampo.password: ${NOT_SET_HERE} | nothing has expanded
+          sampo.password: "0123456"      |
+          sampo.user: shop               |
+          """)
+  void aPasswordThatMayNotBeTheWrittenOneIsReported(String line, @Nullable String doubt)
+      throws IOException {
+    var environment = new StandardEnvironment();
+    var file = new ByteArrayResource(line.getBytes(StandardCharsets.UTF_8));
+    new YamlPropertySourceLoader()
+        .load("file", file)
+        .forEach(environment.getPropertySources()::addFirst);
+    assertThat(Clients.doubts(environment))
+        .hasSize(doubt == null ? 0 : 1)
+        .allMatch(each -> each.endsWith(doubt));
   }
 
   @Test
