@@ -31,6 +31,11 @@ final class Checks {
       "systemctl is-enabled sampo && systemctl is-active sampo && . /etc/sampo/env && etcdctl get"
           + " a";
 
+  /// The words of the commands in a text whose condition holds in all procedures, and whose cost is
+  /// accepted.
+  private static final List<String> CHOICES =
+      List.of("--make-current", "--root-password-file", "--renew");
+
   private static final int DOCTOR_ROUNDS = 12;
 
   private final Site site;
@@ -128,9 +133,10 @@ final class Checks {
       }
       var advice = ADVICE.matcher(result.output()).results().map(one -> one.group(1)).toList();
       if (hasAwaitedItsFindings(result.output()) && (result.code() == 1 || advice.equals(before))) {
-        // A further question to doctor mends nothing, and its exit code is a diagnosis.
-        advice.stream()
-            .filter(command -> !command.contains("sampo doctor"))
+
+        Stream.concat(
+                advice.stream(),
+                CHOICES.stream().flatMap(words -> offer(result.output(), words).stream()))
             .filter(pasted::add)
             .findFirst()
             .ifPresent(shell::run);

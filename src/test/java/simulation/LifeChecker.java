@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -180,12 +181,15 @@ final class LifeChecker {
   }
 
   /// @param hasAskedInVain whether it has asked, and a member was silent or none has listed it
-  void bootstraps(LifeHost host, StartupFlags flags, boolean hasAskedInVain) {
+  /// @param silent the addresses that have not responded to its last questions
+  void bootstraps(LifeHost host, StartupFlags flags, boolean hasAskedInVain, Set<String> silent) {
     var beginning = fromBackup(LifeWrite.NONE, 0);
     countsBackups =
         cluster.members().stream().allMatch(each -> each.restore.automatic())
             && flags.restore().isOn();
-    if (flags.state() == ClusterState.NEW && (recorded(host, flags).isEmpty() || hasAskedInVain)) {
+    if (flags.state() == ClusterState.NEW
+        && (newestRecord(host, flags).isEmpty()
+            || (hasAskedInVain && !isWarned(host, flags, silent)))) {
       toldNew.add(host);
       if (2 * toldNew.size() > flags.cluster().members().size()) {
         excuses.grant(Excuse.TOLD_NEW, beginning);
@@ -209,7 +213,7 @@ final class LifeChecker {
         .forEach(
             each -> givenWay.put(each.directory, new GivenWay(each.survivor, beginning.state())));
     noteUnknown(host, flags, beginning);
-    if (olderCopies.containsKey(host.directory) || continuesOlderCopy(flags.survivor())) {
+    if (olderCopies.containsKey(host.directory)) {
       grantOlderCopy(beginning);
     }
     if (original != null && !original.checker.isTwin(cluster)) {
@@ -222,13 +226,6 @@ final class LifeChecker {
       excuses.grant(Excuse.GIVEN_UP, beginning);
     }
     noteRevisions(host, beginning);
-  }
-
-  /// The survivor chooses the history, also if another member restores its backups.
-  private boolean continuesOlderCopy(@Nullable Survivor order) {
-    return order != null
-        && cluster.those(each -> each.name.equals(order.name())).stream()
-            .anyMatch(each -> olderCopies.containsKey(each.directory));
   }
 
   private void noteRevisions(LifeHost host, Beginning beginning) {
@@ -274,7 +271,8 @@ final class LifeChecker {
     var known = new ArrayList<>(List.of(host));
     for (int next = 0; next < known.size(); next++) {
       LifeHost each = known.get(next);
-      var named = new HashSet<>(recorded(each, flags));
+      var named =
+          new HashSet<>(newestRecord(each, flags).map(MemberRecord::addresses).orElse(Set.of()));
       each.listed.values().forEach(urls -> named.add(urls.getFirst().address()));
       if (each.directory != null && !each.directory.isRemoved) {
         named.addAll(LifeDirectory.addresses(each.directory.members));
@@ -293,18 +291,28 @@ final class LifeChecker {
     }
   }
 
-  /// The members in the newest record that has the token and an address of some flags.
-  private static Set<String> recorded(LifeHost host, StartupFlags flags) {
+  /// Whether its location records the cluster of its flags, and that this member and a silent one
+  /// have run.
+  private static boolean isWarned(LifeHost host, StartupFlags flags, Set<String> silent) {
+    var record = newestRecord(host, flags).orElseThrow();
+    return host.location.records.stream()
+            .anyMatch(each -> each.clusterId() == flags.cluster().clusterId())
+        && !record.unstarted().contains(host.address)
+        && silent.stream()
+            .anyMatch(
+                each -> record.addresses().contains(each) && !record.unstarted().contains(each));
+  }
+
+  /// The newest record that has the token and an address of some flags.
+  private static Optional<MemberRecord> newestRecord(LifeHost host, StartupFlags flags) {
     if (host.location == null || !host.location.isReadable) {
-      return Set.of();
+      return Optional.empty();
     }
     long token = MemberRecord.hash(flags.cluster().token());
     var listed = LifeDirectory.addresses(flags.cluster().membership());
     return host.location.records.reversed().stream()
         .filter(each -> each.token() == token && !Collections.disjoint(each.addresses(), listed))
-        .findFirst()
-        .map(MemberRecord::addresses)
-        .orElse(Set.of());
+        .findFirst();
   }
 
   void elected(LifeHost host) {

@@ -17,8 +17,8 @@ final class LifeExcuses {
     /// It covers only earlier writes, and no revision.
     GIVEN_UP,
     /// A quorum of an `--initial-cluster` has no data and the state `new`. It has no readable
-    /// record, or asks the recorded members in vain. It bootstraps an empty cluster, or elects a
-    /// survivor that it has not heard before.
+    /// record of the cluster of its flags in which it and a silent member have run. It bootstraps
+    /// an empty cluster, or elects a survivor that it has not heard before.
     TOLD_NEW,
     /// A member begins a cluster, and neither its flags, its data nor its newest record name some
     /// other member, directly or through those of others. It covers no write of a named member.

@@ -44,13 +44,10 @@ final class LifeHost {
   @Nullable LifeDirectory olderCopy;
   boolean isGone;
 
-  /// The store of the directory that a command has moved aside to restore it.
-  LifeLocation.@Nullable Backup aside;
-
   /// Whether the operator has stopped the service.
   boolean isStopped;
 
-  /// The lines with commands that the last wait or exit has logged.
+  /// The text that the last wait or exit has logged.
   String printed = "";
 
   /// Whether the process may end between two steps of a recovery.
@@ -203,7 +200,7 @@ final class LifeHost {
     life.count(this, "exit " + why.getClass().getSimpleName());
     failure = why;
     if (!(why instanceof RemovedFromCluster)) {
-      printed = LifeShell.SUPERVISOR.lines(List.of(flags().rejoining()));
+      printed = LifeShell.SUPERVISOR.explain("", List.of(flags().rejoining())).lines();
     }
     restartAfter(3 * Life.SECOND);
   }
@@ -240,7 +237,7 @@ final class LifeHost {
     wipe();
     life.note(this + " is gone");
     olderCopy = null;
-    aside = null;
+
     location = cluster.newLocation();
     isGone = true;
   }

@@ -101,7 +101,12 @@ final class LifeLocation {
     records.removeIf(isOlder);
     records.add(
         new MemberRecord(
-            next.clusterId(), next.token(), next.addresses(), revision, next.millis()));
+            next.clusterId(),
+            next.token(),
+            next.addresses(),
+            next.unstarted(),
+            revision,
+            next.millis()));
   }
 
   /// Saves a state, and gives all other timelines up.

@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
 import sampo.api.ask.AskProtocol;
@@ -427,7 +428,9 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
             && location.records.stream()
                 .anyMatch(
                     each ->
-                        each.clusterId() == directory.clusterId && each.addresses().equals(now));
+                        each.clusterId() == directory.clusterId
+                            && each.addresses().equals(now)
+                            && each.unstarted().equals(unstarted()));
     if (task.isDone() && !isCurrent) {
       task = requests.confirm().thenRun(() -> record(location));
     }
@@ -437,7 +440,15 @@ final class LifeMember implements SimulatedActor.Pace, RaftContext.Listener, App
     recorded = LifeDirectory.addresses(stored());
     long token = MemberRecord.hash(flags.cluster().token());
     location.add(
-        new MemberRecord(directory.clusterId, token, recorded, directory.revision, life.millis()));
+        new MemberRecord(
+            directory.clusterId, token, recorded, unstarted(), directory.revision, life.millis()));
+  }
+
+  private Set<String> unstarted() {
+    return members.list().stream()
+        .filter(each -> each.getName().isEmpty())
+        .map(each -> LifeDirectory.address(each.getPeerURLs(0)))
+        .collect(Collectors.toSet());
   }
 
   // -- peers

@@ -43,8 +43,14 @@ final class LifeMutations {
             "the state new ignores the record of its cluster",
             Property.LINEARIZABILITY,
             RULES,
-            "evidence.ownRecord().isPresent()",
-            "false"),
+            "evidence.ownRecord().map(",
+            "evidence.ownRecord().filter(_ -> false).map("),
+        of(
+            "the state new takes a silent member of its record for absent",
+            Property.LINEARIZABILITY,
+            RULES,
+            "missed.isEmpty() ||",
+            "true ||"),
         of(
             "a silent member has no data",
             Property.NEWEST_STATE,
@@ -85,6 +91,12 @@ final class LifeMutations {
             RECOVERY,
             "archived.stream().filter(isAhead)",
             "archived.stream().filter(_ -> false)"),
+        of(
+            "a survivor ignores a later timeline with its cluster id",
+            Property.NEWEST_STATE,
+            RECOVERY,
+            "!each.state.sharesHistory(chosen)",
+            "each.state.clusterId() != chosen.clusterId()"),
         of(
             "a survivor ignores a newer log",
             Property.NEWEST_STATE,

@@ -33,6 +33,12 @@ final class LifeOperator {
   private static final int ROUNDS_OF_GRACE = 2;
 
   private static final Pattern IN_LOG = Pattern.compile("(?m)^(.*), run: (.*)$");
+  private static final Pattern REPAIR = Pattern.compile("(repair) the backup location of (\\S+)");
+
+  /// The words of a command that gives up writes or members.
+  private static final Pattern GIVES_UP =
+      Pattern.compile("(?i)accept.loss|ignore-silent|\\bmv |_SNAPSHOT|_CLUSTER=|member remove");
+
   private static final Pattern IN_FINDING = Pattern.compile("([^.`]*), run `([^`]*)`");
 
   private record Option(String purpose, String command) {}
@@ -131,9 +137,14 @@ final class LifeOperator {
   private List<List<Option>> symptoms() {
     var all = new ArrayList<List<Option>>();
     for (LifeHost host : cluster.those(each -> each.member == null || each.failure != null)) {
-      all.add(options(IN_LOG, host.printed));
+      var options = new ArrayList<>(options(IN_LOG, host.printed));
+      options.forEach(each -> requireSafe(each.command));
+      options.addAll(options(REPAIR, host.printed));
+      options.addAll(options(IN_FINDING, host.printed));
+      all.add(options);
     }
     for (Finding finding : doctor.findings()) {
+      requireSafe(finding.command());
       var options = new ArrayList<>(List.of(new Option(finding.id(), finding.command())));
       options.addAll(options(IN_FINDING, finding.text()));
       options.removeIf(each -> !LifeShell.acts(each.command));
@@ -141,6 +152,13 @@ final class LifeOperator {
     }
     all.removeIf(List::isEmpty);
     return all;
+  }
+
+  /// A command that stands alone may be pasted unread.
+  private static void requireSafe(String command) {
+    if (GIVES_UP.matcher(command).find()) {
+      throw Property.ADVICE_HELPS.violation("this command may give up data: " + command);
+    }
   }
 
   private static List<Option> options(Pattern form, String text) {
@@ -181,19 +199,31 @@ final class LifeOperator {
   private boolean follow(Option option, boolean hasAlternative) {
     var machines = shell.machines(option.command);
     var gone = machines.stream().filter(each -> each.isGone).toList();
-    boolean repairs = option.command.contains("journalctl") || gone.equals(machines);
-    if ((repairs && !machines.isEmpty() && hasAlternative && life.oneIn(2))
+    boolean isRepair = option.purpose.equals("repair");
+    boolean repairs = isRepair || (!machines.isEmpty() && gone.equals(machines));
+    if ((repairs && hasAlternative && life.oneIn(2))
         || (option.purpose.contains("switch it off")
             && (cluster.members().size() == 1 || life.oneIn(2)))) {
       return false;
     }
     life.count("operator", "pastes commands");
     life.note("%s: %s".formatted(option.purpose, option.command));
-    if (option.purpose.startsWith("To start") || option.purpose.equals("member-down")) {
+    if (isRepair) {
+      repair(cluster.hosts.get(option.command).location);
+      return true;
+    }
+    if (option.purpose.contains("To bring them back") || option.purpose.equals("member-down")) {
       gone.forEach(this::replace);
     }
     shell.run(option.command);
     return true;
+  }
+
+  private static void repair(@Nullable LifeLocation location) {
+    if (location != null) {
+      location.isReadable = true;
+      location.isWritable = true;
+    }
   }
 
   /// Sets a new machine up at the address of one that is gone.

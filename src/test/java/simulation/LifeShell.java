@@ -22,9 +22,6 @@ final class LifeShell {
 
   static final Supervisor SUPERVISOR = new Supervisor(Supervisor.Kind.SYSTEMD, "/data");
 
-  /// The path of a directory that a command has moved aside.
-  static final String ASIDE = "/data/member.before";
-
   private static final String SCRIPT = "('(?:[^']|'\"[^\"]*\"')*+'|[^;]+)";
   private static final Pattern PART =
       Pattern.compile(
@@ -42,9 +39,9 @@ final class LifeShell {
     this.life = cluster.life;
   }
 
-  /// Whether a command changes anything, or shows the log in which an operator finds a fault.
+  /// Whether this shell knows a command. The others save backups.
   static boolean acts(String command) {
-    return PART.matcher(command).find() && !command.endsWith(" NAME URL");
+    return PART.matcher(command).find();
   }
 
   /// The machines that a command logs in to.
@@ -75,7 +72,7 @@ final class LifeShell {
       for (LifeHost host : hosts(parts.group(first))) {
         String script = parts.group(first + 1).replaceAll("^'|'$", "");
         if (!host.isGone) {
-          Arrays.stream(script.split(" && ", -1)).forEach(line -> run(host, line, script));
+          Arrays.stream(script.split(" && ", -1)).forEach(line -> run(host, line));
         }
       }
     }
@@ -98,7 +95,7 @@ final class LifeShell {
             });
   }
 
-  private void run(LifeHost host, String line, String script) {
+  private void run(LifeHost host, String line) {
     if (line.equals("systemctl stop sampo")) {
       host.stop();
       host.isStopped = true;
@@ -109,13 +106,9 @@ final class LifeShell {
     } else if (line.equals("systemctl disable --now sampo")) {
       life.count(host, "removed members switched off");
       host.destroy();
-    } else if (line.startsWith("journalctl ")) {
-      repairLocation(host);
+
     } else if (line.startsWith("{ test ! -e /data/member || mv ")) {
-      if (script.contains("=" + ASIDE) && host.directory != null) {
-        life.count(host, "stores declared");
-        host.aside = LifeMember.read(host).backup().orElse(null);
-      }
+
       host.moveAside();
     } else if (line.startsWith("{ grep -qs forcing /data/member/continue-from || rm -f ")) {
       if (host.directory != null) {
@@ -127,14 +120,6 @@ final class LifeShell {
       set(host, variables);
     } else {
       throw new IllegalArgumentException("unknown command: " + line);
-    }
-  }
-
-  /// The log has the error of the location.
-  private static void repairLocation(LifeHost host) {
-    if (host.location != null) {
-      host.location.isReadable = true;
-      host.location.isWritable = true;
     }
   }
 

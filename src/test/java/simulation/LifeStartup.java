@@ -1,6 +1,7 @@
 package simulation;
 
 import checkers.Property;
+import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -54,8 +55,8 @@ final class LifeStartup implements Machine {
   private int roundsInVain;
   private long nextLine;
 
-  /// Whether the last round of questions has left open that a cluster expects this member.
-  private boolean hasAskedInVain;
+  /// The responses of the last round of questions.
+  private Map<String, Standing> lastRound = Map.of();
 
   LifeStartup(LifeHost host, StartupFlags flags, Disk disk) {
     this.host = host;
@@ -81,7 +82,7 @@ final class LifeStartup implements Machine {
       case Decision.Resume() -> open("Resume", null);
       case Decision.Join(var identity) -> open("Join " + identity.basis(), identity);
       case Decision.Bootstrap(var identity) -> {
-        host.cluster.checker.bootstraps(host, flags, hasAskedInVain);
+        host.cluster.checker.bootstraps(host, flags, hasAskedInVain(), silent());
         open(
             identity.members() == null ? "Bootstrap " + identity.basis() : "BootstrapAlone",
             identity);
@@ -106,7 +107,8 @@ final class LifeStartup implements Machine {
   private void advise(String decision, Decision.Wait advice) {
     if (!advice.equals(host.advice) || life.queue.now() >= nextLine) {
       nextLine = life.queue.now() + 3 * Life.SECOND;
-      host.printed = LifeShell.SUPERVISOR.lines(startup.remedies(advice.cause(), advice.members()));
+      var remedies = startup.remedies(advice.cause(), advice.members());
+      host.printed = LifeShell.SUPERVISOR.explain(advice.reason(), remedies).lines();
     }
     if (!advice.equals(host.advice)) {
       life.count(host, "decision " + decision + " " + advice.cause());
@@ -167,10 +169,18 @@ final class LifeStartup implements Machine {
   private void endRound(Map<String, Standing> round) {
     boolean stays = round.values().stream().anyMatch(each -> each.keepsAskerAt(atPeerPort));
     roundsInVain = stays ? 0 : roundsInVain + 1;
-    hasAskedInVain =
-        round.values().stream().anyMatch(Standing.Silent.class::isInstance)
-            || round.values().stream().noneMatch(this::listsThis);
+    lastRound = round;
     step(round);
+  }
+
+  /// Whether the last round of questions has left open that a cluster expects this member.
+  private boolean hasAskedInVain() {
+    return !lastRound.isEmpty()
+        && (!silent().isEmpty() || lastRound.values().stream().noneMatch(this::listsThis));
+  }
+
+  private Set<String> silent() {
+    return Maps.filterValues(lastRound, Standing.Silent.class::isInstance).keySet();
   }
 
   private boolean listsThis(Standing peer) {
@@ -223,10 +233,7 @@ final class LifeStartup implements Machine {
   public NewCluster stage(Decision.Restore restore) throws Unavailable {
     mayCrash();
     var backup =
-        Optional.ofNullable(
-                restore.location().equals(LifeShell.ASIDE)
-                    ? host.aside
-                    : host.cluster.files.get(restore.location()))
+        Optional.ofNullable(host.cluster.files.get(restore.location()))
             .or(
                 () ->
                     Optional.ofNullable(host.location)
@@ -253,7 +260,7 @@ final class LifeStartup implements Machine {
       long token = MemberRecord.hash(flags.cluster().token());
       location.add(
           new MemberRecord(
-              cluster.clusterId(), token, addresses, cluster.revision(), life.millis()));
+              cluster.clusterId(), token, addresses, Set.of(), cluster.revision(), life.millis()));
       if (isDeclared) {
         location.noteDeclared(flags.restore(), cluster.clusterId(), life.millis());
       }

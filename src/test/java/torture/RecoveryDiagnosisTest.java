@@ -112,14 +112,13 @@ final class RecoveryDiagnosisTest {
     browser.awaitText("This member has not started. It has no data");
     start(survivor, AUTO);
     var advice =
-        awaitDoctor("m2: It runs.*--continue-from.*\n.*m3: It runs.*--continue-from", survivor);
+        awaitDoctor("m2: It runs.*--continue-from.*\n.*m3: It runs.*member-waits", survivor);
     assertThat(advice).doesNotContain("Start it", "member list");
     browser.open(survivor.clientUrl());
     browser.awaitMatch("[role=alert]", "m2, m3: It runs.*--continue-from=m1@");
-    browser.awaitMatch("[role=alert] .command", "SAMPO_CONTINUE_FROM=m1@");
     assertThat(browser.text()).contains("of cluster ").doesNotContain("Start m2", "has not voted");
     browser.open(emptied.clientUrl());
-    browser.awaitMatch("[role=alert] .command", "SAMPO_CONTINUE_FROM=m1@");
+    browser.awaitMatch("[role=alert]", "--continue-from=m1@");
     stop(survivor);
     start(survivor, AUTO, advice.replaceFirst("(?s).*(--continue-from=m1@\\w+).*", "$1"));
     awaitReady();

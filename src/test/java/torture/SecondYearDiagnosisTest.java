@@ -134,14 +134,24 @@ final class SecondYearDiagnosisTest {
     rules.expect(List.of("SampoClientCertificateExpires"), now, now, now);
 
     browser.open(members.getLast().clientUrl());
-    browser.awaitMatch("[role=alert]", "(?s)client \"shop\".*sampo top");
+    browser.awaitMatch("[role=alert]", "(?s)client \"shop\".*Renew it");
     browser.awaitMatch("[data-name='Certificate ends']", "^20\\d\\d-\\d\\d-\\d\\d$");
-    browser.click("Copy");
-    browser.awaitText("Copied");
 
     putWith(issue("shop", 700), secure.getLast());
     await()
         .untilAsserted(() -> assertThat(run("doctor")).contains("scraper").doesNotContain("shop"));
+  }
+
+  @Test
+  void thePageOffersTheCommandThatRenewsACertificateOfInit() throws Exception {
+    issue("member", 2).write(directory, "member");
+    Files.createFile(directory.resolve("client-ca.pem"));
+    Files.createFile(directory.resolve("variables"));
+    start(1);
+    browser.open(members.getFirst().clientUrl());
+    browser.awaitMatch("[role=alert] .command", "sampo init .*--renew");
+    browser.click("Copy");
+    browser.awaitText("Copied");
   }
 
   @Test

@@ -260,7 +260,8 @@ public final class BackupLocation {
       var records = MemberRecords.list(destination);
       Set<Long> tokens = records.tokensOf(cluster.clusterId());
       tokens.add(MemberRecord.hash(settings.initialCluster().token()));
-      records.write(cluster.clusterId(), tokens, addresses, cluster.revision(), clock.millis());
+      records.write(
+          cluster.clusterId(), tokens, addresses, Set.of(), cluster.revision(), clock.millis());
     }
     if (isDeclared) {
       noteDeclaration(cluster.clusterId());

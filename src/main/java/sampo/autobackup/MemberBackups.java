@@ -140,7 +140,7 @@ public final class MemberBackups implements AutoCloseable {
         new MemberRecorder.Cluster(
             context.clusterId(),
             parts.settings().initialCluster().token(),
-            () -> addresses(members.get()),
+            () -> recorded(members.get()),
             requests::confirm,
             parts.state().store());
     var started = new MemberBackups(parts, cluster, member, current);
@@ -189,6 +189,12 @@ public final class MemberBackups implements AutoCloseable {
     if (restore != null) {
       restore.check();
     }
+  }
+
+  /// A member publishes its name when it first starts.
+  private static MemberRecorder.Members recorded(List<Member> members) {
+    var unstarted = members.stream().filter(each -> each.getName().isEmpty()).toList();
+    return new MemberRecorder.Members(addresses(members), addresses(unstarted));
   }
 
   private static Set<String> addresses(List<Member> members) {

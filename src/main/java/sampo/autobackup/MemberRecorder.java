@@ -27,7 +27,8 @@ import sampo.storage.IoFailure;
 
 /// Keeps the [MemberRecord] of a running member's cluster in its backup location. Thread-safe.
 ///
-/// 1. The records are listed: at startup, before a backup, when the members change, and regularly.
+/// 1. The records are listed: at startup, before a backup, when the members change or one first
+///    starts, and regularly.
 /// 2. If they are outdated, a leader confirms that the member knows the current members.
 /// 3. A record is written for each token that the cluster has had, because a member with data also
 ///    runs without its `--initial-` flags.
@@ -40,12 +41,14 @@ final class MemberRecorder {
   private static final Duration RETRY = Duration.ofSeconds(5);
   private static final String DEFAULT_TOKEN = "etcd-cluster";
 
-  /// @param addresses those of the members that the store has
+  /// The addresses of the members that the store has; see [MemberRecord].
+  record Members(Set<String> addresses, Set<String> unstarted) {}
+
   /// @param confirm a linearizable read; fails without a leader
   record Cluster(
       long id,
       String token,
-      Supplier<Set<String>> addresses,
+      Supplier<Members> members,
       Supplier<CompletableFuture<Boolean>> confirm,
       Store store) {}
 
@@ -55,7 +58,7 @@ final class MemberRecorder {
   private final InstantSource clock;
   private final Set<Long> tokens = new TreeSet<>();
   private final ReentrantLock lock = new ReentrantLock();
-  private Set<String> recorded = Set.of();
+  private Members recorded = new Members(Set.of(), Set.of());
   private Instant lastAttempt = Instant.EPOCH;
   private volatile @Nullable IOException failure;
 
@@ -89,8 +92,7 @@ final class MemberRecorder {
     Duration since = Duration.between(lastAttempt, clock.instant()).abs();
     boolean isDue = since.compareTo(failure == null ? regular : RETRY) >= 0;
     // Without a leader, the location is not even listed.
-    if ((isDue || (failure == null && !recorded.equals(cluster.addresses.get())))
-        && isConfirmed()) {
+    if ((isDue || (failure == null && !recorded.equals(cluster.members.get()))) && isConfirmed()) {
       update();
     }
   }
@@ -111,7 +113,7 @@ final class MemberRecorder {
       lastAttempt = clock.instant();
       var records = MemberRecords.list(destination);
       if (!isCurrent(records) && isConfirmed()) {
-        write(records, cluster.addresses.get(), 0);
+        write(records, cluster.members.get(), 0);
       }
       failure = null;
     } catch (IOException failed) {
@@ -130,7 +132,7 @@ final class MemberRecorder {
     try {
       var records = MemberRecords.list(destination);
       tokens.addAll(records.tokensOf(cluster.id));
-      write(records, cluster.addresses.get(), revision);
+      write(records, cluster.members.get(), revision);
       failure = null;
     } finally {
       lock.unlock();
@@ -141,15 +143,19 @@ final class MemberRecorder {
     tokens.addAll(records.tokensOf(cluster.id));
     var current =
         records.newest().stream()
-            .filter(each -> each.clusterId() == cluster.id && each.addresses().equals(recorded));
-    return recorded.equals(cluster.addresses.get()) && current.count() == tokens.size();
+            .filter(
+                each ->
+                    each.clusterId() == cluster.id
+                        && recorded.equals(new Members(each.addresses(), each.unstarted())));
+    return recorded.equals(cluster.members.get()) && current.count() == tokens.size();
   }
 
-  private void write(MemberRecords records, Set<String> addresses, long reserved)
-      throws IOException {
+  private void write(MemberRecords records, Members members, long reserved) throws IOException {
     long revision = cluster.store.view().revision();
     Predicate<MemberRecord> isPredecessor =
-        each -> each.revision() <= revision && !Collections.disjoint(each.addresses(), addresses);
+        each ->
+            each.revision() <= revision
+                && !Collections.disjoint(each.addresses(), members.addresses);
     // A survivor that runs without its token has continued under a new cluster id.
     if (cluster.token.equals(DEFAULT_TOKEN) && !cluster.store.lineage().origins().isEmpty()) {
       records.newest().reversed().stream()
@@ -157,8 +163,14 @@ final class MemberRecorder {
           .findFirst()
           .ifPresent(last -> tokens.addAll(records.tokensOf(last.clusterId())));
     }
-    records.write(cluster.id, tokens, addresses, Math.max(revision, reserved), clock.millis());
-    recorded = addresses;
+    records.write(
+        cluster.id,
+        tokens,
+        members.addresses,
+        members.unstarted,
+        Math.max(revision, reserved),
+        clock.millis());
+    recorded = members;
     if (settings.keep().deletes()) {
       deleteReplaced(records, isPredecessor.and(each -> tokens.contains(each.token())));
     }

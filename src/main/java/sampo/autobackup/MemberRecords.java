@@ -71,11 +71,15 @@ public final class MemberRecords {
     Matcher first = names.getFirst();
     String text = names.stream().map(name -> name.group("chunk")).collect(Collectors.joining());
     try {
+      List<String> lines = hash(text).equals(first.group("hash")) ? lines(text) : List.of();
       var record =
           new MemberRecord(
               Long.parseUnsignedLong(first.group("cluster"), 16),
               Long.parseUnsignedLong(first.group("token"), 16),
-              hash(text).equals(first.group("hash")) ? addresses(text) : Set.of(),
+              Set.copyOf(lines),
+              lines.stream()
+                  .filter(each -> Collections.frequency(lines, each) > 1)
+                  .collect(Collectors.toSet()),
               Long.parseLong(first.group("revision")),
               Long.parseLong(first.group("millis")));
       return Optional.of(new Stored(record, names.stream().map(Matcher::group).toList()));
@@ -88,11 +92,9 @@ public final class MemberRecords {
     return "%08x".formatted(text.hashCode());
   }
 
-  private static Set<String> addresses(String text) throws IOException {
+  private static List<String> lines(String text) throws IOException {
     try (var in = new InflaterInputStream(new ByteArrayInputStream(TEXT.decode(text)))) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .collect(Collectors.toSet());
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
     }
   }
 
@@ -105,7 +107,12 @@ public final class MemberRecords {
       newest.putLast(
           List.of(each.clusterId(), each.token()),
           new MemberRecord(
-              each.clusterId(), each.token(), each.addresses(), revision, each.millis()));
+              each.clusterId(),
+              each.token(),
+              each.addresses(),
+              each.unstarted(),
+              revision,
+              each.millis()));
     }
     return List.copyOf(newest.values());
   }
@@ -147,11 +154,21 @@ public final class MemberRecords {
 
   /// Writes a record for each token, durably. They are newer than all listed ones, whatever the
   /// clock shows, and have no lower revision than those of their cluster.
-  void write(long clusterId, Set<Long> tokens, Set<String> addresses, long revision, long millis)
+  ///
+  /// @param unstarted some of the addresses. They are written twice, which releases up to 0.6.0
+  ///   ignore
+  void write(
+      long clusterId,
+      Set<Long> tokens,
+      Set<String> addresses,
+      Set<String> unstarted,
+      long revision,
+      long millis)
       throws IOException {
     long time = all().mapToLong(each -> each.millis() + 1).reduce(millis, Math::max);
     long highest = Math.max(revision, highest(each -> each.clusterId() == clusterId));
-    byte[] lines = String.join("\n", new TreeSet<>(addresses)).getBytes(StandardCharsets.UTF_8);
+    var all = Stream.concat(addresses.stream(), unstarted.stream()).sorted().toList();
+    byte[] lines = String.join("\n", all).getBytes(StandardCharsets.UTF_8);
     String text;
     try (var in = new DeflaterInputStream(new ByteArrayInputStream(lines))) {
       text = TEXT.encode(in.readAllBytes());

@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +37,7 @@ import sampo.monitoring.insight.Insight;
 import sampo.monitoring.insight.LastRecovery;
 import sampo.monitoring.insight.LimitedPrefix;
 import sampo.monitoring.insight.Machine;
+import sampo.monitoring.insight.Room;
 import sampo.monitoring.metrics.Metrics;
 import sampo.raft.MemberId;
 import sampo.state.mvcc.read.Resource;
@@ -49,6 +49,12 @@ public final class HealthChecks {
 
   /// The points of the history that tell how the disk is now: those of a minute.
   private static final int RECENT = 6;
+
+  /// The sample that names the prefixes which fill a store. Each key stands for half a percent of
+  /// it.
+  private static final int SAMPLED_KEYS = 200;
+
+  private static final int SAMPLED_KEY_BYTES = 256;
 
   /// The memory that a container may use, with cgroup v2 and v1.
   private static final List<Path> MEMORY_LIMITS =
@@ -229,7 +235,7 @@ public final class HealthChecks {
 
   private Diagnosis diagnosis(DiskProbe.Result disk) {
     var found = new Diagnosis(parts.settings().name(), machine.get());
-    LongSupplier room = () -> compactionFor(Resource.QUOTA, parts.config().quota());
+    Supplier<Room> room = () -> roomIn(Resource.QUOTA, parts.config().quota());
     var status = parts.status().status();
     boolean leads = parts.settings().memberId().equals(status.leader());
     found.leader(status.leader() != null, parts.status().missingVotes());
@@ -264,7 +270,7 @@ public final class HealthChecks {
     return found;
   }
 
-  private void space(Diagnosis found, LongSupplier room) {
+  private void space(Diagnosis found, Supplier<Room> room) {
     long indexLimit = parts.config().memory().indexLimit();
     found.space(
         parts.state().store().view().liveBytes(),
@@ -276,7 +282,16 @@ public final class HealthChecks {
         indexLimit,
         history.growthPerSecond("indexBytes").orElse(0),
         bytes -> new HeapNeed(bytes).advice(),
-        () -> compactionFor(Resource.INDEX, indexLimit));
+        () -> roomIn(Resource.INDEX, indexLimit));
+  }
+
+  private Room roomIn(Resource resource, long limit) {
+    var keys = parts.state().store().view().current();
+    return new Room(
+        compactionFor(resource, limit),
+        keys.sample(resource, SAMPLED_KEYS, SAMPLED_KEY_BYTES),
+        keys::bytesBelow,
+        keys::countBelow);
   }
 
   /// The revision of a compaction that brings a resource well below its limit, and keeps the newer
@@ -358,10 +373,7 @@ public final class HealthChecks {
       found.files(unix.getOpenFileDescriptorCount(), unix.getMaxFileDescriptorCount());
     }
     try {
-      found.freeDisk(
-          parts.config().memberDir().toAbsolutePath(),
-          parts.disk().free(),
-          parts.config().journal().diskReserve());
+      found.freeDisk(parts.disk().free(), parts.config().journal().diskReserve());
     } catch (UncheckedIOException unknown) {
       return; // The member itself will say more about such a disk.
     }
@@ -390,15 +402,14 @@ public final class HealthChecks {
     var security = parts.settings().security();
     tls.reloadFailures().forEach(found::unusable);
     if (security.peers().source() instanceof CertificateSource.Secret(var file)) {
-      found.secrets(
-          file.toAbsolutePath(), tls.secretTextLines(), tls.secretFingerprints().size(), age(file));
+      found.secrets(tls.secretTextLines(), tls.secretFingerprints().size(), age(file));
     }
     var metrics = parts.instruments().registry();
     for (var side : List.of("client", "peer")) {
-      var file = OwnMachine.file(side.equals("peer") ? security.peers() : security.clients());
+
       metrics
           .value("sampo_%s_certificate_expiry_seconds".formatted(side))
-          .ifPresent(left -> found.certificate(side, Duration.ofSeconds((long) left), file));
+          .ifPresent(left -> found.certificate(side, Duration.ofSeconds((long) left)));
     }
   }
 

@@ -18,7 +18,6 @@ import sampo.datadir.IdleDirectory;
 import sampo.health.OwnMachine;
 import sampo.node.tasks.RootUser;
 import sampo.remedy.Remedy;
-import sampo.remedy.Step;
 import sampo.remedy.Supervisor;
 import sampo.startup.AddedUrl;
 import sampo.startup.Decision;
@@ -127,7 +126,10 @@ public final class MemberStartup {
       return "";
     }
     var remedy = StartupFlags.of(settings).rejoining();
-    return OwnMachine.of(settings).supervisor().lines(List.of(remedy));
+    var supervisor = OwnMachine.of(settings).supervisor();
+    return supervisor.command(remedy).isEmpty()
+        ? ""
+        : supervisor.explain("", List.of(remedy)).lines();
   }
 
   private Settings decide(
@@ -212,12 +214,14 @@ public final class MemberStartup {
         case Decision.Bootstrap(var identity) -> {
           if (!responses.isEmpty()) {
             LOGGER.info(
-                "none of {} has data: this member bootstraps the cluster", responses.keySet());
+                "none of {} has responded with data: this member bootstraps the cluster",
+                responses.keySet());
           }
           return settings.identifiedAs(identity);
         }
         case Decision.Reject(var cause, String reason) ->
-            throw new InvalidSettings(reason + forLog(startup.remedies(cause, List.of())));
+            throw new InvalidSettings(
+                supervisor.explain(reason, startup.remedies(cause, List.of())).lines());
         case Decision.Ask() -> {}
         case Decision.Wait wait -> {
           var own = settings.initialAdvertisePeerUrls().getFirst();
@@ -235,19 +239,12 @@ public final class MemberStartup {
     }
   }
 
-  /// Each command has a line of its own, so that it can be copied. The log has the error itself.
-  private String forLog(List<Remedy> remedies) {
-    return supervisor.lines(
-        remedies.stream()
-            .filter(each -> !(each.steps().getFirst() instanceof Step.ShowLog))
-            .toList());
-  }
-
   private void show(Decision.Wait wait, List<Remedy> remedies) {
     probes().show(wait, remedies);
     if (!wait.equals(logged) || ++roundsSinceLogged == ROUNDS_PER_LINE) {
       boolean isUsual = wait.cause() == Decision.Cause.OTHERS || !wait.equals(logged);
-      (isUsual ? LOGGER.atInfo() : LOGGER.atWarn()).log("{}{}", wait.reason(), forLog(remedies));
+      (isUsual ? LOGGER.atInfo() : LOGGER.atWarn())
+          .log("{}", supervisor.explain(wait.reason(), remedies).lines());
       logged = wait;
       roundsSinceLogged = 0;
     }

@@ -114,10 +114,7 @@ final class StartupProbes implements AutoCloseable {
   private String withoutLocation(Decision.Wait wait) {
     if (wait.cause() == Decision.Cause.LOCATION) {
       return ("waits, and bootstraps no empty cluster: the backups of %s cannot be read, restored"
-              + " or written to. Check the location, the permissions for it, and"
-              + " --initial-snapshot-identity. Its log has the error. To go on without the"
-              + " location, append :accept-loss to --continue-from, or declare a state with"
-              + " --initial-snapshot-accept-loss")
+              + " or written to. Its log has the error")
           .formatted(wait.members());
     }
     return wait.reason().replaceAll("(?<=\\s)(s3:/)?/\\S*[^\\s.,:;]", "its backup location");
@@ -125,7 +122,8 @@ final class StartupProbes implements AutoCloseable {
 
   /// Why the member has not started, without a subject. Everybody may read it.
   String reason() {
-    return current().reason;
+    var now = current();
+    return Supervisor.inProse(now.reason, now.remedies);
   }
 
   private Shown current() {
@@ -158,8 +156,7 @@ final class StartupProbes implements AutoCloseable {
   }
 
   private String text() {
-    var now = current();
-    return "this member " + now.reason + supervisor.lines(now.remedies);
+    return "this member " + explained().lines();
   }
 
   private Response probe(Request request) {

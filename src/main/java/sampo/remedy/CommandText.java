@@ -93,19 +93,18 @@ final class CommandText {
       case Setting.ContinueFrom(var survivor) ->
           Stream.of("CONTINUE_FROM=" + word(survivor.toString()));
       case Setting.RestoreNewest() ->
-          Stream.concat(Stream.of("AUTO_RESTORE=true"), declaration("", "", "", ""));
+          Stream.concat(Stream.of("AUTO_RESTORE=true"), declaration("", "", ""));
       case Setting.RestoreTimeline(var timeline, var to) ->
-          Stream.concat(
-              Stream.of("AUTO_RESTORE=true"), declaration("", word(timeline), word(to), NOW));
-      case Setting.RestoreOwnStore() -> declaration(aside(), "", "", NOW);
+          Stream.concat(Stream.of("AUTO_RESTORE=true"), declaration(word(timeline), word(to), NOW));
+
       case Setting.AcceptLoss() ->
           Stream.of("INITIAL_SNAPSHOT_ACCEPT_LOSS=true", "INITIAL_SNAPSHOT_DECLARED_AT=" + NOW);
     };
   }
 
   /// An empty value replaces that of an earlier recovery.
-  private static Stream<String> declaration(String file, String timeline, String to, String at) {
-    return Stream.of("=" + file, "_TIMELINE=" + timeline, "_TO=" + to, "_DECLARED_AT=" + at)
+  private static Stream<String> declaration(String timeline, String to, String at) {
+    return Stream.of("=", "_TIMELINE=" + timeline, "_TO=" + to, "_DECLARED_AT=" + at)
         .map("INITIAL_SNAPSHOT"::concat);
   }
 
@@ -131,7 +130,7 @@ final class CommandText {
     return switch (step) {
       case Step.Start(var members) -> ssh(members, "systemctl start --no-block sampo");
       case Step.Retire(var member) -> ssh(List.of(member), "systemctl disable --now sampo");
-      case Step.ShowLog(var member) -> ssh(List.of(member), "journalctl -u sampo -n 30");
+      case Step.ByHand _ -> throw new NoCommand();
       case Step.Add add -> add(add);
       case Step.Restart restart -> {
         var lines = new ArrayList<>(List.of("systemctl stop sampo"));
@@ -160,10 +159,8 @@ final class CommandText {
   /// Emptying a pod would delete its data, and the chart sets the members itself.
   String inKubernetes(Step step) {
     return switch (step) {
-      case Step.Start(var members) -> kubectl("describe pod", members);
-      case Step.ShowLog(var member) -> kubectl("logs --tail=30", List.of(member));
       case Step.Add add -> add(add);
-      case Step.Retire _ -> throw new NoCommand();
+      case Step.Start _, Step.Retire _, Step.ByHand _ -> throw new NoCommand();
       case Step.Restart(var members, boolean empties, var settings) -> {
         String values =
             settings.stream().flatMap(CommandText::values).collect(Collectors.joining(" "));
@@ -179,7 +176,7 @@ final class CommandText {
   private static Stream<String> values(Setting setting) {
     return switch (setting) {
       case Setting.Members _, Setting.AllMembers _, Setting.RestoreNewest _ -> Stream.of();
-      case Setting.RestoreOwnStore _ -> throw new NoCommand();
+
       case Setting.ContinueFrom(var survivor) ->
           Stream.of("--set-string recovery.continueFrom=" + word(survivor.toString()));
       case Setting.RestoreTimeline(var timeline, var to) ->
@@ -203,18 +200,11 @@ final class CommandText {
 
   // -- any other supervisor
 
-  /// The command cannot choose its machine, and the members may have different directories. So it
-  /// touches no file.
-  String byHand(Step step) {
-    return switch (step) {
-      case Step.Start _, Step.Retire _, Step.ShowLog _ -> throw new NoCommand();
-      case Step.Add add -> add(add);
-      case Step.Restart restart when restart.empties() -> throw new NoCommand();
-      case Step.Restart restart -> {
-        restart.members().forEach(CommandText::word);
-        yield "export %s # then restart the members at %s, without any flag of these names"
-            .formatted(variables(restart), String.join(" and ", restart.members()));
-      }
-    };
+  /// Only the operator knows how to start and stop these members.
+  static String withoutSupervisor(Step step) {
+    if (step instanceof Step.Add add) {
+      return add(add);
+    }
+    throw new NoCommand();
   }
 }

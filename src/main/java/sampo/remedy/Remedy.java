@@ -5,13 +5,19 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import sampo.config.Survivor;
 
-/// The steps of one command.
+/// One way out of a wait or an outage. Its sentence and its command both come from its steps.
 ///
 /// @param purpose when to run it, or what it does, as the beginning of a sentence: "If they are
 ///   gone for good". It says so if writes are given up
 public record Remedy(String purpose, List<Step> steps) {
+
+  /// Ends a split whose sides cannot be compared.
+  public static final Remedy CHOOSE_SIDE =
+      byHand(
+          "To give up the writes of the wrong side", "stop its members and move their data aside");
 
   /// A member with data, as far as its responses show them.
   ///
@@ -27,8 +33,18 @@ public record Remedy(String purpose, List<Step> steps) {
     return new Remedy(purpose, List.copyOf(all));
   }
 
+  /// @param action see [Step.ByHand]
+  public static Remedy byHand(String purpose, String action) {
+    return of(purpose, new Step.ByHand(action));
+  }
+
+  /// A sentence without its period.
+  String prose() {
+    return purpose + ", " + steps.stream().map(Step::prose).collect(Collectors.joining(", and "));
+  }
+
   public static Remedy start(Collection<String> members) {
-    return of("To start them", new Step.Start(List.copyOf(members)));
+    return of("To bring them back", new Step.Start(List.copyOf(members)));
   }
 
   /// Lets the cluster with the newest data continue. The members choose the newest state among
@@ -53,7 +69,8 @@ public record Remedy(String purpose, List<Step> steps) {
         Comparator.comparing(
             address -> holders.stream().noneMatch(each -> each.address.equals(address))));
     return of(
-        "If too few members have their data, to continue from the newest that is left"
+        "If too few members have their data (\"Most members are lost\" in the manual), to continue"
+            + " from the newest that is left"
             + (foreign.isEmpty() ? "" : " and give up the other cluster at " + foreign),
         Step.empty(foreign),
         Step.restart(own, new Setting.ContinueFrom(new Survivor(named.name, cluster))));
@@ -75,7 +92,7 @@ public record Remedy(String purpose, List<Step> steps) {
   /// @param members none if its own `--initial-cluster` names another member
   public static Remedy rejoin(String member, Setting... members) {
     return of(
-        "If the other members have a leader and the right data, to join them",
+        "If the other members have a leader and the right data, to give up its own and join them",
         Step.empty(List.of(member), members));
   }
 }

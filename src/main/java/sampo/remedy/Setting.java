@@ -25,11 +25,41 @@ public sealed interface Setting {
   /// @param to a time or a revision; empty for the end
   record RestoreTimeline(String timeline, String to) implements Setting {}
 
-  /// Declares the store that the same step has moved aside, as of now.
-  record RestoreOwnStore() implements Setting {}
-
   /// `--initial-snapshot-accept-loss`, as of now.
   record AcceptLoss() implements Setting {}
+
+  /// A plain continuation waits for all members, and takes the newest state. A list of members can
+  /// leave one out, and a restore lacks the last writes.
+  default boolean keepsData() {
+    return this instanceof ContinueFrom(var order)
+        && !order.acceptsLoss()
+        && !order.ignoresSilent();
+  }
+
+  /// The flags, and the value of the chart if it has one.
+  default String prose() {
+    String now = " and the current time as --initial-snapshot-declared-at";
+    return switch (this) {
+      case Members(var value) -> "--initial-cluster=" + value;
+      case AllMembers() -> "all members in --initial-cluster";
+      case ContinueFrom(var survivor) ->
+          "--continue-from="
+              + survivor
+              + " (Helm: recovery.continueFrom; with a configuration file:"
+              + " SAMPO_INITIAL_CLUSTER_STATE and SAMPO_CONTINUE_FROM)";
+      case RestoreNewest() ->
+          "--auto-restore and no --initial-snapshot flag of an earlier recovery";
+      case RestoreTimeline(var timeline, var to) ->
+          "--auto-restore"
+              + (timeline.isEmpty()
+                  ? ""
+                  : " --initial-snapshot-timeline=" + timeline + " (Helm: recovery.timeline)")
+              + (to.isEmpty() ? "" : " --initial-snapshot-to=" + to + " (Helm: recovery.restoreTo)")
+              + now;
+
+      case AcceptLoss() -> "--initial-snapshot-accept-loss (Helm: recovery.acceptLoss)" + now;
+    };
+  }
 
   /// The `--initial-cluster` of some members. Those without a name are left out.
   ///

@@ -22,8 +22,17 @@ public record Supervisor(Kind kind, String dataDir) {
     OTHER
   }
 
-  /// @param command empty for none
-  public record Explained(String text, String command) {}
+  /// The facts of a problem, and a sentence for each remedy.
+  ///
+  /// @param purpose that of the command
+  /// @param command the [#offer] of the first remedy; empty for none
+  public record Explained(String text, String purpose, String command) {
+
+    /// The command has a line of its own, so that it can be copied.
+    public String lines() {
+      return command.isEmpty() ? text : "%s\n%s, run: %s".formatted(text, purpose, command);
+    }
+  }
 
   /// One line for the administrator's shell; empty if there is none.
   public String command(Remedy remedy) {
@@ -33,7 +42,8 @@ public record Supervisor(Kind kind, String dataDir) {
       switch (kind) {
         case SYSTEMD -> parts.addAll(text.withSystemd(remedy.steps()));
         case STATEFUL_SET -> remedy.steps().forEach(step -> parts.add(text.inKubernetes(step)));
-        case OTHER -> remedy.steps().forEach(step -> parts.add(text.byHand(step)));
+        case OTHER ->
+            remedy.steps().forEach(step -> parts.add(CommandText.withoutSupervisor(step)));
       }
       return String.join("; ", parts);
     } catch (CommandText.NoCommand none) {
@@ -41,29 +51,39 @@ public record Supervisor(Kind kind, String dataDir) {
     }
   }
 
-  /// A line for each remedy that has a command, each after a line break. The command ends its line,
-  /// so that it can be copied.
-  public String lines(List<Remedy> remedies) {
-    return possible(remedies).stream()
-        .map(each -> "\n%s, run: %s".formatted(each.purpose(), command(each)))
-        .collect(Collectors.joining());
+  /// The command of a remedy if it may be pasted unread: it gives up no data, and needs no variable
+  /// from the operator. Otherwise empty.
+  public String offer(Remedy remedy) {
+    String command = command(remedy);
+    return remedy.steps().stream().allMatch(Step::keepsData) && !command.contains(":?")
+        ? command
+        : "";
   }
 
-  /// A text that goes on with the remedies, and the command of the first, as a finding has them.
-  public Explained explain(String text, List<Remedy> remedies) {
-    var possible = possible(remedies);
-    if (possible.isEmpty()) {
-      return new Explained(text, "");
-    }
-    var whole = new StringBuilder(text.replaceFirst("\\.?$", ". "));
-    whole.append(possible.getFirst().purpose()).append(", run the command below.");
-    for (Remedy other : possible.subList(1, possible.size())) {
-      whole.append(" %s, run `%s`.".formatted(other.purpose(), command(other)));
-    }
-    return new Explained(whole.toString(), command(possible.getFirst()));
+  /// The facts and the remedies without any command, for a reader who cannot trust their sender.
+  public static String inProse(String facts, List<Remedy> remedies) {
+    return remedies.stream()
+        .map(each -> ". " + each.prose())
+        .collect(Collectors.joining("", facts, ""));
   }
 
-  private List<Remedy> possible(List<Remedy> remedies) {
-    return remedies.stream().filter(each -> !command(each).isEmpty()).toList();
+  /// Only the first remedy is offered, because each later one has a condition that only the
+  /// operator can check. Any other command stays in its sentence, behind its condition and its
+  /// cost.
+  public Explained explain(String facts, List<Remedy> remedies) {
+    String offer = remedies.isEmpty() ? "" : offer(remedies.getFirst());
+    var text = new StringBuilder(remedies.isEmpty() ? facts : facts.replaceFirst("\\.?$", "."));
+    for (Remedy each : remedies) {
+      String command = command(each);
+      if (command.isEmpty()) {
+        text.append(" %s.".formatted(each.prose()));
+      } else if (command.equals(offer)) {
+        text.append(" %s, with the command below.".formatted(each.prose()));
+      } else {
+        text.append(" %s, run `%s`.".formatted(each.purpose(), command));
+      }
+    }
+    return new Explained(
+        text.toString(), offer.isEmpty() ? "" : remedies.getFirst().purpose(), offer);
   }
 }

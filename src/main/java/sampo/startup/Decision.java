@@ -1,5 +1,7 @@
 package sampo.startup;
 
+import com.google.errorprone.annotations.FormatMethod;
+import java.util.Collection;
 import java.util.List;
 import sampo.config.Identity;
 
@@ -27,8 +29,14 @@ public sealed interface Decision {
   /// The decision is made again after an interval.
   ///
   /// @param members the addresses of those that the remedy of the cause concerns
-  /// @param reason the cause and its remedy for an operator, without a subject: "waits until ..."
-  record Wait(Cause cause, List<String> members, String reason) implements Step {}
+  /// @param reason the facts for an operator, without a subject: "waits until ..."
+  record Wait(Cause cause, List<String> members, String reason) implements Step {
+    static final String NO_BOOTSTRAP = "waits, and bootstraps no empty cluster: ";
+
+    static Wait forOthers(List<String> members) {
+      return Cause.OTHERS.waits(members, "waits for the next step of %s", members);
+    }
+  }
 
   /// The decision needs new responses of [Startup#toAsk].
   record Ask() implements Step {}
@@ -51,14 +59,8 @@ public sealed interface Decision {
   /// @param timeline hexadecimal; empty for the only possible one
   /// @param firstRevision the least revision of the new cluster
   /// @param isDeclared whether an operator has named the state
-  /// @param otherwise the advice if the restore fails; may be empty
   record Restore(
-      String location,
-      String to,
-      String timeline,
-      long firstRevision,
-      boolean isDeclared,
-      String otherwise)
+      String location, String to, String timeline, long firstRevision, boolean isDeclared)
       implements Exclusive {}
 
   /// The member goes on with its data as a cluster of one with a new id, which the others join.
@@ -93,6 +95,11 @@ public sealed interface Decision {
     /// These members lack the settings of the recovery.
     RECOVERY_FLAGS,
     /// This member has a newer state than the survivors, and cannot bring it in.
-    LOSS
+    LOSS;
+
+    @FormatMethod
+    Wait waits(Collection<String> members, String reason, Object... values) {
+      return new Wait(this, List.copyOf(members), String.format(reason, values));
+    }
   }
 }

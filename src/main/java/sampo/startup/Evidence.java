@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import sampo.api.ask.AskProtocol.NotStarted.Intent;
 import sampo.config.Settings.ClusterState;
@@ -144,7 +145,16 @@ public final class Evidence {
 
   /// The newest record of this installation in the location of any member.
   Optional<MemberRecord> ownRecord() {
-    return newestOwn(reports().stream().flatMap(each -> each.backups().records().stream()));
+    return newestOwn(records());
+  }
+
+  /// The ends of the timelines in the locations of all members.
+  Stream<DataState> timelines() {
+    return reports().stream().flatMap(each -> each.backups().timelines().stream());
+  }
+
+  Stream<MemberRecord> records() {
+    return reports().stream().flatMap(each -> each.backups().records().stream());
   }
 
   /// The members of another installation whose place a restore would take.
@@ -188,6 +198,13 @@ public final class Evidence {
         .toList();
   }
 
+  /// The wait of a member that would begin a cluster, if some others were not silent.
+  Decision.Wait waitFor(List<String> silent) {
+    String source = silent.stream().allMatch(this::isNamed) ? "" : ". The backups record them";
+    return Decision.Cause.SILENT.waits(
+        silent, "has no data, and bootstraps no cluster while %s may have one%s", silent, source);
+  }
+
   /// The reports of all members that have one, with that of this member, by address.
   List<StartupReport> reports() {
     return members().stream()
@@ -195,6 +212,11 @@ public final class Evidence {
             each ->
                 each.equals(flags.address()) ? Stream.of(report(false)) : reportAt(each).stream())
         .toList();
+  }
+
+  /// The addresses of some of the [#reports].
+  List<String> those(Predicate<StartupReport> wanted) {
+    return reports().stream().filter(wanted).map(StartupReport::address).toList();
   }
 
   /// A survivor moves its data aside before it puts newer backups in their place. After a crash in

@@ -1,8 +1,9 @@
 package sampo.startup;
 
+import static sampo.startup.Decision.Wait.NO_BOOTSTRAP;
+
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sampo.api.ask.AskProtocol.NotStarted.Intent;
 import sampo.backup.archive.Owner;
@@ -17,6 +19,8 @@ import sampo.config.Identity;
 import sampo.config.InitialCluster;
 import sampo.config.RestoreSettings;
 import sampo.config.Survivor;
+import sampo.startup.Decision.Cause;
+import sampo.startup.Decision.Wait;
 
 /// Decides who brings back a cluster of which no member runs, and from which state.
 ///
@@ -31,7 +35,17 @@ final class RecoveryRules {
   private static final long BUMP = 1_000_000_000;
 
   /// A state, and the member that has it.
-  record Holding(StartupReport holder, DataState state) {}
+  private record Holding(StartupReport holder, DataState state) {
+    List<String> at() {
+      return List.of(holder.address());
+    }
+
+    @Override
+    public String toString() {
+      return "%s (cluster %x, timeline %016x, revision %d)"
+          .formatted(holder.name(), state.clusterId(), state.timeline(), state.revision());
+    }
+  }
 
   private static final Comparator<StartupReport> PREFERRED =
       Comparator.comparing((StartupReport each) -> each.powers().isFirst())
@@ -61,18 +75,15 @@ final class RecoveryRules {
 
   static Decision decide(Evidence evidence) {
     var rules = new RecoveryRules(evidence);
-    var survivors = new HashSet<Survivor>();
-    Stream.concat(
-            Stream.of(evidence.standing(false)),
-            evidence.peers(Standing.Waiting.class).values().stream())
-        .filter(each -> each.intent() == Intent.GIVES_WAY)
-        .forEach(each -> survivors.add(new Survivor(each.survivor(), each.clusterId())));
+    var survivors =
+        Stream.concat(
+                Stream.of(evidence.standing(false)),
+                evidence.peers(Standing.Waiting.class).values().stream())
+            .filter(each -> each.intent() == Intent.GIVES_WAY)
+            .map(each -> new Survivor(each.survivor(), each.clusterId()))
+            .collect(Collectors.toSet());
     Decision decision = survivors.isEmpty() ? rules.restore() : rules.continueFrom(survivors);
-    return decision instanceof Decision.Exclusive ? rules.rival().orElse(decision) : decision;
-  }
-
-  private List<String> those(Predicate<StartupReport> wanted) {
-    return reports.stream().filter(wanted).map(StartupReport::address).toList();
+    return decision instanceof Decision.Exclusive ? rules.unlessRival(decision) : decision;
   }
 
   private boolean isThis(StartupReport report) {
@@ -80,13 +91,14 @@ final class RecoveryRules {
   }
 
   /// Two processes that ask each other cannot both claim, and then see no claim of the other.
-  private Optional<Decision> rival() {
-    var claiming = those(StartupReport::claims);
+  private Decision unlessRival(Decision exclusive) {
+    var claiming = evidence.those(StartupReport::claims);
+    var unaware = evidence.those(each -> !isThis(each) && !each.asked().contains(flags.address()));
     if (!claiming.isEmpty()) {
-      return Optional.of(Advice.others(claiming));
+      return Wait.forOthers(claiming);
     }
-    var unaware = those(each -> !isThis(each) && !each.asked().contains(flags.address()));
-    return unaware.isEmpty() ? Optional.empty() : Optional.of(Advice.unaware(unaware));
+    String reason = "recovers the cluster once %s ask this member too".formatted(unaware);
+    return unaware.isEmpty() ? exclusive : new Wait(Cause.INITIAL_CLUSTER, unaware, reason);
   }
 
   /// An unread location may have the newest state, or name more members.
@@ -105,8 +117,13 @@ final class RecoveryRules {
         .map(
             each ->
                 each.backups().status() == Backups.Status.UNREAD
-                    ? Advice.others(List.of(each.address()))
-                    : Advice.unreadable(each, flags));
+                    ? Wait.forOthers(List.of(each.address()))
+                    : Cause.LOCATION.waits(
+                        List.of(each.address()),
+                        NO_BOOTSTRAP + "at %s, %s may have backups, and cannot be read: %s",
+                        each.name(),
+                        each.backups().location(),
+                        each.backups().problem()));
   }
 
   private boolean isReadElsewhere(Backups backups) {
@@ -131,17 +148,22 @@ final class RecoveryRules {
   }
 
   private Decision doneBy(StartupReport member, Decision decision) {
-    return isThis(member) ? decision : Advice.recoveredBy(member, evidence.disk());
+    String reason =
+        evidence.disk() instanceof Disk.Inspected
+            ? "keeps its data, and waits until %s has continued alone"
+            : "has no data, and waits until %s has begun the cluster";
+    return isThis(member)
+        ? decision
+        : new Wait(Cause.OTHERS, List.of(member.address()), reason.formatted(member.name()));
   }
 
-  private Decision.Restore restoreOf(DataState state, String otherwise) {
+  private Decision.Restore restoreOf(DataState state) {
     return new Decision.Restore(
         evidence.backups().location(),
         "",
         Long.toHexString(state.timeline()),
         firstRevision(),
-        false,
-        otherwise);
+        false);
   }
 
   /// The order of committed states. Among equal ones, a member that can act comes first.
@@ -159,19 +181,27 @@ final class RecoveryRules {
     String name = survivors.iterator().next().name();
     var named = directories(true).filter(each -> each.holder.name().equals(name)).findFirst();
     if (survivors.size() > 1 || named.isEmpty()) {
-      // A process that asks nobody does not respond either.
-      return evidence.toAsk().isEmpty()
-          ? Advice.survivorUnknown(flags, name)
-          : Advice.noSurvivor(survivors, directories(true).toList());
+      return Cause.SURVIVOR.waits(
+          List.of(flags.address()),
+          "waits until the member of --continue-from=%s has continued alone. That member must have"
+              + " data, and all members with data must start with the same value. Data have: %s",
+          survivors.stream().map(Survivor::toString).sorted().collect(Collectors.joining(" or ")),
+          directories(true).toList());
     }
     Survivor order = Objects.requireNonNull(named.get().holder.givesWay()).survivor();
     if (!evidence.silent().isEmpty() && !(order.ignoresSilent() && evidence.isSilenceLong())) {
-      return Advice.mayBeQuorum(evidence, order);
+      return Cause.SILENT.waits(
+          evidence.silent(),
+          "waits: %s continues alone once %s have started with --continue-from=%s, or without data:"
+              + " until then they may be a quorum",
+          name,
+          evidence.silent(),
+          order);
     }
     if (order.acceptsLoss()) {
       return doneBy(named.get().holder, new Decision.Continue(firstRevision()));
     }
-    return unreadLocation(false).orElseGet(() -> continueFromNewest(named.get(), order));
+    return unreadLocation(false).orElseGet(() -> continueFromNewest(named.get()));
   }
 
   private Stream<Holding> directories(boolean isComplete) {
@@ -193,7 +223,7 @@ final class RecoveryRules {
         .orElseThrow();
   }
 
-  private Decision continueFromNewest(Holding named, Survivor order) {
+  private Decision continueFromNewest(Holding named) {
     Holding log = newestLog(named);
     Predicate<Holding> isAhead =
         each -> each.state.sharesHistory(named.state) && each.state.isAheadOf(log.state);
@@ -213,18 +243,19 @@ final class RecoveryRules {
                 archived.stream()
                     .filter(
                         each ->
-                            each.state.clusterId() != chosen.clusterId()
-                                && each.state.conflictsWith(chosen)))
+                            !each.state.sharesHistory(chosen) && each.state.conflictsWith(chosen)))
             .findFirst()
             .or(
                 () ->
                     archive.filter(each -> !each.holder.powers().helps() || mayBeFork(each, log)));
     if (lost.isPresent()) {
-      return Advice.wouldLose(lost.get(), named.state, order);
+      return Cause.LOSS.waits(
+          lost.get().at(),
+          "waits, because the store or the backups of %s have writes that the survivors lack",
+          lost.get());
     }
     return archive.isPresent()
-        ? doneBy(
-            archive.get().holder, restoreOf(chosen, Advice.acceptLoss(chosen, named.state, order)))
+        ? doneBy(archive.get().holder, restoreOf(chosen))
         : doneBy(log.holder, new Decision.Continue(firstRevision()));
   }
 
@@ -234,8 +265,8 @@ final class RecoveryRules {
     DataState end = archive.state;
     return (end.term() != 0 && end.term() < log.state.term())
         || end.revision() < log.state.revision()
-        || reports.stream()
-            .flatMap(each -> each.backups().timelines().stream())
+        || evidence
+            .timelines()
             .anyMatch(other -> other.sharesHistory(log.state) && !other.sharesHistory(end))
         || reports.stream()
             .map(each -> each.backups().timelines())
@@ -256,10 +287,6 @@ final class RecoveryRules {
                         && each.powers().declaration().equals(declaration));
   }
 
-  private boolean declares(StartupReport member) {
-    return declares(reports, member);
-  }
-
   /// Whether the declared state is anywhere but in a location that cannot be read.
   static boolean hasSource(Evidence evidence) {
     RestoreSettings declared = evidence.flags().restore();
@@ -272,7 +299,7 @@ final class RecoveryRules {
   }
 
   private Decision restore() {
-    var declaring = reports.stream().filter(this::declares).toList();
+    var declaring = reports.stream().filter(each -> declares(reports, each)).toList();
     boolean isDeclaredHere = declaring.stream().anyMatch(this::isThis);
     // By a timeline, the operator says that the members which only the backups name are gone.
     boolean acceptsLoss = isDeclaredHere && flags.restore().acceptsLoss() && hasSource(evidence);
@@ -282,23 +309,11 @@ final class RecoveryRules {
     var silent =
         evidence.silent().stream().filter(each -> !areGone || evidence.isNamed(each)).toList();
     if (!silent.isEmpty()) {
-      return Advice.silent(evidence, silent);
+      return evidence.waitFor(silent);
     }
     return unreadLocation(acceptsLoss)
         .or(() -> olderRelease(isDeclaredHere))
-        .orElseGet(
-            () -> {
-              if (declaring.isEmpty()) {
-                return restoreNewest();
-              }
-              if (declaring.stream().map(each -> each.powers().declaration()).distinct().count()
-                  > 1) {
-                return Advice.declarationsDiffer(those(this::declares));
-              }
-              return isDeclaredHere
-                  ? restoreDeclared(declaring)
-                  : Advice.others(those(this::declares));
-            });
+        .orElseGet(() -> declaring.isEmpty() ? restoreNewest() : restoreDeclared(declaring));
   }
 
   /// A process of 0.4.0 says only whether it restores, or has backups.
@@ -317,7 +332,13 @@ final class RecoveryRules {
                     });
     return older.isEmpty()
         ? Optional.empty()
-        : Optional.of(Advice.olderRelease(List.copyOf(older.keySet())));
+        : Optional.of(
+            Cause.RECOVERY_FLAGS.waits(
+                older.keySet(),
+                NO_BOOTSTRAP
+                    + "%s run an older release, and restore or have backups. If the cluster does"
+                    + " not come back, upgrade them",
+                older.keySet()));
   }
 
   private static List<Holding> ends(List<StartupReport> members, long timeline) {
@@ -328,6 +349,14 @@ final class RecoveryRules {
   }
 
   private Decision restoreDeclared(List<StartupReport> declaring) {
+    var members = evidence.those(declaring::contains);
+    if (declaring.stream().map(each -> each.powers().declaration()).distinct().count() > 1) {
+      return Cause.RECOVERY_FLAGS.waits(
+          members, NO_BOOTSTRAP + "%s declare different states", members);
+    }
+    if (!members.contains(flags.address())) {
+      return Wait.forOthers(members);
+    }
     RestoreSettings declared = flags.restore();
     boolean isFile = !declared.snapshot().isEmpty();
     long timeline = timeline(declared);
@@ -336,7 +365,7 @@ final class RecoveryRules {
             .filter(_ -> !isFile)
             .max(newest(declaring::contains));
     if (best.isPresent() && !declaring.contains(best.get().holder)) {
-      return Advice.newerElsewhere(best.get());
+      return newerElsewhere(best.get());
     }
     var strangers = evidence.strangers();
     boolean areGone =
@@ -345,7 +374,7 @@ final class RecoveryRules {
             && strangers.stream()
                 .allMatch(each -> evidence.responses().get(each) instanceof Standing.Silent);
     if (!strangers.isEmpty() && !areGone) {
-      return Advice.otherInstallation(evidence.backups(), strangers);
+      return otherInstallation(strangers);
     }
     return doneBy(
         best.map(Holding::holder).orElseGet(() -> Collections.max(declaring, PREFERRED)),
@@ -354,8 +383,7 @@ final class RecoveryRules {
             declared.to(),
             declared.timeline(),
             firstRevision(),
-            true,
-            ""));
+            true));
   }
 
   private Decision restoreNewest() {
@@ -366,19 +394,47 @@ final class RecoveryRules {
     Holding best = Collections.max(ends, newest(each -> each.powers().restores()));
     Backups backups = best.holder.backups();
     if (!best.holder.powers().restores() || (isThis(best.holder) && !evidence.restoresNewest())) {
-      return Advice.newerElsewhere(best);
+      return newerElsewhere(best);
     }
     if (!backups.problem().isEmpty()) {
-      return Advice.ambiguous(best.holder, backups.problem());
+      return Cause.AMBIGUOUS.waits(best.at(), NO_BOOTSTRAP + "%s", backups.problem());
     }
     var conflict = ends.stream().filter(each -> each.state.conflictsWith(best.state)).findFirst();
     if (conflict.isPresent()) {
-      return Advice.conflict(best, conflict.get());
+      return Cause.AMBIGUOUS.waits(
+          best.at(),
+          NO_BOOTSTRAP + "the newest state is ambiguous between the backups of %s and of %s",
+          best,
+          conflict.get());
     }
     Set<String> strangers = isThis(best.holder) ? unaskedWriters(best.state) : Set.of();
     return strangers.isEmpty()
-        ? doneBy(best.holder, restoreOf(best.state, ""))
-        : Advice.otherInstallation(backups, strangers);
+        ? doneBy(best.holder, restoreOf(best.state))
+        : otherInstallation(strangers);
+  }
+
+  private static Wait newerElsewhere(Holding newest) {
+    return Cause.RECOVERY_FLAGS.waits(
+        newest.at(),
+        NO_BOOTSTRAP + "the newest state is in the backups of %s, and any other would lose writes",
+        newest);
+  }
+
+  private Wait otherInstallation(Set<String> writers) {
+    return Cause.OTHER_INSTALLATION.waits(
+        writers,
+        NO_BOOTSTRAP
+            + "the last files in %s are from %s, which have other addresses or another token than"
+            + " this cluster, and may still run",
+        evidence.backups().location(),
+        writers);
+  }
+
+  static Wait noCluster(Evidence evidence) {
+    var all = evidence.members();
+    return evidence.reports().stream().anyMatch(each -> each.powers().bootstraps())
+        ? Wait.forOthers(List.copyOf(evidence.toAsk()))
+        : Cause.RECOVERY_FLAGS.waits(all, "waits for its cluster, but none of %s has data", all);
   }
 
   /// The members that have written a state, unless they are those of this installation.
@@ -418,6 +474,6 @@ final class RecoveryRules {
             Identity.Basis.CONFIRMED);
     return first
         .map(member -> doneBy(member, new Decision.BootstrapAlone(identity)))
-        .orElseGet(() -> Advice.noCluster(evidence));
+        .orElseGet(() -> noCluster(evidence));
   }
 }

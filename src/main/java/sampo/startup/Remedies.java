@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sampo.config.HttpUrl;
 import sampo.config.RestoreSettings;
@@ -22,10 +20,13 @@ import sampo.startup.Standing.Serving;
 /// The remedies for each [Decision.Cause], from the evidence of the member that waits.
 ///
 /// The first one gives up no write if any does so. A second one is for the case that the first is
-/// impossible, as when a machine is gone. None lets a removed member vote again unless it says so.
+/// impossible, as when a machine is gone. Each purpose names the cost, such as lost writes.
 final class Remedies {
 
   private static final String GONE = "If they are gone for good";
+  private static final String BEGIN_EMPTY = GONE + ", to begin without their data";
+  private static final Remedy SAME_TOKEN =
+      Remedy.byHand("If their tokens differ", "give all the same --initial-cluster-token");
 
   private final Evidence evidence;
   private final StartupFlags flags;
@@ -45,17 +46,13 @@ final class Remedies {
         switch (cause) {
           case OTHERS -> Stream.of();
           case REMOVED -> removed();
-          case NOT_ADDED ->
-              Stream.of(
-                  evidence.disk() == Disk.Vacant.REJECTED
-                      ? Remedy.of("To join them", Step.restart(self()))
-                      : add("To add it"));
-          case INITIAL_CLUSTER -> Stream.of(sameMembers());
-          case SILENT -> members.isEmpty() ? Stream.of(showLog(flags.address())) : silent(members);
-          case NO_LEADER, SURVIVOR -> lostQuorum(cause).filter(_ -> canCompare());
-          case OTHER_CLUSTER -> Stream.of(oneCluster()).filter(_ -> canCompare());
+          case NOT_ADDED -> notAdded();
+          case INITIAL_CLUSTER -> Stream.of(sameMembers(), SAME_TOKEN);
+          case SILENT -> members.isEmpty() ? Stream.of() : silent(members);
+          case NO_LEADER, SURVIVOR -> canCompare() ? lostQuorum() : Stream.of(Remedy.CHOOSE_SIDE);
+          case OTHER_CLUSTER -> Stream.of(canCompare() ? oneCluster() : Remedy.CHOOSE_SIDE);
           case LOCATION ->
-              Stream.concat(Stream.of(showLog(members.getFirst())), despiteLocation(members));
+              Stream.concat(Stream.of(repair(members.getFirst())), despiteLocation(members));
           case OTHER_INSTALLATION -> otherInstallation(members);
           case AMBIGUOUS -> ambiguous(members.getFirst());
           case RECOVERY_FLAGS -> Stream.of(recoveryFlags(members));
@@ -70,21 +67,9 @@ final class Remedies {
     return List.of(flags.address());
   }
 
-  private List<String> those(Predicate<StartupReport> wanted) {
-    return reports.stream().filter(wanted).map(StartupReport::address).toList();
-  }
-
   /// The processes that wait with this one, and this one, unless they were removed.
   private List<String> waiting() {
-    return those(each -> !each.isRemoved());
-  }
-
-  private static boolean hasLocation(StartupReport member) {
-    return !member.backups().location().isEmpty();
-  }
-
-  private Optional<StartupReport> reportAt(String address) {
-    return reports.stream().filter(each -> each.address().equals(address)).findFirst();
+    return evidence.those(each -> !each.isRemoved());
   }
 
   /// The `--initial-cluster` of some members that wait.
@@ -95,11 +80,11 @@ final class Remedies {
   private Map<String, String> names(Collection<String> addresses) {
     HttpUrl own = flags.cluster().urls(flags.name()).getFirst();
     var names = new TreeMap<String, String>();
-    reports.stream()
-        .filter(each -> addresses.contains(each.address()))
-        .forEach(
-            each ->
-                names.put(HttpUrl.ofAddress(each.address()).withSchemeOf(own).text(), each.name()));
+    for (StartupReport each : reports) {
+      if (addresses.contains(each.address())) {
+        names.put(HttpUrl.ofAddress(each.address()).withSchemeOf(own).text(), each.name());
+      }
+    }
     return names;
   }
 
@@ -119,8 +104,28 @@ final class Remedies {
             : add(purpose));
   }
 
-  private static Remedy showLog(String member) {
-    return Remedy.of("To see the error", new Step.ShowLog(member));
+  /// [AddedUrl] cannot match a name that has several addresses, or none. Then a second addition
+  /// would raise the quorum.
+  private Stream<Remedy> notAdded() {
+    if (evidence.disk() == Disk.Vacant.REJECTED) {
+      return Stream.of(
+          Remedy.of("To join them", Step.restart(self())),
+          Remedy.byHand(
+              "For a new cluster, without their data", "stop them and move their data aside"));
+    }
+    String action = "spell its URL so, or use \"sampo member update\"";
+    var respell =
+        running.values().stream()
+            .flatMap(peer -> peer.list().getMembersList().stream())
+            .filter(member -> member.getName().isEmpty())
+            .map(member -> Remedy.byHand("If it is " + member.getPeerURLsList(), action))
+            .distinct();
+    return Stream.concat(respell, Stream.of(add("To add it")));
+  }
+
+  private static Remedy repair(String member) {
+    String action = "repair the backup location of %s or its --initial-snapshot-identity";
+    return Remedy.byHand("To lose no write", action.formatted(member));
   }
 
   private Remedy sameMembers() {
@@ -150,23 +155,19 @@ final class Remedies {
             silent || order.ignoresSilent());
     return Remedy.of(
         purpose,
-        Step.restart(those(each -> each.givesWay() != null), new Setting.ContinueFrom(value)));
+        Step.restart(
+            evidence.those(each -> each.givesWay() != null), new Setting.ContinueFrom(value)));
   }
 
   private List<Remedy.Holder> holders() {
     var holders = new ArrayList<Remedy.Holder>();
-    running.forEach(
-        (address, member) -> {
-          if (!member.isBlank()) {
-            holders.add(
-                new Remedy.Holder(
-                    nameAt(address, member),
-                    address,
-                    member.clusterId(),
-                    member.revision(),
-                    false));
-          }
-        });
+    for (String at : running.keySet()) {
+      Serving peer = running.get(at);
+      if (!peer.isBlank()) {
+        holders.add(
+            new Remedy.Holder(nameAt(at, peer), at, peer.clusterId(), peer.revision(), false));
+      }
+    }
     for (StartupReport each : reports) {
       if (each.givesWay() instanceof StartupReport.GivesWay(_, var state, boolean isComplete)
           && state != null) {
@@ -197,77 +198,59 @@ final class Remedies {
         || running.values().stream().noneMatch(Serving::isOlderRelease);
   }
 
-  private Stream<Remedy> lostQuorum(Decision.Cause cause) {
-    var holders = holders();
-    var members = new ArrayList<>(evidence.members());
-    members.removeAll(those(StartupReport::isRemoved));
+  private Stream<Remedy> lostQuorum() {
+    var silent = evidence.silent();
     if (evidence.toAsk().isEmpty()) {
-      return Stream.of(sameMembers(), continuationOrRestore(holders, members));
+      return Stream.of(sameMembers(), continuationOrRestore());
     }
     // Beside a running member, those that wait seem silent.
-    boolean startsFirst =
-        cause == Decision.Cause.SURVIVOR && running.isEmpty() && !evidence.silent().isEmpty();
-    return Stream.concat(
-        Stream.of(Remedy.start(evidence.silent())).filter(_ -> startsFirst),
-        Stream.of(continuationOrRestore(holders, members)));
+    var unsure =
+        Remedy.byHand("Unless they wait too", "first start " + silent + ", which may have data");
+    var start = Stream.of(running.isEmpty() ? Remedy.start(silent) : unsure);
+    return Stream.concat(start.filter(_ -> !silent.isEmpty()), Stream.of(continuationOrRestore()));
   }
 
-  private Remedy continuationOrRestore(List<Remedy.Holder> holders, List<String> members) {
+  private Remedy continuationOrRestore() {
+    var holders = holders();
+    var members = new ArrayList<>(evidence.members());
+    members.removeAll(evidence.those(StartupReport::isRemoved));
     if (holders.isEmpty() && !running.isEmpty()) {
-      return withoutData();
+      return oneCluster();
     }
     return running.isEmpty() && holders.stream().noneMatch(Remedy.Holder::canLead)
         ? restore(holders.stream().max(Comparator.comparingLong(Remedy.Holder::progress)))
         : Remedy.continuation(holders, members);
   }
 
-  private Remedy withoutData() {
-    return Remedy.of("If that lasts", Step.empty(running.keySet()));
-  }
-
-  /// Empties all members, and restores a store whose log is lost, or backups that are as new.
+  /// No member can lead. Only a restore by command brings back a store whose log is lost.
   private Remedy restore(Optional<Remedy.Holder> store) {
     long archived = ends().mapToLong(DataState::revision).reduce(0, Math::max);
-    var source =
-        store.filter(each -> each.progress() > archived).flatMap(each -> reportAt(each.address()));
-    var others = new ArrayList<>(reports);
-    others.removeIf(StartupReport::isRemoved);
-    var steps = new ArrayList<Step>();
-    Setting all = list(waiting());
-    if (source.isPresent()) {
-      others.remove(source.get());
-      var one = List.of(source.get().address());
-      steps.add(
-          hasLocation(source.get())
-              ? Step.empty(one, all, new Setting.RestoreNewest(), new Setting.RestoreOwnStore())
-              : Step.empty(one, list(one), new Setting.RestoreOwnStore()));
+    if (store.isPresent() && store.get().progress() > archived) {
+      String action = "restore it: see \"From a data directory\" in restoring.md";
+      return Remedy.byHand("To keep the store of " + store.get().name(), action);
     }
-    steps.addAll(byLocation(others, true, all, new Setting.RestoreNewest()));
-    return Remedy.of(
-        source
-            .map(each -> "To restore the store of " + each.name())
-            .orElse(archived > 0 ? "To restore the newest backups" : "To begin without data"),
-        steps.toArray(Step[]::new));
+    String purpose = archived > 0 ? "To restore the newest backups" : "To begin without data";
+    return byLocation(purpose, waiting(), true, new Setting.RestoreNewest());
   }
 
-  /// Only a member with a location accepts a setting for its restore.
-  private static List<Step> byLocation(
-      List<StartupReport> members, boolean empties, Setting list, Setting restore) {
-    var addresses =
-        members.stream()
-            .collect(
-                Collectors.partitioningBy(
-                    Remedies::hasLocation,
-                    Collectors.mapping(StartupReport::address, Collectors.toList())));
-    return List.of(
-        new Step.Restart(addresses.getOrDefault(true, List.of()), empties, List.of(list, restore)),
-        new Step.Restart(addresses.getOrDefault(false, List.of()), empties, List.of(list)));
+  /// Restarts some members. Only one with a location accepts a setting for its restore.
+  private Remedy byLocation(
+      String purpose, List<String> members, boolean empties, Setting restore) {
+    Setting list = list(Stream.concat(waiting().stream(), members.stream()).toList());
+    var without =
+        evidence.those(
+            each -> members.contains(each.address()) && each.backups().location().isEmpty());
+    var with = members.stream().filter(each -> !without.contains(each)).toList();
+    return Remedy.of(
+        purpose,
+        new Step.Restart(with, empties, List.of(list, restore)),
+        new Step.Restart(without, empties, List.of(list)));
   }
 
   private Remedy oneCluster() {
     var holders = holders();
     if (holders.isEmpty()) {
-      return withoutData();
+      return Remedy.of("If that lasts", Step.empty(running.keySet()));
     }
     var kept = Collections.max(holders, Comparator.comparingLong(Remedy.Holder::progress));
     var others = new TreeMap<>(running);
@@ -282,37 +265,28 @@ final class Remedies {
   }
 
   private Stream<Remedy> loss(String address) {
-    var keeping =
-        reportAt(address)
-            .filter(each -> !each.isRemoved())
-            .flatMap(
-                each ->
-                    each.givesWay() == null && !each.powers().helps()
-                        ? Optional.of(Remedy.of("To keep them", Step.restart(List.of(address))))
-                        : holders().stream()
-                            .max(Comparator.comparingLong(Remedy.Holder::progress))
-                            .filter(store -> !store.canLead() && store.address().equals(address))
-                            .map(store -> restore(Optional.of(store))));
+    var idle =
+        evidence.those(
+            each -> !each.isRemoved() && each.givesWay() == null && !each.powers().helps());
+    String manual = "restore that state: see \"All data are lost\" in disasters.md";
+    Step keep = idle.contains(address) ? Step.restart(List.of(address)) : new Step.ByHand(manual);
     return Stream.concat(
-        keeping.stream(),
+        Stream.of(Remedy.of("To keep them", keep)),
         order().map(order -> withSuffix("To lose them", order, true, false)).stream());
   }
 
   // -- silent members
 
-  private Stream<Remedy> silent(List<String> silent) {
-    var order = order();
-    if (order.isPresent()) {
-      var start = Step.restart(silent, new Setting.ContinueFrom(order.get()));
-      return unlessEarly(
-          Remedy.of("To start them so", start),
-          Stream.of(withSuffix(GONE + ", and cannot start again", order.get(), false, true)));
-    }
-    return unlessEarly(Remedy.start(silent), withoutSilent(silent));
-  }
-
   /// A member that is only starting must not be given up.
-  private Stream<Remedy> unlessEarly(Remedy start, Stream<Remedy> giveUp) {
+  private Stream<Remedy> silent(List<String> silent) {
+    Remedy start = Remedy.start(silent);
+    Stream<Remedy> giveUp = withoutSilent(silent);
+    Survivor order = order().orElse(null);
+    if (order != null) {
+      start = Remedy.of(start.purpose(), Step.restart(silent, new Setting.ContinueFrom(order)));
+      String purpose = GONE + " and cannot start again, to go on without their writes";
+      giveUp = Stream.of(withSuffix(purpose, order, false, true));
+    }
     return Stream.concat(Stream.of(start), giveUp.filter(_ -> evidence.isSilenceLong()));
   }
 
@@ -324,18 +298,19 @@ final class Remedies {
     Setting list = list(waiting());
     if (evidence.ownRecord().isEmpty() && silent.stream().allMatch(evidence::isNamed)) {
       // Without a record, the flags may name only members that the cluster has replaced.
-      return Stream.of(
-          Remedy.of(GONE + ", to begin without their data", Step.restart(waiting(), list)), naming);
+      return Stream.of(Remedy.of(BEGIN_EMPTY, Step.restart(waiting(), list)), naming);
     }
     var declaring = declaring();
     if (declaring.isEmpty()) {
-      return lastTimeline(GONE + ", to restore the last backups without them").stream();
+      var empty = Remedy.byHand(BEGIN_EMPTY, "give another --initial-cluster-token");
+      String purpose = GONE + ", to restore the last backups and lose all later writes";
+      return Stream.of(lastTimeline(purpose).orElse(empty));
     }
     var others = new ArrayList<>(waiting());
     others.removeAll(declaring);
     return Stream.of(
         Remedy.of(
-            GONE,
+            GONE + ", to restore the declared state and lose their writes",
             Step.restart(declaring, list, new Setting.AcceptLoss()),
             Step.restart(others, list)));
   }
@@ -344,34 +319,32 @@ final class Remedies {
 
   /// Without those that an operator has given up.
   private Stream<DataState> ends() {
-    return reports.stream()
-        .flatMap(each -> each.backups().timelines().stream())
-        .filter(each -> each.clusterId() != 0);
+    return evidence.timelines().filter(each -> each.clusterId() != 0);
   }
 
   private Stream<Remedy> otherInstallation(List<String> writers) {
-    if (writers.stream().noneMatch(each -> evidence.responses().get(each) instanceof Serving)) {
-      return Stream.concat(
-          lastTimeline(GONE + ", to take their place").stream(), Stream.of(joinStrangers()));
-    }
-    return Stream.of(joinStrangers());
-  }
-
-  private Remedy joinStrangers() {
-    return Remedy.of(
-        "If they belong to this cluster", Step.restart(self(), new Setting.AllMembers()));
+    boolean runs =
+        writers.stream().anyMatch(each -> evidence.responses().get(each) instanceof Serving);
+    return Stream.concat(
+        lastTimeline(GONE + ", to take their place with their last backups")
+            .filter(_ -> !runs)
+            .stream(),
+        Stream.of(
+            Remedy.of(
+                "If they belong to this cluster", Step.restart(self(), new Setting.AllMembers())),
+            Remedy.byHand("If they are another cluster", "give this one a location of its own")));
   }
 
   private List<String> declaring() {
-    return those(each -> RecoveryRules.declares(reports, each));
+    return evidence.those(each -> RecoveryRules.declares(reports, each));
   }
 
   /// Declares the timeline that was written last. One of this installation comes first, and one
   /// that has no write last.
   private Optional<Remedy> lastTimeline(String purpose) {
     var own =
-        reports.stream()
-            .flatMap(each -> each.backups().records().stream())
+        evidence
+            .records()
             .filter(each -> each.belongsTo(flags))
             .map(MemberRecord::clusterId)
             .toList();
@@ -382,14 +355,11 @@ final class Remedies {
                 .thenComparingLong(DataState::toMillis))
         .map(
             end ->
-                Remedy.of(
+                byLocation(
                     "%s (revision %d)".formatted(purpose, end.revision()),
-                    byLocation(
-                            reports.stream().filter(each -> !each.isRemoved()).toList(),
-                            false,
-                            list(waiting()),
-                            timeline(end.timeline()))
-                        .toArray(Step[]::new)));
+                    waiting(),
+                    false,
+                    timeline(end.timeline())));
   }
 
   private static Setting timeline(long id) {
@@ -398,9 +368,8 @@ final class Remedies {
 
   /// With one timeline, the problem is another, such as a missing key.
   private Stream<Remedy> ambiguous(String member) {
-    return ends().count() > 1
-        ? lastTimeline("To restore the timeline that was written last").stream()
-        : Stream.of(showLog(member));
+    String purpose = "To restore the timeline that was written last, and give up the others";
+    return ends().count() > 1 ? lastTimeline(purpose).stream() : Stream.of(repair(member));
   }
 
   private Stream<Remedy> despiteLocation(List<String> members) {
@@ -422,15 +391,15 @@ final class Remedies {
       return Stream.of(Remedy.of(purpose, Step.restart(declaring, new Setting.AcceptLoss())))
           .filter(_ -> declaring.contains(flags.address()) && RecoveryRules.hasSource(evidence));
     }
-    return reportAt(members.getFirst())
+    return reports.stream()
+        .filter(each -> members.contains(each.address()))
         .map(each -> each.backups().newest())
         .filter(newest -> newest != 0)
         .map(
             newest ->
                 Remedy.of(
                     "If the location stays read-only, to restore without a record there",
-                    Step.restart(members, timeline(newest), new Setting.AcceptLoss())))
-        .stream();
+                    Step.restart(members, timeline(newest), new Setting.AcceptLoss())));
   }
 
   /// Gives some members the restore that this one has.
@@ -441,16 +410,18 @@ final class Remedies {
         declares && own.snapshot().isEmpty()
             ? new Setting.RestoreTimeline(own.timeline(), own.to())
             : new Setting.RestoreNewest();
-    var named = new ArrayList<>(reports);
-    named.removeIf(
-        each -> !members.contains(each.address()) || (declares && self().contains(each.address())));
+    var named =
+        evidence.those(
+            each ->
+                members.contains(each.address()) && !(declares && self().contains(each.address())));
+    var listed = named.stream().filter(waiting()::contains).toList();
     // A removed member is needed only if it alone has the newest backups.
-    boolean isRemoved = !named.isEmpty() && named.stream().allMatch(StartupReport::isRemoved);
-    named.removeIf(each -> each.isRemoved() && !isRemoved);
-    var all = new ArrayList<>(waiting());
-    named.stream().filter(StartupReport::isRemoved).forEach(each -> all.add(each.address()));
-    return Remedy.of(
-        isRemoved ? "To make it a member again, which restores them" : "To do so",
-        byLocation(named, isRemoved, list(all), restore).toArray(Step[]::new));
+    return listed.isEmpty()
+        ? byLocation("To make it a member again, which restores them", named, true, restore)
+        : byLocation(
+            "Unless a volume is only not mounted, to go on with any backups",
+            listed,
+            false,
+            restore);
   }
 }

@@ -51,6 +51,11 @@ public sealed interface Standing {
       return revision() == 0;
     }
 
+    String describe() {
+      return "cluster %x%s"
+          .formatted(clusterId(), isOlderRelease() ? "" : " at revision " + revision());
+    }
+
     /// Whether it has neither a term nor data.
     boolean isBlank() {
       return list.getHeader().getRaftTerm() == 0

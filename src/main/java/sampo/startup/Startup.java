@@ -155,7 +155,11 @@ public final class Startup {
     } catch (Machine.Unavailable failed) {
       Decision decision = StartupRules.decide(evidence());
       return decision instanceof Decision.Exclusive || decision instanceof Decision.Bootstrap
-          ? Advice.noReplicas(String.valueOf(failed.getMessage()))
+          ? Decision.Cause.SILENT.waits(
+              List.of(),
+              "waits until the API server of Kubernetes lists the pods that may have a cluster; the"
+                  + " service account must be allowed to get the StatefulSet: %s",
+              String.valueOf(failed.getMessage()))
           : decision;
     }
   }
@@ -190,7 +194,8 @@ public final class Startup {
           : claim(decision);
     } catch (Machine.Unavailable failed) {
       claimed = null;
-      failure = Advice.failed(flags, decision, String.valueOf(failed.getMessage()));
+      String reason = Decision.Wait.NO_BOOTSTRAP + failed.getMessage();
+      failure = new Decision.Wait(Decision.Cause.LOCATION, List.of(flags.address()), reason);
       return failure;
     }
   }

@@ -1,17 +1,23 @@
 package sampo.startup;
 
+import actors.peers.RemovedFromCluster;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import sampo.config.Identity;
 import sampo.config.Identity.Basis;
 import sampo.config.Settings.ClusterState;
 import sampo.config.Survivor;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.raft.MemberId;
+import sampo.startup.Decision.Cause;
+import sampo.startup.Decision.Reject;
+import sampo.startup.Decision.Wait;
 import sampo.startup.Standing.Serving;
 
 /// Decides how a member starts. The first rule that applies counts:
@@ -19,7 +25,8 @@ import sampo.startup.Standing.Serving;
 /// 1. A member with data resumes, unless `--continue-from` names its cluster. One that an operator
 ///    has removed joins again only if it is added.
 /// 2. With the state `new`, a member bootstraps, as in etcd, unless a peer shows that it belongs to
-///    a cluster with data. It looks for such a peer first if its backup location records one.
+///    a cluster with data, or its backup location records that cluster and a silent member that has
+///    run.
 /// 3. If a known member has a leader, this one joins its cluster.
 /// 4. If one runs without a leader, this one waits. Members without data would otherwise learn the
 ///    ids from each other, and elect a leader without data.
@@ -46,7 +53,10 @@ public final class StartupRules {
         && flags.state() != ClusterState.JOINING
         && (flags.state() != ClusterState.AUTO || flags.cluster().members().size() > 1)
         && !(evidence.disk() instanceof Disk.Used)) {
-      return Advice.snapshotNeedsOneMember();
+      return new Reject(
+          Cause.RECOVERY_FLAGS,
+          "--initial-snapshot needs --initial-cluster-state=auto, and exactly one member in"
+              + " --initial-cluster, which restores the backup; the others join it");
     }
     return switch (evidence.disk()) {
       case Disk.Continuing(long firstRevision) -> new Decision.Continue(firstRevision);
@@ -54,7 +64,10 @@ public final class StartupRules {
       // Opening the directory fails, with the advice.
       case Disk.Vacant.LEFT -> flags.state().joinsByItself() ? byPeers() : new Decision.Resume();
       case Disk.Removed removed ->
-          flags.state().joinsByItself() ? afterRemoval(removed) : Advice.removedForGood(removed);
+          flags.state().joinsByItself()
+              ? afterRemoval(removed)
+              : new Reject(
+                  Cause.REMOVED, RemovedFromCluster.explain(new MemberId(removed.memberId())));
       case Disk.Vacant.EMPTY -> byState();
       case Disk.Vacant.REJECTED -> flags.state() == ClusterState.NEW ? afterRejection() : byPeers();
       case Disk.Inspected _ -> byPeers();
@@ -75,7 +88,7 @@ public final class StartupRules {
         if (evidence.backups().status() == Backups.Status.UNREAD) {
           yield Decision.Read.BACKUPS;
         }
-        yield evidence.ownRecord().isPresent() ? unlessExpected() : bootstrap(Basis.ASSUMED);
+        yield evidence.ownRecord().map(this::unlessExpected).orElse(bootstrap(Basis.ASSUMED));
       }
       case EXISTING, AUTO, JOINING -> byPeers();
     };
@@ -100,13 +113,17 @@ public final class StartupRules {
               listed.basis() == Basis.REJOINS && listed.member().value() == removed.memberId();
           case Decision.Step _, Decision.Read _, Decision.Exclusive _ -> false;
         };
-    return holds ? Advice.removed(flags) : decision;
+    String reason =
+        "was removed from its cluster, keeps its data, and waits until it is stopped or added"
+            + " again";
+    return holds ? new Wait(Cause.REMOVED, List.of(flags.address()), reason) : decision;
   }
 
-  /// A backup location must not keep a cluster from starting. So a member that it records counts
-  /// only if it responds.
-  private Decision unlessExpected() {
-    var running = serving(_ -> true);
+  /// A backup location must not keep a new cluster from starting, nor a member that has never run,
+  /// which its cluster may need for a quorum. For these, a recorded member counts only if it
+  /// responds.
+  private Decision unlessExpected(MemberRecord record) {
+    var running = serving(each -> !each.isBlank());
     if (running.entrySet().stream().anyMatch(each -> expectsJoin(each.getKey(), each.getValue()))
         || RecoveryRules.isWanted(evidence)) {
       return byPeers();
@@ -114,24 +131,36 @@ public final class StartupRules {
     if (hasUnasked()) {
       return new Decision.Ask();
     }
-    return evidence.silent().isEmpty() || evidence.isSilenceLong()
-        ? bootstrap(Basis.ASSUMED)
-        : Advice.looksFor(evidence.silent());
+    var missed = evidence.silent().stream().filter(record::hasRun).toList();
+    boolean isLate =
+        record.unstarted().contains(flags.address())
+            || running.values().stream().anyMatch(this::awaitsThis);
+    // The newest record has another id if the cluster has been recovered since.
+    boolean isNew =
+        evidence.records().noneMatch(each -> each.clusterId() == flags.cluster().clusterId());
+    return missed.isEmpty() || isLate || isNew
+        ? afterLongSilence(bootstrap(Basis.ASSUMED))
+        : silent(missed);
   }
 
-  /// A member that has never run may be the one that its cluster needs for a quorum.
+  /// Whether a peer has no leader, and has never seen this member of their common flags.
+  private boolean awaitsThis(Serving peer) {
+    return peer.clusterId() == flags.cluster().clusterId()
+        && !peer.hasLeader()
+        && peer.memberAt(flags.address())
+            .filter(each -> each.getID() == flags.cluster().memberId(flags.name()).value())
+            .filter(each -> each.getName().isEmpty())
+            .isPresent();
+  }
+
   private boolean expectsJoin(String address, Serving peer) {
-    var listed = peer.memberAt(flags.address());
-    boolean isLate =
-        peer.clusterId() == flags.cluster().clusterId()
-            && !peer.hasLeader()
-            && listed
-                .filter(each -> each.getID() == flags.cluster().memberId(flags.name()).value())
-                .filter(each -> each.getName().isEmpty())
-                .isPresent();
-    return !peer.isBlank()
-        && !isLate
-        && (listed.isPresent() || flags.addresses().contains(address));
+    return !awaitsThis(peer) && (listsThis(peer) || flags.addresses().contains(address));
+  }
+
+  private Decision afterLongSilence(Decision decision) {
+    return evidence.silent().isEmpty() || evidence.isSilenceLong()
+        ? decision
+        : Wait.forOthers(evidence.silent());
   }
 
   private Decision bootstrap(Basis basis) {
@@ -148,13 +177,13 @@ public final class StartupRules {
     }
     var holders = serving(each -> !each.isBlank() && (hasToken(each) || sharesMember(each)));
     if (holders.isEmpty()) {
-      return evidence.silent().isEmpty() || evidence.isSilenceLong()
-          ? bootstrap(Basis.CONFIRMED)
-          : Advice.others(evidence.silent());
+      return afterLongSilence(bootstrap(Basis.CONFIRMED));
     }
+    String reason = "this member bootstraps no cluster %x beside members that have data: %s";
     return holders.values().stream().anyMatch(each -> hasToken(each) && listsThis(each))
         ? byPeers()
-        : Advice.notNew(holders, flags);
+        : new Reject(
+            Cause.NOT_ADDED, reason.formatted(flags.cluster().clusterId(), clusters(holders)));
   }
 
   /// The ids of a cluster and of its initial members are hashes of the token.
@@ -203,9 +232,8 @@ public final class StartupRules {
         && named != null
         && named.name().equals(flags.name())) {
       // The remedy needs the reports of the others.
-      return evidence.silent().isEmpty() || evidence.isSilenceLong()
-          ? Advice.survivorHasNoData(named)
-          : Advice.others(evidence.silent());
+      String reason = "--continue-from=%s names a member that has lost its data".formatted(named);
+      return afterLongSilence(new Reject(Cause.SURVIVOR, reason));
     }
     var running = serving(_ -> true);
     if (!running.isEmpty()) {
@@ -224,21 +252,48 @@ public final class StartupRules {
       if (state != null
           && led.values().stream()
               .noneMatch(each -> each.isOlderRelease() || each.revision() >= state.revision())) {
-        return Advice.olderCluster(led, state);
+        return Cause.OTHER_CLUSTER.waits(
+            led.keySet(),
+            "keeps its data up to revision %d, and joins no cluster that lacks them: %s",
+            state.revision(),
+            clusters(led));
       }
     }
     var listing = serving(each -> each.hasLeader() && listsThis(each));
     var candidates = listing.isEmpty() ? led : listing;
     if (candidates.values().stream().map(Serving::clusterId).distinct().count() > 1) {
-      return Advice.severalClusters(candidates);
+      return Cause.OTHER_CLUSTER.waits(
+          candidates.keySet(), "joins no cluster while several run: %s", clusters(candidates));
     }
     if (!listing.isEmpty()) {
       return join(listing.values());
     }
-    var wait = Advice.notAdded(evidence);
     return flags.state().joinsByItself()
-        ? new Decision.RequestJoin(led.keySet().iterator().next(), wait)
-        : wait;
+        ? new Decision.RequestJoin(led.keySet().iterator().next(), notAdded())
+        : notAdded();
+  }
+
+  private Wait notAdded() {
+    boolean asks = flags.state().joinsByItself();
+    return (asks ? Cause.OTHERS : Cause.NOT_ADDED)
+        .waits(
+            List.of(flags.address()),
+            "waits until one of %s %s a member at %s",
+            evidence.toAsk(),
+            asks ? "has added" : "lists",
+            flags.cluster().urls(flags.name()));
+  }
+
+  private Wait silent(List<String> members) {
+    return evidence.powers().bootstraps() || evidence.powers().restores()
+        ? evidence.waitFor(members)
+        : Cause.SILENT.waits(members, "%s. %s do not respond", notAdded().reason(), members);
+  }
+
+  private static String clusters(Map<String, Serving> running) {
+    return running.entrySet().stream()
+        .map(each -> each.getKey() + " is in " + each.getValue().describe())
+        .collect(Collectors.joining(", "));
   }
 
   /// A member that has published its name has had data, so its earlier votes must not count.
@@ -267,28 +322,40 @@ public final class StartupRules {
         return join(older.values());
       }
       if (running.values().stream().allMatch(each -> each.isBootstrapping() && listsThis(each))) {
-        return evidence.silent().isEmpty()
-            ? join(running.values())
-            : Advice.silent(evidence, evidence.silent());
+        return evidence.silent().isEmpty() ? join(running.values()) : silent(evidence.silent());
       }
       if (flags.state().joinsByItself()
           && running.values().stream().allMatch(Serving::isOlderRelease)) {
-        return new Decision.RequestJoin(
-            running.keySet().iterator().next(), Advice.notAdded(evidence));
+        return new Decision.RequestJoin(running.keySet().iterator().next(), notAdded());
       }
     }
-    return Advice.noLeader(evidence, running);
+    var members = running.keySet();
+    if (running.values().stream().allMatch(Serving::isBlank)) {
+      return Cause.OTHER_CLUSTER.waits(
+          members, "waits while %s run without data and without a leader", members);
+    }
+    return evidence.disk() instanceof Disk.Inspected
+        ? Cause.SURVIVOR.waits(
+            members,
+            "waits: %s continues alone once no member runs without that --continue-from (%s)",
+            Objects.requireNonNull(flags.survivor()).name(),
+            clusters(running))
+        : Cause.NO_LEADER.waits(members, "has no data, and waits until %s have a leader", members);
   }
 
   private Decision bootstrapIfAgreed() {
     if (evidence.toAsk().isEmpty() && !evidence.powers().bootstraps()) {
-      return Advice.nobodyToAsk(evidence);
+      String reason = "has no data, and knows no other member of its cluster";
+      return flags.state() == ClusterState.EXISTING
+          ? new Reject(
+              Cause.INITIAL_CLUSTER, "--initial-cluster-state=existing: this member " + reason)
+          : new Wait(Cause.INITIAL_CLUSTER, List.of(flags.address()), reason);
     }
     if (!evidence.silent().isEmpty()) {
-      return Advice.silent(evidence, evidence.silent());
+      return silent(evidence.silent());
     }
     if (!evidence.powers().bootstraps()) {
-      return Advice.noCluster(evidence);
+      return RecoveryRules.noCluster(evidence);
     }
     var others = evidence.peers(Standing.Waiting.class);
     others
@@ -302,6 +369,9 @@ public final class StartupRules {
                 });
     return others.isEmpty()
         ? bootstrap(Basis.CONFIRMED)
-        : Advice.otherInitialCluster(List.copyOf(others.keySet()));
+        : Cause.INITIAL_CLUSTER.waits(
+            others.keySet(),
+            "has no data, and bootstraps no cluster while %s would begin another one",
+            others.keySet());
   }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import process.fixture.Member;
 import process.fixture.MemberFlags;
 import sampo.cli.Commands;
+import sampo.monitoring.insight.BackupState;
 import sampo.monitoring.insight.ClusterDiagnosis;
 import sampo.monitoring.insight.Finding;
 
@@ -88,8 +89,8 @@ final class BackupCommandsTest {
     }
     startWith(flags, "--auto-restore", "--initial-cluster-state=auto");
     assertThat(paste("sampo snapshot now --cluster")).hasLineCount(3);
-    String command =
-        await().until(() -> findings("auto-restore"), all -> !all.isEmpty()).getFirst().command();
+    Finding found = await().until(() -> findings("auto-restore"), all -> !all.isEmpty()).getFirst();
+    String command = found.text().replaceFirst(".*run `(.*)`.*", "$1");
     assertThat(paste("sampo snapshot location")).contains("saved-m1", "of cluster 0000");
 
     members.getLast().kill();
@@ -123,8 +124,13 @@ final class BackupCommandsTest {
     paste("sampo put k real");
     Finding found = findings("backup-unknown").getFirst();
     assertThat(found.text()).contains("it is no folder", "It is unknown");
-    assertThat(findings("backup-missing")).isEmpty();
-    assertThat(paste(found.command()))
+    assertThat(findings("backup-missing"))
+        .map(Finding::text)
+        .singleElement()
+        .asString()
+        .contains("cannot be read");
+    assertThat(found.text()).contains(BackupState.SHOW);
+    assertThat(paste(BackupState.SHOW))
         .contains("m1: " + saved("m1"), "last backup: unknown, because the location cannot be read")
         .doesNotContain("none");
   }

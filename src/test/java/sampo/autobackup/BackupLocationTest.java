@@ -29,6 +29,7 @@ final class BackupLocationTest {
   private final Path folder;
   private final SharedLocation saved;
   private Set<String> addresses = Set.of("a:1");
+  private Set<String> unstarted = Set.of();
   private CompletableFuture<Boolean> confirmed = CompletableFuture.completedFuture(true);
 
   BackupLocationTest(@TempDir Path folder) {
@@ -39,7 +40,11 @@ final class BackupLocationTest {
   private MemberRecorder recorder(ArchivedMember member, String token) {
     var cluster =
         new MemberRecorder.Cluster(
-            member.owner.clusterId(), token, () -> addresses, () -> confirmed, member.store);
+            member.owner.clusterId(),
+            token,
+            () -> new MemberRecorder.Members(addresses, unstarted),
+            () -> confirmed,
+            member.store);
     return new MemberRecorder(member.settings, member.destination, cluster, saved);
   }
 
@@ -64,7 +69,8 @@ final class BackupLocationTest {
         .reader(key, "--initial-cluster-token=t")
         .reserve(new Machine.NewCluster(-7, BUMP), many, false);
     assertThat(records())
-        .containsExactly(new MemberRecord(-7, MemberRecord.hash("t"), many, BUMP, saved.millis()));
+        .containsExactly(
+            new MemberRecord(-7, MemberRecord.hash("t"), many, Set.of(), BUMP, saved.millis()));
     assertThat(saved.files("")).hasSizeGreaterThan(1).allMatch(name -> name.startsWith("."));
     saved.open().delete(saved.files("").getLast());
     assertThat(records()).isEmpty();
@@ -91,6 +97,19 @@ final class BackupLocationTest {
     saved.now = saved.now.plusSeconds(60);
     recorder.tick();
     assertThat(records()).hasSize(1);
+  }
+
+  @Test
+  void theRecordTellsWhichMembersHaveNeverRun() throws Exception {
+    var recorder = recorder(saved.found(7), "t");
+    addresses = Set.of("a:1", "b:1");
+    unstarted = Set.of("b:1");
+    recorder.tick();
+    assertThat(records()).map(MemberRecord::addresses).containsExactly(addresses);
+    assertThat(records()).map(MemberRecord::unstarted).containsExactly(unstarted);
+    unstarted = Set.of();
+    recorder.tick();
+    assertThat(records()).map(MemberRecord::unstarted).containsExactly(unstarted);
   }
 
   @Test

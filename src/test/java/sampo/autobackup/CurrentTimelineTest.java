@@ -44,7 +44,7 @@ final class CurrentTimelineTest {
         new MemberRecorder.Cluster(
             member.owner.clusterId(),
             "etcd-cluster",
-            () -> Set.of("a:1"),
+            () -> new MemberRecorder.Members(Set.of("a:1"), Set.of()),
             () -> CompletableFuture.completedFuture(true),
             member.store);
     var parts =

@@ -32,11 +32,12 @@ import sampo.monitoring.insight.Health;
 import sampo.monitoring.insight.LimitedPrefix;
 import sampo.monitoring.insight.Load;
 import sampo.monitoring.insight.Machine;
+import sampo.monitoring.insight.Room;
 import sampo.monitoring.insight.Silence;
 import sampo.raft.impairment.Impairment;
 
-/// Each finding that needs action has a command that can be pasted: bash reads it, and the parser
-/// of `sampo` accepts its words.
+/// A finding has a command only if that ends it. Each command, also one in a text, can be pasted:
+/// bash reads it, and the parser of `sampo` accepts its words.
 @EnabledOnOs(OS.LINUX)
 final class FindingCommandsTest {
 
@@ -59,22 +60,26 @@ final class FindingCommandsTest {
           "(?:add\\w*\\(|lack\\(|new (?:Finding|Limit)\\(|Setup::\\w+,|String"
               + " (?:TEXT|SECOND_SECRET) =)\\s*\"([a-z-]+)\"");
 
+  private static final Pattern IN_TEXT = Pattern.compile("run `([^`]+)`");
+
   private static List<Finding> ofMember(Machine machine) {
     var found = new Diagnosis("m1", machine);
+    var room = new Room(7, List.of(), _ -> 0, _ -> 0);
     found.leader(false, List.of());
     found.withdrawn(Impairment.NO_ENTRIES);
     found.lostData();
     found.rejectedEntries(1);
-    Stream.of("FENCE", "NOSPACE", "CORRUPT", "OTHER").forEach(name -> found.alarm(name, () -> 7));
+    Stream.of("FENCE", "NOSPACE", "CORRUPT", "OTHER")
+        .forEach(name -> found.alarm(name, () -> room));
     found.lag(1_000_000);
     found.diskStalls();
     found.diskFails("");
     found.disk(DAYS, DAYS, true, "m2");
     found.disk(DAYS, DAYS, true, "");
-    found.space(9, 9, 0, () -> 0);
-    found.index(9, 9, 0, _ -> "", () -> 7);
+    found.space(9, 9, 0, () -> room);
+    found.index(9, 9, 0, _ -> "", () -> room);
     found.growth(PREFIX, 0, 1, 1);
-    found.freeDisk(FILE, 0, 1);
+    found.freeDisk(0, 1);
     found.memory(9, 9, 9);
     found.files(9, 9);
     found.watcher("", 1_000_000);
@@ -85,13 +90,13 @@ final class FindingCommandsTest {
     new LimitedPrefix(PREFIX, 1, 1, 1, true, null, true).addTo(found);
     new LimitedPrefix(PREFIX, 1, 1, 1, false, null, true).addTo(found);
     var files = new FileDiagnosis(found);
-    files.certificate("client", DAYS, FILE);
-    files.certificate("peer", DAYS, null);
+    files.certificate("client", DAYS);
+
     var client = new ExpiringClients.Client("", "", Instant.EPOCH, "", machine.isOfInit(), false);
     files.clients(List.of(client), Instant.EPOCH);
     files.unusable("");
-    files.secrets(FILE, List.of(1), 2, DAYS);
-    files.secrets(FILE, List.of(), 2, DAYS);
+    files.secrets(List.of(1), 2, DAYS);
+    files.secrets(List.of(), 2, DAYS);
     files.rootPassword(FILE);
     files.recoverySettings(FILE);
     files.lostRecord("");
@@ -100,7 +105,7 @@ final class FindingCommandsTest {
   }
 
   private static List<Finding> ofInit(Machine machine) {
-    return ofMember(machine).stream().filter(one -> one.command().contains("sampo init")).toList();
+    return ofMember(machine).stream().filter(one -> one.toString().contains("sampo init")).toList();
   }
 
   /// Members that differ in everything.
@@ -148,18 +153,24 @@ final class FindingCommandsTest {
 
   @ParameterizedTest
   @EnumSource
-  void eachFindingThatNeedsActionHasACommand(Machine.Kind kind) throws Exception {
+  void onlyACommandThatEndsItsFindingAndGivesNothingUpStandsAlone(Machine.Kind kind) {
+    assertThat(Stream.concat(all(kind, true).stream(), all(kind, false).stream()))
+        .filteredOn(one -> !one.command().isEmpty())
+        .map(Finding::id)
+        .isSubsetOf("certificate", "open-files", "recovery-settings");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachCommandCanBePasted(Machine.Kind kind) throws Exception {
     var commands = new TreeSet<String>();
     for (var one : Stream.concat(all(kind, true).stream(), all(kind, false).stream()).toList()) {
-      if (one.severity() != Finding.Severity.info) {
-        assertThat(one.command()).as(one.id()).matches("[ -~]+");
-        // Only the operator knows the new machines.
-        if (!List.of("single-member", "no-spare-member").contains(one.id())) {
-          assertThat(one.command()).as(one.id()).doesNotContainPattern(" [A-Z-]{3,}( |$)");
-          commands.add(one.command());
-        }
-      }
+      commands.add(one.command());
+      IN_TEXT.matcher(one.text()).results().forEach(found -> commands.add(found.group(1)));
     }
+    assertThat(commands)
+        .allMatch(one -> one.matches("[ -~]*"))
+        .noneMatch(Pattern.compile("[ =][A-Z-]{3,}\\d?( |$)").asPredicate());
     // The script installs a service.
     assertThat(commands.stream().anyMatch(one -> one.matches(".*--renew && scp .* m3/install")))
         .isEqualTo(kind == Machine.Kind.SYSTEMD);
@@ -169,7 +180,7 @@ final class FindingCommandsTest {
         .isNotEmpty()
         .allMatch(words -> words.subList(1, 3).equals(List.of("--dir", "/a b/staging")));
     assertThat(calls).contains(List.of("compaction", "7"), List.of("move-leader", "m2"));
-    assertThat(calls).anyMatch(words -> words.getLast().equals(PREFIX.toStringUtf8()));
+
     for (var words : calls) {
       var line = words.toArray(String[]::new);
       Main.commandLine(Map.of(), line).parseArgs(line);
@@ -179,11 +190,11 @@ final class FindingCommandsTest {
   @Test
   void aCommandThatGivesSomethingUpSaysSo() {
     assertThat(all(Machine.Kind.SYSTEMD, true))
-        .filteredOn(one -> one.command().startsWith("sampo compaction"))
-        .hasSize(2)
-        .allMatch(one -> one.text().contains("deletes the history before revision 7"));
+        .filteredOn(one -> one.text().contains("sampo compaction"))
+        .hasSize(3)
+        .allMatch(one -> one.text().contains("delete the history before revision 7"));
     assertThat(all(Machine.Kind.SYSTEMD, true))
-        .filteredOn(one -> one.command().contains("user passwd"))
+        .filteredOn(one -> one.text().contains("user passwd"))
         .isNotEmpty()
         .allMatch(one -> one.text().contains("the present one can no longer log in"));
   }

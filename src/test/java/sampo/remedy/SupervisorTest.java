@@ -111,6 +111,43 @@ final class SupervisorTest {
   }
 
   @Test
+  void theRemedyThatGivesUpDataIsNeverOfferedInPlaceOfTheFirst() {
+    var gone =
+        Remedy.of(
+            "If it is gone, to lose its data",
+            Step.restart(List.of("a:1"), new Setting.Members("a=http://a:1")));
+    var remedies = List.of(Remedy.start(List.of("c:1")), gone);
+    for (Kind kind : Kind.values()) {
+      var explained = new Supervisor(kind, "/data").explain("waits", remedies);
+      assertThat(explained.command())
+          .isEqualTo(kind == Kind.SYSTEMD ? "ssh root@c systemctl start --no-block sampo" : "");
+      assertThat(explained.text())
+          .containsSubsequence("waits. ", "start [c:1]", "to lose its data", "a=http://a:1");
+    }
+  }
+
+  @Test
+  void noCommandThatMayLoseAWriteOrNeedsAVariableIsOffered() {
+    var unit = new Supervisor(Kind.SYSTEMD, "/data");
+    var members = List.of("a:1");
+    assertThat(
+            List.of(
+                new Setting.Members("a=http://a:1"),
+                new Setting.AllMembers(),
+                new Setting.AcceptLoss(),
+                new Setting.RestoreNewest(),
+                new Setting.RestoreTimeline("09", ""),
+                new Setting.ContinueFrom(Survivor.parse("a@7:accept-loss")),
+                new Setting.ContinueFrom(Survivor.parse("a@7:ignore-silent"))))
+        .allMatch(each -> unit.offer(Remedy.of("", Step.restart(members, each))).isEmpty());
+    assertThat(unit.offer(Remedy.rejoin("a:1"))).isEmpty();
+    var plain =
+        Remedy.of("", Step.restart(members, new Setting.ContinueFrom(new Survivor("a", 7))));
+    assertThat(unit.offer(plain)).contains("SAMPO_CONTINUE_FROM=a@7");
+    assertThat(new Supervisor(Kind.STATEFUL_SET, "/data").offer(plain)).isEmpty();
+  }
+
+  @Test
   void podsGetTheValuesOfTheChart() {
     var pods =
         List.of("sampo-0.sampo-headless.shop.svc:2380", "sampo-1.sampo-headless.shop.svc:2380");

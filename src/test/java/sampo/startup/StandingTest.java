@@ -25,7 +25,8 @@ final class StandingTest {
            "revision":6,"fromMillis":7,"toMillis":8},"isComplete":true},
        "backups":{"status":"READ","location":"/b","isBucket":true,"problem":"p","timelines":[],
          "newest":2,"lastWriters":["a"],"isDeclarationUsed":true,
-         "records":[{"clusterId":1,"token":2,"addresses":["a:1"],"revision":3,"millis":4}]},
+         "records":[{"clusterId":1,"token":2,"addresses":["a:1"],"unstarted":["a:1"],
+           "revision":3,"millis":4}]},
        "claims":true, "isRemoved": true}
       """;
 
@@ -72,6 +73,14 @@ final class StandingTest {
     var written = (NotStarted) ((Standing.Waiting) reporting(REPORT)).encode(Capability.all());
     assertThat(JsonParser.parseString(written.report())).isEqualTo(JsonParser.parseString(REPORT));
     assertThat(written.report()).contains("-9007199254740993");
+  }
+
+  @Test
+  void allMembersInARecordOfRelease060MayHaveRun() {
+    var older = (Standing.Waiting) reporting(REPORT.replace("\"unstarted\":[\"a:1\"],", ""));
+    assertThat(older.report().backups().records())
+        .singleElement()
+        .matches(each -> each.hasRun("a:1"));
   }
 
   @Test

@@ -15,8 +15,7 @@ import sampo.config.flags.Configuration;
 import sampo.etcd.etcdserverpb.Member;
 import sampo.etcd.etcdserverpb.MemberListResponse;
 import sampo.remedy.Remedy;
-import sampo.remedy.Setting;
-import sampo.remedy.Step;
+import sampo.remedy.Supervisor;
 import sampo.startup.Decision.Cause;
 
 /// The rows of docs/reference/startup.md, and the cases that the simulator's lives lack: older
@@ -84,7 +83,8 @@ final class StartupRulesTest {
             Decision.Wait.class,
             wait -> {
               assertThat(wait.cause()).as(wait.reason()).isEqualTo(cause);
-              assertThat(wait.reason()).contains(text);
+              var remedies = new Remedies(waiting.get(name + ":1")).of(cause, wait.members());
+              assertThat(Supervisor.inProse(wait.reason(), remedies)).contains(text);
             });
   }
 
@@ -130,7 +130,8 @@ final class StartupRulesTest {
 
   private static Backups backups(long revision, String token, long reserved, boolean isUsed) {
     var members =
-        new MemberRecord(7, MemberRecord.hash(token), Set.of("a:1", "b:1", "c:1"), reserved, 100);
+        new MemberRecord(
+            7, MemberRecord.hash(token), Set.of("a:1", "b:1", "c:1"), Set.of(), reserved, 100);
     return new Backups(
         Backups.Status.READ,
         "/backups",
@@ -150,14 +151,14 @@ final class StartupRulesTest {
   }
 
   @Test
-  void theStateNewOnlyLooksForTheMembersThatItsBackupsRecord() {
+  void aNewClusterWithOtherFlagsOnlyLooksForTheRecordedMembers() {
     state = "new";
     isSilenceLong = false;
     empty("a", Backups.NONE);
     assertThat(of("a")).isInstanceOf(Decision.Bootstrap.class);
     cluster = "a=http://a:1";
     empty("a", backups(5));
-    waits("a", Cause.OTHERS, "asks [b:1, c:1] for some seconds");
+    waits("a", Cause.OTHERS, "[b:1, c:1]");
     isSilenceLong = true;
     assertThat(of("a")).isInstanceOf(Decision.Bootstrap.class);
     runs("c", 0, 5);
@@ -169,10 +170,49 @@ final class StartupRulesTest {
     assertThat(of("a")).as("beside a cluster without it").isInstanceOf(Decision.Bootstrap.class);
   }
 
+  /// The location of `a` records the cluster of its flags, with `a`, `b` and `c`.
+  private Backups recordOfFlags(String... unstarted) {
+    empty("a", Backups.NONE);
+    long id = waiting.get("a:1").flags().cluster().clusterId();
+    var record =
+        new MemberRecord(
+            id, MemberRecord.hash("t"), Set.of("a:1", "b:1", "c:1"), Set.of(unstarted), 5, 200);
+    return with(backups(5), at(5), record);
+  }
+
+  @Test
+  void theStateNewWaitsForASilentMemberOfItsClusterThatHasRun() {
+    state = "new";
+    cluster = "a=http://a:1";
+    empty("a", recordOfFlags("b:1"));
+    waits("a", Cause.SILENT, "while [c:1] may have one. The backups record them");
+    others.put("c:1", new Standing.Waiting(Intent.JOINS, 0, "", null));
+    assertThat(of("a")).as("nobody has data").isInstanceOf(Decision.Bootstrap.class);
+  }
+
+  @Test
+  void aWipedQuorumOfTheStateNewWaitsForItsSurvivorButALateMemberDoesNot() {
+    state = "new";
+    empty("ab", recordOfFlags());
+    waits("a", Cause.SILENT, "[c:1]");
+    waits("b", Cause.SILENT, "[c:1]");
+    empty("a", recordOfFlags("a:1"));
+    assertThat(of("a")).isInstanceOf(Decision.Bootstrap.class);
+  }
+
+  @Test
+  void aSurvivorDoesNotPassALaterTimelineWithItsClusterId() {
+    start("c", log(5), Backups.NONE, CONTINUE);
+    empty("ab", with(backups(4), new DataState(7, 11, 11, 2, 2, 2, 10, 50)));
+    assertThat(of("c")).as("an earlier one").isInstanceOf(Decision.Continue.class);
+    empty("ab", with(backups(4), new DataState(7, 11, 11, 2, 2, 2, 300, 400)));
+    waits("c", Cause.LOSS, "timeline 000000000000000b");
+  }
+
   @Test
   void aMemberThatHasNeverRunCompletesTheQuorumOfTheStateNew() {
     state = "new";
-    empty("a", backups(5));
+    empty("a", recordOfFlags());
     var list = firstMembers();
     list.getHeaderBuilder().setRevision(5).setRaftTerm(2);
     list.getMembersBuilderList().stream()
@@ -273,8 +313,7 @@ final class StartupRulesTest {
   void aStoppedMemberIsAdvisedBeforeARecovery() {
     empty("a", Backups.NONE);
     runs("c", 0, 5);
-    waits(
-        "a", Cause.NO_LEADER, "wait too, first start [b:1], which may have data. If most members");
+    waits("a", Cause.NO_LEADER, "wait too, first start [b:1], which may have data. If too few");
   }
 
   @Test
@@ -373,7 +412,7 @@ final class StartupRulesTest {
 
   @Test
   void theGrowingBackupsOfAnotherInstallationDoNotChangeADecision() {
-    var record = new MemberRecord(8, MemberRecord.hash("u"), Set.of("x:1"), 20, 100);
+    var record = new MemberRecord(8, MemberRecord.hash("u"), Set.of("x:1"), Set.of(), 20, 100);
     var growing = new DataState(8, 11, 11, 2, 50, 50, 100, 300);
     empty("abc", with(backups(5), growing, record), AUTO_RESTORE, "--initial-snapshot-timeline=9");
     restores("a", BUMP + 20);
@@ -408,7 +447,7 @@ final class StartupRulesTest {
     restores("a", BUMP + 8);
     state = "existing";
     empty("a", backups(8));
-    waits("c", Cause.LOSS, "up to revision 8");
+    waits("c", Cause.LOSS, "revision 8");
     state = "auto";
     start("c", log(5), Backups.NONE, CONTINUE + ":accept-loss");
     assertThat(of("c")).isEqualTo(new Decision.Continue(BUMP + 8));
@@ -436,13 +475,7 @@ final class StartupRulesTest {
     start("a", new Disk.Inspected(at(5), false, Set.of()), Backups.NONE, CONTINUE);
     start("b", new Disk.Inspected(at(6), false, Set.of()), Backups.NONE, CONTINUE);
     empty("c", backups(4));
-    assertThat(remedyOf("a").purpose()).isEqualTo("To restore the store of b");
-    assertThat(remedyOf("a").steps().getFirst())
-        .isEqualTo(
-            Step.empty(
-                List.of("b:1"),
-                new Setting.Members("b=http://b:1"),
-                new Setting.RestoreOwnStore()));
+    assertThat(remedyOf("a").purpose()).isEqualTo("To keep the store of b");
     empty("c", backups(6));
     assertThat(remedyOf("a").purpose()).isEqualTo("To restore the newest backups");
   }
@@ -456,7 +489,8 @@ final class StartupRulesTest {
     list.getHeaderBuilder().setClusterId(8);
     others.put("c:1", new Standing.Serving(list.build()));
     waits("a", Cause.OTHER_CLUSTER, "several run");
-    assertThat(new Remedies(waiting.get("a:1")).of(Cause.OTHER_CLUSTER, List.of())).isEmpty();
+    assertThat(new Remedies(waiting.get("a:1")).of(Cause.OTHER_CLUSTER, List.of()))
+        .containsExactly(Remedy.CHOOSE_SIDE);
   }
 
   private Remedy remedyOf(String name) {

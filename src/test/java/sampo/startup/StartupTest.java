@@ -52,8 +52,10 @@ final class StartupTest {
   void aMemberThatHasRespondedDoesNot() throws Exception {
     var startup = survivor();
     var _ = startup.step(Map.of("a:1", new Standing.Waiting(Intent.RESTORES, 0, "", null)));
-    assertThat(afterSilence(startup))
-        .isInstanceOfSatisfying(
-            Decision.Wait.class, wait -> assertThat(wait.reason()).doesNotContain("append"));
+    var wait = (Decision.Wait) afterSilence(startup);
+    assertThat(startup.remedies(wait.cause(), wait.members()))
+        .singleElement()
+        .asString()
+        .doesNotContain("gone for good");
   }
 }

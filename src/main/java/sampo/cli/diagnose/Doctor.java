@@ -180,18 +180,22 @@ public final class Doctor implements Callable<Integer>, Tabular {
   }
 
   /// Each finding has a line, which scripts look for. Neighbours of one kind share a command, so
-  /// that nobody runs it twice.
+  /// that nobody runs it twice, and members that wait for one reason share its long text.
   static List<String> lines(List<Finding> findings) {
     var lines = new ArrayList<String>();
     for (int i = 0; i < findings.size(); i++) {
       var one = findings.get(i);
+      boolean isRepeated =
+          i > 0
+              && one.id().equals(Finding.WAITS)
+              && findings.get(i - 1).text().startsWith(one.text());
       lines.add(
           Characters.visible(
               "%s  %s: %s (%s)"
                   .formatted(
                       one.severity().name().toUpperCase(Locale.ROOT),
                       one.member().isEmpty() ? "the cluster" : one.member(),
-                      one.text(),
+                      isRepeated ? "It runs, and waits for the same reason." : one.text(),
                       one.id())));
       var next = i + 1 < findings.size() ? findings.get(i + 1) : null;
       boolean isShared =

@@ -83,7 +83,8 @@ public final class Top implements Callable<Integer> {
       } else if (options.format() != OutputFormat.simple) {
         throw options.format().unsupported();
       } else if (once || !Keyboard.isThere()) {
-        TopScreen.of(ask(reports))
+        var answers = ask(reports);
+        (Keyboard.isThere() ? TopScreen.of(answers) : TopScreen.forPipe(answers))
             .lines(Integer.MAX_VALUE, Integer.MAX_VALUE)
             .forEach(System.out::println);
       } else {

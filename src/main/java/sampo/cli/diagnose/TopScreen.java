@@ -35,13 +35,21 @@ final class TopScreen {
   private final List<Load> loads;
   private final MemberReports.Answers answers;
 
-  private TopScreen(MemberReports.Answers answers) {
+  private final boolean isWhole;
+
+  private TopScreen(MemberReports.Answers answers, boolean isWhole) {
+    this.isWhole = isWhole;
     this.answers = answers;
     this.loads = answers.members().stream().map(one -> one.as("load", Load.class)).toList();
   }
 
   static TopScreen of(MemberReports.Answers answers) {
-    return new TopScreen(answers);
+    return new TopScreen(answers, false);
+  }
+
+  /// The screen for a program, which may expect rates and sizes as whole numbers.
+  static TopScreen forPipe(MemberReports.Answers answers) {
+    return new TopScreen(answers, true);
   }
 
   /// The lines for a terminal of this size. All tables keep their titles, and share the other rows.
@@ -115,8 +123,8 @@ final class TopScreen {
       var series = member.as("history", History.Hour.class).series();
       table.add(
           health.member() + (health.id().equals(health.leader()) ? " *" : ""),
-          last(series, "putsPerSecond", TopScreen::amount),
-          last(series, "readsPerSecond", TopScreen::amount),
+          last(series, "putsPerSecond", this::amount),
+          last(series, "readsPerSecond", this::amount),
           last(series, "p99Micros", TopScreen::percentile),
           last(series, "diskSyncP99Micros", TopScreen::percentile),
           last(series, "keys", TopScreen::count),
@@ -151,7 +159,10 @@ final class TopScreen {
   }
 
   /// A rate or a size, which is 0 only if it is exactly that.
-  private static String amount(double value) {
+  private String amount(double value) {
+    if (isWhole && value > 0) {
+      return count(Math.max(1, value));
+    }
     if (value == 0 || value >= 10) {
       return count(value);
     }

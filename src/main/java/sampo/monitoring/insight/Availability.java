@@ -3,11 +3,13 @@ package sampo.monitoring.insight;
 import static sampo.monitoring.insight.Finding.Severity.critical;
 import static sampo.monitoring.insight.Finding.Severity.info;
 import static sampo.monitoring.insight.Finding.Severity.warning;
+import static sampo.monitoring.insight.Finding.WAITS;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +17,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sampo.monitoring.insight.Silence.Kind;
 import sampo.remedy.Remedy;
-import sampo.remedy.Supervisor;
 
 /// Finds the members that take no part in the cluster, and what that means for the quorum.
 ///
@@ -24,8 +25,6 @@ import sampo.remedy.Supervisor;
 /// 3. That sentence points to the recovery from a lost quorum, which discards data, only if the
 ///    reports show that no member can have a leader.
 final class Availability {
-
-  static final String WAITS = "member-waits";
 
   private static final String SECRETS = "peer-secrets-differ";
   private static final String NO_LEADER = "no-leader";
@@ -70,11 +69,7 @@ final class Availability {
   }
 
   private void add(String id, Finding.Severity severity, String member, String text) {
-    findings.add(new Finding(id, severity, links.name(member), text, list()));
-  }
-
-  private String list() {
-    return "sampo member list " + (hasLeader ? "" : "--consistency=s ") + "-w table";
+    findings.add(new Finding(id, severity, links.name(member), text));
   }
 
   /// The text is quoted, because the process that has sent it is no member yet.
@@ -93,7 +88,7 @@ final class Availability {
     var id = one.id();
     if (one.kind() == Kind.WAITS) {
       failing.add(id);
-      // The reason has the remedy, and the member list shows no more.
+
       findings.add(waits(one, isNew(id) ? info : warning, links.name(id)));
     } else if (links.hasDiverged(id)) {
       failing.add(id);
@@ -132,16 +127,14 @@ final class Availability {
   /// A removal needs a leader. It names the id, which no later member has.
   private void addStopped(String id, Finding.Severity severity, String member, String text) {
     var start =
-        links.address(member).map(at -> links.command(Remedy.start(List.of(at)))).orElse("");
+        links
+            .address(member)
+            .map(at -> links.supervisor().offer(Remedy.start(List.of(at))))
+            .orElse("");
     var gone =
         " If it is gone for good, run `sampo member remove %s`.".formatted(Machine.word(member));
     findings.add(
-        new Finding(
-            id,
-            severity,
-            links.name(member),
-            text + (hasLeader ? gone : ""),
-            start.isEmpty() ? list() : start));
+        new Finding(id, severity, links.name(member), text + (hasLeader ? gone : ""), start));
   }
 
   private boolean isNew(String id) {
@@ -279,21 +272,24 @@ final class Availability {
       all.set(all.indexOf(one), one.equals(reasons.getFirst()) ? withCommand(told, up) : told);
     }
     if (reasons.isEmpty() && hasLeader && !effect.isEmpty()) {
-      boolean isJoining = links.silent().values().stream().anyMatch(one -> isNew(one.id()));
-      var command = isJoining ? list() : "sampo member add NAME URL";
-      all.add(new Finding("no-spare-member", warning, "", effect, command));
+      all.add(new Finding("no-spare-member", warning, "", effect));
     }
     return Causes.among(all);
   }
 
-  /// The page learns of waits from the running members, and so without their commands. If the
-  /// quorum is lost, the reports of those members tell the command.
+  /// A member that waits cannot tell whether the other silent ones wait too, or are only stopped.
+  /// If the quorum is lost and all of them wait, the continuation leaves no data behind.
   private Finding withCommand(Finding first, int up) {
     boolean lacksOne =
         first.id().equals(WAITS)
-            && links.silent().values().stream().allMatch(one -> one.command().isEmpty());
-    String command = lacksOne && !isSplit() && isQuorumLost(up) ? continuation() : "";
-    String purpose = " If too few members have their data, the command continues from the newest.";
+            && links.silent().values().stream()
+                .allMatch(one -> one.kind() == Kind.WAITS && one.command().isEmpty());
+    String command =
+        continuation()
+            .filter(_ -> lacksOne && !isSplit() && isQuorumLost(up))
+            .map(links.supervisor()::offer)
+            .orElse("");
+    String purpose = " All others wait, so the command below continues from the newest data.";
     return command.isEmpty()
         ? first
         : new Finding(WAITS, first.severity(), first.member(), first.text() + purpose, command);
@@ -340,17 +336,16 @@ final class Availability {
             + " SAMPO_CONTINUE_FROM), and start the others empty with"
             + " --initial-cluster-state=auto.";
     var survivor = newest.get();
-    String command = continuation();
-    boolean isOwnCommand = survivor.place().supervisor().kind() != Supervisor.Kind.OTHER;
-    return (manual + (isOwnCommand && !command.isEmpty() ? "" : flags))
+    String command = continuation().map(links.supervisor()::command).orElse("");
+    return (manual + (command.isEmpty() ? flags : ""))
             .formatted(survivor.cluster(), survivor.hasLostData() ? "NAME" : survivor.member())
         + (command.isEmpty()
             ? ""
             : " To continue from the newest state, run `%s`.".formatted(command));
   }
 
-  /// The command that lets the members with data continue; empty if the reports do not tell it.
-  private String continuation() {
+  /// Lets the members with data continue; empty if the reports do not tell how.
+  private Optional<Remedy> continuation() {
     var holders = new ArrayList<Remedy.Holder>();
     for (Health one : links.members()) {
       links
@@ -372,8 +367,8 @@ final class Availability {
             .flatMap(id -> links.address(id).stream())
             .toList();
     return holders.isEmpty() || links.members().stream().allMatch(Availability::isBlank)
-        ? ""
-        : links.command(Remedy.continuation(holders, all));
+        ? Optional.empty()
+        : Optional.of(Remedy.continuation(holders, all));
   }
 
   /// Such a member has nothing to continue from, and its cluster id may not be that of the data.

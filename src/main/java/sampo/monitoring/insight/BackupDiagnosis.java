@@ -41,6 +41,12 @@ record BackupDiagnosis(
           "sampo snapshot status BACKUP-DIR",
           "sampo snapshot status BACKUP-DIR --identity KEY-FILE",
           "sampo snapshot timelines BACKUP-DIR");
+  private static final String SEE = " \"" + SHOW + "\" shows the location.";
+  private static final String CHOICE =
+      " If this cluster has the right data, to make its timeline the current one and delete no"
+          + " backup, run `"
+          + MAKE_CURRENT
+          + "`.";
   private static final String MISSING = "Its --backup-dir has no backup that can be restored.";
 
   void check() {
@@ -51,8 +57,7 @@ record BackupDiagnosis(
           "backup-disk",
           warning,
           "The disk that has its earlier backups is not mounted, so new ones go to the disk below"
-              + " it. Mount it again. If it is gone for good, run \"%s\".".formatted(MAKE_CURRENT),
-          SHOW);
+              + " it. Mount it again. If it is gone for good, run \"%s\".".formatted(MAKE_CURRENT));
     } else if (access == Access.READ) {
       schedule();
       archive();
@@ -75,13 +80,20 @@ record BackupDiagnosis(
           isPending && !fails() ? info : warning,
           cause(BackupState::failure)
               + "It is unknown which backups its --backup-dir has, because "
-              + (isPending ? "it has not been read yet." : "it cannot be read."),
-          SHOW);
+              + (isPending ? "it has not been read yet." : "it cannot be read.")
+              + SEE);
+      // Scripts for releases up to 0.5.0 know an unreadable location by this id.
+      if (!isPending && value("sampo_backup_restorable") == 0) {
+        found.add(
+            "backup-missing",
+            warning,
+            "No backup can be restored while its --backup-dir cannot be read.");
+      }
     }
   }
 
-  /// A finding of Sampo 0.5 or older, with a command that can be pasted. Those releases report an
-  /// unreadable location as empty. Other findings stay as they are.
+  /// A finding of Sampo 0.5 or older, without its command, which may not end it. Those releases
+  /// report an unreadable location as empty. Other findings stay as they are.
   static Finding updated(Finding old) {
     boolean isDoubtful = old.id().equals("backup-missing") && old.command().equals(RELEASED_SAVE);
     String unknown =
@@ -92,17 +104,21 @@ record BackupDiagnosis(
             old.severity(),
             old.member(),
             (isDoubtful ? old.text().replace(MISSING, unknown) : old.text())
-                .replace("BACKUP-DIR", LOCATION),
-            SHOW)
+                    .replace("BACKUP-DIR", LOCATION)
+                + SEE)
         : old;
   }
 
   /// A new backup helps only where nothing fails.
-  private String remedy() {
-    return fails() ? SHOW : SAVE;
+  private void addUnsaved(String id, String text) {
+    found.add(
+        id,
+        warning,
+        cause(BackupState::failure) + text + (fails() ? SEE : ""),
+        fails() ? "" : SAVE);
   }
 
-  /// Then the other timeline probably has the right data, so no command to paste may give it up.
+  /// Then the other timeline probably has the right data, so no text may advise giving it up.
   private boolean isEmptied() {
     return value("sampo_backup_stranded_keys") > 0;
   }
@@ -118,26 +134,21 @@ record BackupDiagnosis(
       return;
     }
     if (!state.failure().isEmpty() || state.problem() != Restorable.Problem.NONE) {
-      found.add(
+      addUnsaved(
           "backup-unverified",
-          warning,
-          cause(BackupState::failure)
-              + "It has not shown that its --backup-dir gets and restores its newest state.",
-          remedy());
+          "It has not shown that its --backup-dir gets and restores its newest state.");
     } else if (state.autoRestore() == BackupState.AutoRestore.UNKNOWN) {
       found.add(
           "backup-unverified",
           warning,
-          "It has not yet checked whether --auto-restore would work. Ask again in a minute.",
-          "sampo doctor --production --wait=1m");
+          "It has not yet checked whether --auto-restore would work. Ask again in a minute.");
     }
     if (state.onDataDisk()) {
       found.add(
           "backups-on-data-disk",
           info,
           "Its --backup-dir is on the disk of its data, and is lost with them. Use another disk, or"
-              + " s3://BUCKET/PREFIX.",
-          SHOW);
+              + " s3://BUCKET/PREFIX.");
     }
   }
 
@@ -164,27 +175,21 @@ record BackupDiagnosis(
               warning,
               cause(BackupState::restoreFailure)
                   + "After a loss of all data, --auto-restore would not bring this cluster back."
-                  + (offersChoice
-                      ? " If this cluster has the right data, make its timeline the current one."
-                          + " That deletes no backup."
-                      : ""),
-              offersChoice ? MAKE_CURRENT : SHOW);
+                  + (offersChoice ? CHOICE : SEE));
       case NEEDS_KEY ->
           found.add(
               "auto-restore-key",
               info,
               "After a loss of all data, --auto-restore waits for the private key of"
                   + " --initial-snapshot-identity, which this member does not have. Verify the key"
-                  + " where it is kept.",
-              SHOW);
+                  + " where it is kept.");
       case DECLARED ->
           found.add(
               "auto-restore-declared",
               info,
               "Its --backup-dir does not show that the state of its --initial-snapshot flags was"
                   + " restored, so a loss of all data may bring that state back, and not the"
-                  + " newest. Remove these flags unless that is meant.",
-              SHOW);
+                  + " newest. Remove these flags unless that is meant.");
     }
   }
 
@@ -203,25 +208,25 @@ record BackupDiagnosis(
           "empty-cluster",
           critical,
           String.format(
-              Locale.ROOT,
-              "The cluster has started empty, but its --backup-dir has the backups of an earlier"
-                  + " one with %,d keys. If its data were lost, stop the clients, move the new data"
-                  + " directories aside, and start all members with --initial-cluster-state=auto"
-                  + " --auto-restore: see \"All data are lost\" in disasters.md. If it is meant to"
-                  + " be new, give it another --backup-dir, or run \"%s\".",
-              stranded,
-              MAKE_CURRENT),
-          SHOW);
+                  Locale.ROOT,
+                  "The cluster has started empty, but its --backup-dir has the backups of an"
+                      + " earlier one with %,d keys. If its data were lost, stop the clients, move"
+                      + " the new data directories aside, and start all members with"
+                      + " --initial-cluster-state=auto --auto-restore: see \"All data are lost\" in"
+                      + " disasters.md. If it is meant to be new, give it another --backup-dir, or"
+                      + " run \"%s\".",
+                  stranded,
+                  MAKE_CURRENT)
+              + SEE);
     }
     if (value("sampo_backup_second_writer") > 0) {
       found.add(
           "second-writer",
           critical,
           "Another process writes backups to its --backup-dir under the same member name and"
-              + " cluster id, such as a copy of the cluster. Give that one another --backup-dir. If"
-              + " it has stopped, and this cluster has the right data, make its timeline the"
-              + " current one.",
-          isEmptied() ? SHOW : MAKE_CURRENT);
+              + " cluster id, such as a copy of the cluster. Give that one another --backup-dir, or"
+              + " stop it."
+              + (isEmptied() ? SEE : CHOICE));
     }
     if (value("sampo_backup_deletion_failing") > 0) {
       found.add(
@@ -229,8 +234,8 @@ record BackupDiagnosis(
           warning,
           cause(BackupState::deletionFailure)
               + "It cannot delete obsolete backups, so its --backup-dir grows. Allow"
-              + " the deletion, or set --backup-delete=false if the bucket expires them.",
-          SHOW);
+              + " the deletion, or set --backup-delete=false if the bucket expires them."
+              + SEE);
     }
   }
 
@@ -238,34 +243,28 @@ record BackupDiagnosis(
     var age = time("sampo_backup_age_seconds");
     var interval = time("sampo_backup_interval_seconds");
     if (age.isPositive() && age.compareTo(interval.multipliedBy(2)) > 0) {
-      found.add(
+      addUnsaved(
           "old-backup",
-          warning,
-          cause(BackupState::failure)
-              + "The last good backup is %s old, and there should be one every %s."
-                  .formatted(
-                      fails()
-                          ? "over " + Diagnosis.text(interval.multipliedBy(2))
-                          : Diagnosis.text(age),
-                      Diagnosis.text(interval)),
-          remedy());
+          "The last good backup is %s old, and there should be one every %s."
+              .formatted(
+                  fails()
+                      ? "over " + Diagnosis.text(interval.multipliedBy(2))
+                      : Diagnosis.text(age),
+                  Diagnosis.text(interval)));
     } else if (value("sampo_backup_restorable") == 0
         && value("sampo_archive_gap_open") <= 0
         && (time("sampo_backup_restorable_age_seconds").compareTo(FIRST_BACKUP) > 0 || fails())) {
-      found.add("backup-missing", warning, cause(BackupState::failure) + MISSING, remedy());
+      addUnsaved("backup-missing", MISSING);
     }
   }
 
   private void archive() {
     var lag = time("sampo_archive_lag_seconds");
     if (value("sampo_archive_gap_open") > 0) {
-      found.add(
+      addUnsaved(
           "archive-gap",
-          warning,
-          cause(BackupState::failure)
-              + "The archive has a gap, and nothing after it can be restored until a backup is"
-              + " saved.",
-          remedy());
+          "The archive has a gap, and nothing after it can be restored until a backup is"
+              + " saved.");
     } else if (lag.compareTo(ARCHIVE_LAG) > 0) {
       found.add(
           "archive-lag",
@@ -273,15 +272,14 @@ record BackupDiagnosis(
           cause(BackupState::failure)
               + "The archive lacks the last %s: its --backup-dir is slow or fails."
                   .formatted(
-                      fails() ? Diagnosis.text(ARCHIVE_LAG) + " or more" : Diagnosis.text(lag)),
-          SHOW);
+                      fails() ? Diagnosis.text(ARCHIVE_LAG) + " or more" : Diagnosis.text(lag))
+              + SEE);
     } else if (value("sampo_archive_gaps") > 0) {
       found.add(
           "archive-gap",
           info,
           "The archive has had a gap, which a backup has closed. The times within it cannot be"
-              + " restored from this member's files.",
-          SHOW);
+              + " restored from this member's files.");
     }
   }
 }

@@ -55,7 +55,7 @@ final class Causes {
           new Rule("slow-disk", critical, true, LEFT_OUT),
           new Rule("lost-data", warning, true, LEFT_OUT),
           new Rule("peer-secrets-differ", critical, true, LEFT_OUT),
-          new Rule(Availability.WAITS, warning, true, Set.of()),
+          new Rule(Finding.WAITS, warning, true, Set.of()),
           new Rule("member-down", warning, true, Set.of()),
           new Rule("member-locked-out", warning, true, LEFT_OUT),
           new Rule("link-down", warning, true, LEFT_OUT),
@@ -96,8 +96,9 @@ final class Causes {
     var distinct = new LinkedHashMap<Object, Finding>();
     for (var one : findings) {
       if (findings.stream().noneMatch(other -> explains(other, one))) {
-        // The members differ a little in the revision that they would compact.
-        var subject = one.id().equals("growing-prefix") ? one.command() : "";
+        // The members differ a little in their numbers, which follow the name of a prefix.
+        var subject =
+            one.id().equals("growing-prefix") ? one.text().replaceFirst(":[^:]*$", "") : "";
         var key = SHARED.contains(one.id()) ? List.of(one.id(), subject) : one;
         distinct.merge(key, one, Causes::ofCluster);
       }

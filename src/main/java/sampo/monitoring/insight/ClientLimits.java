@@ -52,7 +52,7 @@ public final class ClientLimits {
                 one.subject,
                 100 * used,
                 one.remedy);
-        found.add(one.id, warning, text, "sampo top");
+        found.add(one.id, warning, text);
       }
     }
   }

@@ -113,9 +113,8 @@ public final class ClusterDiagnosis {
     return new Result(answers.size(), stale, Availability.causes(cluster.links, cluster.findings));
   }
 
-  private void add(
-      String id, Finding.Severity severity, String member, String text, String command) {
-    findings.add(new Finding(id, severity, member, text, command));
+  private void add(String id, Finding.Severity severity, String member, String text) {
+    findings.add(new Finding(id, severity, member, text));
   }
 
   private Stream<Health> members() {
@@ -143,8 +142,7 @@ public final class ClusterDiagnosis {
               "members-differ",
               warning,
               "",
-              text.formatted(health.member(), endpoint) + Splits.wayBack(health, links),
-              "sampo member list -w table");
+              text.formatted(health.member(), endpoint) + Splits.wayBack(health, links));
         }
       }
       case Contact.Silent one when isSilent(one.silence().id()) -> {}
@@ -157,12 +155,7 @@ public final class ClusterDiagnosis {
           var text =
               "It is unknown whether this endpoint has the data of the others: %s. Run sampo doctor"
                   + " with it alone, or remove it from --endpoints.";
-          add(
-              "endpoint-unknown",
-              warning,
-              endpoint,
-              text.formatted(why.reason()),
-              "ETCDCTL_ENDPOINTS=" + Machine.word(endpoint) + " sampo doctor");
+          add("endpoint-unknown", warning, endpoint, text.formatted(why.reason()));
         }
       }
     }
@@ -178,11 +171,9 @@ public final class ClusterDiagnosis {
           "single-member",
           production ? warning : info,
           "",
-          "The cluster has one member, so nobody takes over when it fails. Add two."
-              + (production ? " Helm chart: replicaCount=3." : ""),
-          members().anyMatch(member -> member.place().isOfInit())
-              ? Machine.IN_DIRECTORY + Machine.INIT + " m2=HOST2 m3=HOST3"
-              : "sampo member add NAME URL");
+          "The cluster has one member, so nobody takes over when it fails. Add two, as members.md"
+              + " describes."
+              + (production ? " Helm chart: replicaCount=3." : ""));
     }
   }
 
@@ -198,8 +189,7 @@ public final class ClusterDiagnosis {
           "",
           "The members do not agree on who belongs to the cluster. One is behind, or was removed: "
               + by(member -> String.join(",", new TreeSet<>(member.members().values())))
-              + ".",
-          "sampo member list -w table");
+              + ".");
     }
     var connected = following.stream().filter(member -> !links.isLockedOut(member));
     if (connected.map(Health::leader).distinct().count() > 1) {
@@ -209,8 +199,7 @@ public final class ClusterDiagnosis {
           "",
           "The members do not agree on the leader: "
               + by(member -> leader(member) + " in term " + member.term())
-              + ". If this stays, a network between them is cut.",
-          "sampo endpoint status --cluster -w table");
+              + ". If this stays, a network between them is cut.");
     }
   }
 
@@ -235,8 +224,8 @@ public final class ClusterDiagnosis {
                   "The clocks of the members differ by %,d ms. Tokens and certificates may be"
                       + " refused, and",
                   clocks.getMax() - clocks.getMin())
-              + " the lines of logs do not fit together. Synchronize them.",
-          Health.atEach(members(), machine -> machine.onHost("timedatectl set-ntp true")));
+              + " the lines of logs do not fit together. Synchronize them, as with \"timedatectl"
+              + " set-ntp true\".");
     }
   }
 
@@ -255,8 +244,7 @@ public final class ClusterDiagnosis {
                             "It lacks %,d entries that others have: its disk, processor or network"
                                 + " is too",
                             committed - member.appliedIndex())
-                        + " slow, or it has just started.",
-                    "sampo top"));
+                        + " slow, or it has just started."));
   }
 
   /// Sampo 0.2.0 has reports but no version in them, and 0.1.0 has no reports.
@@ -274,8 +262,7 @@ public final class ClusterDiagnosis {
           info,
           "",
           "The members run different releases: %s%s. Finish the upgrade."
-              .formatted(by(version), withoutReports),
-          "sampo status -w table");
+              .formatted(by(version), withoutReports));
     }
   }
 
@@ -291,8 +278,7 @@ public final class ClusterDiagnosis {
                     warning,
                     "",
                     "--%s differs: %s. What clients see then depends on who leads."
-                        .formatted(name, by(member -> setting(member, name))),
-                    Health.atEach(members(), Machine::settings)));
+                        .formatted(name, by(member -> setting(member, name)))));
   }
 
   private static String setting(Health member, String name) {

@@ -5,14 +5,13 @@ import static sampo.monitoring.insight.Finding.Severity.info;
 import static sampo.monitoring.insight.Finding.Severity.warning;
 
 import com.google.protobuf.ByteString;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import sampo.etcd.etcdserverpb.AlarmMember;
@@ -42,7 +41,7 @@ public final class Diagnosis {
   private static final double ALMOST = 0.8;
   private static final double LIMIT = 0.95;
   private static final Duration DAY = Duration.ofDays(1);
-  private static final String KERNEL_LOG = "dmesg --level=err,warn";
+
   private static final double GREEDY_BYTES = 100e6;
   private static final double GREEDY_SHARE = 0.5;
 
@@ -73,6 +72,10 @@ public final class Diagnosis {
     return findings.stream().sorted((a, b) -> a.severity().compareTo(b.severity())).toList();
   }
 
+  void add(String id, Finding.Severity severity, String text) {
+    add(id, severity, text, "");
+  }
+
   void add(String id, Finding.Severity severity, String text, String command) {
     findings.add(new Finding(id, severity, member, text, command));
   }
@@ -84,8 +87,7 @@ public final class Diagnosis {
           "no-leader",
           critical,
           "No leader: nobody can write. Start the members that are down, or connect them again."
-              + (reasons.isEmpty() ? "" : " " + String.join("; ", reasons)),
-          "sampo endpoint status --cluster -w table");
+              + (reasons.isEmpty() ? "" : " " + String.join("; ", reasons)));
     }
   }
 
@@ -95,9 +97,9 @@ public final class Diagnosis {
     String text = "It has withdrawn, and sends its clients to other members: " + cause.text();
     if (cause == Impairment.NO_ENTRIES) {
       String remedy = ". Check that packets of the full MTU pass between it and its peers.";
-      add("withdrawn", warning, text + remedy, machine.onHost("ip link"));
+      add("withdrawn", warning, text + remedy);
     } else {
-      add("withdrawn", info, text + ". It returns automatically.", "");
+      add("withdrawn", info, text + ". It returns automatically.");
     }
   }
 
@@ -107,8 +109,7 @@ public final class Diagnosis {
         "lost-data",
         warning,
         "It has lost its data, and does not vote. If a majority still has its data, it gets them"
-            + " back automatically, once all other members run and have elected a leader.",
-        "sampo endpoint status --cluster -w table");
+            + " back automatically, once all other members run and have elected a leader.");
   }
 
   /// @param entries the entries of the log that no member could apply, since startup
@@ -122,8 +123,7 @@ public final class Diagnosis {
                   "%,d log entries had no effect because of a bug. See \"When a log entry is"
                       + " rejected\" in",
                   entries)
-              + " operations.md.",
-          "sampo endpoint status -w table");
+              + " operations.md.");
     }
   }
 
@@ -134,32 +134,29 @@ public final class Diagnosis {
         : alarm.getAlarm().name();
   }
 
-  /// @param room as for [#space]
-  public void alarm(String alarm, LongSupplier room) {
+  public void alarm(String alarm, Supplier<Room> room) {
     switch (alarm) {
       case "FENCE" ->
           add(
               "fenced",
               critical,
-              "snapshot save --fence has stopped all writes; no data are corrupt. Disarm the alarm"
-                  + " only if no other cluster has taken over.",
-              "sampo alarm disarm");
+              "snapshot save --fence has stopped all writes; no data are corrupt. If no other"
+                  + " cluster has taken over, run `sampo alarm disarm`.");
       case "NOSPACE" ->
-          addWithCompaction(
+          addWithRoom(
               "no-space",
               critical,
               "The NOSPACE alarm is on: writes that add data are refused. Compact the history and"
                   + " remove unused keys, or raise --quota-backend-bytes; the alarm then ends by"
                   + " itself.",
-              room.getAsLong());
+              room.get());
       case "CORRUPT" ->
           add(
               "corrupt",
               critical,
               "The CORRUPT alarm is on: members have different data. The operations manual says how"
-                  + " to find and replace the wrong one.",
-              "sampo endpoint hashkv --cluster");
-      default -> add("alarm", critical, "The alarm " + alarm + " is on.", "sampo alarm list");
+                  + " to find and replace the wrong one.");
+      default -> add("alarm", critical, "The alarm " + alarm + " is on.");
     }
   }
 
@@ -174,8 +171,7 @@ public final class Diagnosis {
                   "The store lacks %,d committed entries, so reads wait. Its processor or disk is"
                       + " too slow",
                   entries)
-              + " for the load, or it has just started.",
-          "sampo top");
+              + " for the load, or it has just started.");
     }
   }
 
@@ -185,13 +181,12 @@ public final class Diagnosis {
         "slow-disk",
         critical,
         "The disk does not answer: a write has not ended for seconds. Look at the disk"
-            + " of --data-dir, and at the log of the operating system.",
-        machine.onHost(KERNEL_LOG));
+            + " of --data-dir, and at the log of the operating system.");
   }
 
   /// The member cannot write a small file to its data folder.
   public void diskFails(String reason) {
-    add("disk-error", critical, "The disk refuses writes: " + reason, machine.onHost(KERNEL_LOG));
+    add("disk-error", critical, "The disk refuses writes: " + reason);
   }
 
   /// @param usual what 99 % of the writes to the log usually do not exceed now
@@ -211,38 +206,33 @@ public final class Diagnosis {
                   isSlow ? "takes" : "took",
                   (isSlow ? usual : worst).toMillis())
               + (isLeader ? " This member leads, so every write of the cluster waits for it." : "")
-              + " Move --data-dir to a faster disk, or move other programs away from this one.",
-          isLeader && !successor.isEmpty()
-              ? "sampo move-leader " + Machine.word(successor)
-              : machine.onHost("iostat -x 1 5"));
+              + " Move --data-dir to a faster disk, or move other programs away from this one."
+              + (isLeader && !successor.isEmpty()
+                  ? " To spare the writes until then, run `sampo move-leader %s`."
+                      .formatted(Machine.word(successor))
+                  : ""));
     }
   }
 
   /// @param used the bytes of keys and values
   /// @param quota the most that they may be
   /// @param perSecond by how much they grow
-  /// @param room the revision of a compaction that makes room; 0 if the history is not the cause
-  public void space(long used, long quota, double perSecond, LongSupplier room) {
+
+  public void space(long used, long quota, double perSecond, Supplier<Room> room) {
     var fill = new Fill(used, quota, perSecond);
     if (fill.isHigh()) {
-      addWithCompaction(
+      addWithRoom(
           "space",
           fill.severity(),
           "The store has %s. Writes are refused when it is full. Compact the history and remove"
                   .formatted(fill.describe())
               + " unused keys, or raise --quota-backend-bytes.",
-          room.getAsLong());
+          room.get());
     }
   }
 
-  /// @param revision 0 if no compaction helps
-  private void addWithCompaction(String id, Finding.Severity severity, String text, long revision) {
-    if (revision > 0) {
-      var loss = " The command deletes the history before revision " + revision + " for good.";
-      add(id, severity, text + loss, "sampo compaction " + revision);
-    } else {
-      add(id, severity, text, Machine.STATUS);
-    }
+  private void addWithRoom(String id, Finding.Severity severity, String text, Room room) {
+    add(id, severity, text + room.sentences());
   }
 
   /// @param used the memory of the index of keys
@@ -250,11 +240,11 @@ public final class Diagnosis {
   /// @param perSecond by how much it grows
   /// @param need says how much memory a member needs for an index of some bytes
   public void index(
-      long used, long limit, double perSecond, LongFunction<String> need, LongSupplier room) {
+      long used, long limit, double perSecond, LongFunction<String> need, Supplier<Room> room) {
     var fill = new Fill(used, limit, perSecond);
     if (fill.isHigh()) {
       long wanted = used >= limit ? used : 2 * limit;
-      addWithCompaction(
+      addWithRoom(
           "index-memory",
           fill.severity(),
           String.format(
@@ -264,7 +254,7 @@ public final class Diagnosis {
               fill.describe(),
               wanted >> 20,
               need.apply(wanted)),
-          room.getAsLong());
+          room.get());
     }
   }
 
@@ -305,12 +295,11 @@ public final class Diagnosis {
                 from,
                 to,
                 minutes)
-            + " them leases or delete old ones.",
-        "sampo get --prefix --count-only -w fields -- " + Machine.quoted(prefix));
+            + " them leases or delete old ones.");
   }
 
   /// @param free the free bytes of the disk of the data directory
-  public void freeDisk(Path directory, long free, long reserve) {
+  public void freeDisk(long free, long reserve) {
     if (free < 2 * reserve) {
       add(
           "disk-full",
@@ -320,8 +309,7 @@ public final class Diagnosis {
                   "The disk of --data-dir has only %,d MB left. Below %,d MB writes are refused.",
                   free >> 20,
                   reserve >> 20)
-              + " Free some space, or enlarge the volume.",
-          machine.run("df -h " + Machine.word(directory.toString())));
+              + " Free some space, or enlarge the volume.");
     }
   }
 
@@ -335,8 +323,7 @@ public final class Diagnosis {
               Locale.ROOT,
               "The heap is almost full: %,d of %,d MB. Give the member more memory (SAMPO_HEAP).",
               heapUsed >> 20,
-              heapMax >> 20),
-          "sampo top");
+              heapMax >> 20));
     }
     if (container > 0 && heapMax > container * ALMOST) {
       add(
@@ -348,8 +335,7 @@ public final class Diagnosis {
                       + " killed.",
                   heapMax >> 20,
                   container >> 20)
-              + " Raise the limit of the container or lower SAMPO_HEAP.",
-          machine.settings());
+              + " Raise the limit of the container or lower SAMPO_HEAP.");
     }
   }
 
@@ -367,10 +353,10 @@ public final class Diagnosis {
               max,
               isUnit ? " The command raises it until the next restart." : ""),
           isUnit
-              ? machine.onHost(
+              ? machine.run(
                   "prlimit --pid %s --nofile=%s"
                       .formatted(machine.pid(), Math.max(65_536, 2 * max)))
-              : machine.run("grep files /proc/" + machine.pid() + "/limits"));
+              : "");
     }
   }
 
@@ -386,8 +372,7 @@ public final class Diagnosis {
                       + " Look at",
                   watcher.isEmpty() ? "" : " of " + watcher,
                   revisions)
-              + " that client; it misses events once they are compacted.",
-          "sampo top");
+              + " that client; it misses events once they are compacted.");
     }
   }
 
@@ -408,8 +393,7 @@ public final class Diagnosis {
                     (long) (one.bytes() / 1e6),
                     100 * one.bytes() / all)
                 + " and again, let it watch them. If it writes, reduce the size or the rate of its"
-                + " values.",
-            "sampo top");
+                + " values.");
       }
     }
   }
@@ -434,8 +418,7 @@ public final class Diagnosis {
                 one.micros() / 1000,
                 one.waitsFor(),
                 one.requests(),
-                one.requests() == 1 ? "" : "s"),
-            "sampo top");
+                one.requests() == 1 ? "" : "s"));
       }
     }
   }
@@ -451,8 +434,7 @@ public final class Diagnosis {
                   "%,d lines of the audit log are lost, because its disk was full or too slow. Give"
                       + " it more",
                   lost)
-              + " space; the log of the member says when it happened.",
-          machine.log());
+              + " space; the log of the member says when it happened.");
     }
   }
 

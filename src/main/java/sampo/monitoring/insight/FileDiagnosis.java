@@ -3,16 +3,15 @@ package sampo.monitoring.insight;
 import static sampo.monitoring.insight.Finding.Severity.critical;
 import static sampo.monitoring.insight.Finding.Severity.info;
 import static sampo.monitoring.insight.Finding.Severity.warning;
-import static sampo.monitoring.insight.Machine.word;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import sampo.history.Times;
 
 /// The findings about files that a member or its clients depend on: certificates, secrets, and
@@ -45,23 +44,19 @@ public record FileDiagnosis(Diagnosis found) {
   }
 
   /// @param shownTo `client` or `peer`
-  /// @param file null for a certificate that the member has generated
-  public void certificate(String shownTo, Duration left, @Nullable Path file) {
+
+  public void certificate(String shownTo, Duration left) {
     if (left.compareTo(SOON) >= 0) {
       return;
     }
-    var machine = found.machine();
-    String shows =
-        file == null
-            ? machine.settings()
-            : machine.onHost("openssl x509 -noout -issuer -enddate -in " + word(file.toString()));
+
     found.add(
         "certificate",
         severity(left),
         ("The certificate for %ss %s. Replace its files, or those of its CA; the member reads"
                 + " them without a restart.")
             .formatted(shownTo, end(left)),
-        machine.isOfInit() ? RENEW : shows);
+        found.machine().isOfInit() ? RENEW : "");
   }
 
   /// Names the most urgent clients. The texts are the same at all members that a client uses.
@@ -76,15 +71,17 @@ public record FileDiagnosis(Diagnosis found) {
           "client-certificate",
           one.isRoutine() ? info : severity(left),
           "The certificate of the client \"%s\" at %s %s (%s)%s. %s%s"
-              .formatted(
-                  one.name(),
-                  one.host(),
-                  end(left),
-                  Times.format(one.expiry(), ZoneOffset.UTC),
-                  one.endingCa().isEmpty() ? "" : " with its CA \"" + one.endingCa() + "\"",
-                  advice(one),
-                  more == 0 ? "" : " Further clients whose certificates end soon: " + more + "."),
-          one.isOfInit() ? RENEW : "sampo top");
+                  .formatted(
+                      one.name(),
+                      one.host(),
+                      end(left),
+                      Times.format(one.expiry(), ZoneOffset.UTC),
+                      one.endingCa().isEmpty() ? "" : " with its CA \"" + one.endingCa() + "\"",
+                      advice(one),
+                      more == 0
+                          ? ""
+                          : " Further clients whose certificates end soon: " + more + ".")
+              + (one.isOfInit() ? " To write the new files, run `" + RENEW + "`." : ""));
     }
   }
 
@@ -103,8 +100,7 @@ public record FileDiagnosis(Diagnosis found) {
         warning,
         "It cannot use its changed TLS files, and would not start again: "
             + reason
-            + ". Repair them before a restart.",
-        found.machine().log());
+            + ". Repair them before a restart.");
   }
 
   /// Finds lines of the secret file that are secrets by mistake. No rule tells a checksum from a
@@ -112,10 +108,10 @@ public record FileDiagnosis(Diagnosis found) {
   ///
   /// @param textLines those that are in use although they look like text
   /// @param unchanged the time since the file was last written
-  public void secrets(Path file, List<Integer> textLines, int secrets, Duration unchanged) {
+  public void secrets(List<Integer> textLines, int secrets, Duration unchanged) {
     if (!textLines.isEmpty()) {
       var text = SetupDiagnosis.textInUse(textLines);
-      found.add(SetupDiagnosis.TEXT, critical, text, "openssl rand -hex 32");
+      found.add(SetupDiagnosis.TEXT, critical, text);
     } else if (secrets > 1 && unchanged.compareTo(ROTATION_STEP) > 0) {
       found.add(
           SECOND_SECRET,
@@ -123,10 +119,8 @@ public record FileDiagnosis(Diagnosis found) {
           ("It accepts %d peer secrets, and --peer-secret-file has not changed for over a day."
                   + " Whoever knows one of them can pose as a member: an old secret, or a checksum"
                   + " on a line of its own. Finish the rotation. If you have begun none, follow"
-                  + " \"Text in the secret file\" in security.md. The command shows how each line"
-                  + " begins.")
-              .formatted(secrets),
-          found.machine().run("cut -c1-4 " + word(file.toString()) + " | cat -n"));
+                  + " \"Text in the secret file\" in security.md.")
+              .formatted(secrets));
     }
   }
 
@@ -141,25 +135,31 @@ public record FileDiagnosis(Diagnosis found) {
             + " does not have the current password of root, so a recovery that logs in with it"
             + " fails. "
             + (machine.isOfInit()
-                ? "The command gives root and all members a new, random one, which you find in"
-                    + " admin/root-password. Clients with the present one can no longer log in."
-                : "Write the current one into it."),
-        machine.isOfInit() ? NEW_PASSWORD : machine.run("ls -l " + word(file.toString())));
+                ? "To give root and all members a new, random one in admin/root-password, after"
+                    + " which clients with the present one can no longer log in, run `"
+                    + NEW_PASSWORD
+                    + "`."
+                : "Write the current one into it."));
   }
 
   /// Adds to a command of `sampo init` that all members get the files that it writes. A client gets
   /// its own from the operator. `install` sets up a service, so other members are left out.
   static Finding withInstalls(Finding one, Stream<Health> members) {
-    if (!one.command().equals(RENEW) && !one.command().equals(NEW_PASSWORD)) {
-      return one;
-    }
-    var command =
+    String installs =
         members
             .filter(member -> member.place().isOfInit())
             .filter(member -> member.place().kind() == Machine.Kind.SYSTEMD)
             .map(member -> " && " + member.place().install(member.member()))
-            .collect(Collectors.joining("", one.command(), ""));
-    return new Finding(one.id(), one.severity(), one.member(), one.text(), command);
+            .collect(Collectors.joining());
+    UnaryOperator<String> completed =
+        text ->
+            text.replace(RENEW, RENEW + installs).replace(NEW_PASSWORD, NEW_PASSWORD + installs);
+    return new Finding(
+        one.id(),
+        one.severity(),
+        one.member(),
+        completed.apply(one.text()),
+        completed.apply(one.command()));
   }
 
   /// A recovery is over, and its file has settings that would do harm in the next one.
@@ -180,8 +180,7 @@ public record FileDiagnosis(Diagnosis found) {
         critical,
         "It has all data, but will not start again: %s. Save a backup now, and follow \"When files"
                 .formatted(fault)
-            + " are missing\" in operations.md.",
-        "sampo snapshot save backup.db");
+            + " are missing\" in operations.md.");
   }
 
   /// Another program has deleted or changed a data file, and the member has all keys.
@@ -197,7 +196,6 @@ public record FileDiagnosis(Diagnosis found) {
                     + " The member has repaired that, but a stopped one would lose data."
                 : "Another program has destroyed older entries of its journal. Do not restart the"
                     + " member while this sentence is shown.")
-            + " Exclude the directory from every cleanup: the files *.log are data.",
-        found.machine().log());
+            + " Exclude the directory from every cleanup: the files *.log are data.");
   }
 }

@@ -3,9 +3,6 @@ package sampo.monitoring.insight;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.config.HttpUrl;
 
@@ -68,11 +65,6 @@ public record Health(
     return Optional.ofNullable(peerUrls)
         .map(urls -> urls.get(member))
         .flatMap(url -> HttpUrl.firstOf(List.of(url)));
-  }
-
-  /// One line with a command for the machine of each member.
-  static String atEach(Stream<Health> members, Function<Machine, String> command) {
-    return members.map(Health::place).map(command).distinct().collect(Collectors.joining("; "));
   }
 
   boolean hasJustStarted() {

@@ -55,9 +55,6 @@ public record LastRecovery(Recovered recovered, long millis) {
   /// Adds the finding. It needs no action, because the cluster is healthy again.
   public void addTo(Diagnosis found) {
     found.add(
-        "recovered",
-        Finding.Severity.info,
-        text() + " It lacks any write between these times.",
-        "");
+        "recovered", Finding.Severity.info, text() + " It lacks any write between these times.");
   }
 }

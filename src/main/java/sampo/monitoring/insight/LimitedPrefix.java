@@ -57,7 +57,7 @@ public record LimitedPrefix(
   public void addTo(Diagnosis found) {
     String size = String.format(Locale.ROOT, "%,d keys with %,d bytes", keys, bytes);
     String writer = rejected == null ? "" : " Its writer is " + writer(true) + ".";
-    String command = "sampo get --prefix --keys-only --limit 10 -- " + Machine.quoted(prefix);
+
     if (hasRunAway) {
       found.add(
           "runaway-prefix",
@@ -65,8 +65,7 @@ public record LimitedPrefix(
           ("The prefix \"%s\" fills the store: %s. Its new keys are rejected, and all other writes"
                   + " go on.%s Stop the writer and delete its keys, or raise --quota-backend-bytes"
                   + " (the heap, if the index is full).")
-              .formatted(name(), size, writer),
-          command);
+              .formatted(name(), size, writer));
     } else if (isRecent || bytes > quota * ALMOST) {
       found.add(
           "prefix-quota",
@@ -78,8 +77,7 @@ public record LimitedPrefix(
               name(),
               size,
               quota,
-              writer),
-          command);
+              writer));
     }
   }
 }

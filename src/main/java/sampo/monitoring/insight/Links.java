@@ -2,10 +2,12 @@ package sampo.monitoring.insight;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sampo.config.HttpUrl;
 import sampo.remedy.Remedy;
+import sampo.remedy.Supervisor;
 
 /// The connections between the members, by their reports. A report names only the voters that its
 /// member does not hear.
@@ -32,18 +34,19 @@ record Links(List<Health> members, Map<String, Silence> silent) {
         .findFirst();
   }
 
-  /// The command of a remedy, for members that are run as those that report; empty for none.
-  String command(Remedy remedy) {
+  /// The way in which the members are run, as those that report tell it.
+  Supervisor supervisor() {
     return members.stream()
-        .filter(member -> member.machine() != null)
+        .map(Health::machine)
+        .filter(Objects::nonNull)
         .findFirst()
-        .map(member -> member.place().supervisor().command(remedy))
-        .orElse("");
+        .orElse(Machine.UNKNOWN)
+        .supervisor();
   }
 
   /// A sentence to append to a finding, with the command of a remedy; empty without one.
   String sentence(Remedy remedy) {
-    String command = command(remedy);
+    String command = supervisor().command(remedy);
     return command.isEmpty() ? "" : " %s, run `%s`.".formatted(remedy.purpose(), command);
   }
 

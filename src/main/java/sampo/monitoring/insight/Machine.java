@@ -36,8 +36,6 @@ public record Machine(
   /// The machine of a member whose release does not report one.
   static final Machine UNKNOWN = new Machine(Kind.PROCESS, "", "", "", 0, "", false, "");
 
-  static final String STATUS = "sampo endpoint status --cluster -w table";
-
   /// Sets `$dir` to the directory of `sampo init` whose `admin/env` the shell has read. The default
   /// directory may be that of another cluster, as beside a staging copy.
   static final String IN_DIRECTORY = "dir=${ETCDCTL_CERT%/admin/cert.pem} && ";
@@ -68,36 +66,12 @@ public record Machine(
   public String run(String command) {
     return switch (kind) {
       case SYSTEMD, PROCESS -> overSsh(command);
-      case POD -> kubectl("exec") + " -- sh -c " + word(command);
+      case POD ->
+          "kubectl%s exec %s -- sh -c %s"
+              .formatted(
+                  namespace.isEmpty() ? "" : " -n " + word(namespace), word(name), word(command));
       case CONTAINER -> "docker exec " + word(name) + " sh -c " + word(command);
     };
-  }
-
-  /// Runs a program of the operating system. A container lacks it, and is described instead.
-  public String onHost(String command) {
-    return switch (kind) {
-      case SYSTEMD, PROCESS -> overSsh(command);
-      case POD -> kubectl("describe pod");
-      case CONTAINER -> "docker inspect " + word(name);
-    };
-  }
-
-  /// Shows the end of the member's log, or its status if the place of the log is unknown.
-  public String log() {
-    return switch (kind) {
-      case SYSTEMD -> overSsh("journalctl --no-pager -n 100 -u " + word(name));
-      case POD -> kubectl("logs --tail=100");
-      case CONTAINER -> "docker logs --tail=100 " + word(name);
-      case PROCESS -> STATUS;
-    };
-  }
-
-  /// Shows the settings of the member, or its status if their place is unknown.
-  String settings() {
-    if (!settingsFile.isEmpty()) {
-      return run("cat " + word(settingsFile));
-    }
-    return pid == 0 ? STATUS : onHost("ps -ww -o args= -p " + pid);
   }
 
   /// Installs the files that `sampo init` has written for a member. Follows [#IN_DIRECTORY].
@@ -116,22 +90,13 @@ public record Machine(
     return host.isEmpty() ? command : "ssh " + word("root@" + host) + " " + word(command);
   }
 
-  private String kubectl(String verb) {
-    return "kubectl"
-        + (namespace.isEmpty() ? "" : " -n " + word(namespace))
-        + " "
-        + verb
-        + " "
-        + word(name);
-  }
-
   /// A text as one word of a shell.
   public static String word(String text) {
     return PLAIN.matcher(text).matches() ? text : quoted(ByteString.copyFromUtf8(text));
   }
 
   /// Bytes as one word of a shell. Those that a terminal would not show are escaped.
-  static String quoted(ByteString bytes) {
+  private static String quoted(ByteString bytes) {
     String text = bytes.toStringUtf8();
     if (bytes.isValidUtf8() && text.codePoints().noneMatch(Characters::isInvisible)) {
       return "'" + text.replace("'", "'\\''") + "'";

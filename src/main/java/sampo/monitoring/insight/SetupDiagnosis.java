@@ -51,8 +51,7 @@ final class SetupDiagnosis {
               "A member presents a peer secret that another one does not accept, so a restart or a"
                   + " broken connection locks one of them out. Give all members the same"
                   + " --peer-secret-file; they read it without a restart. "
-                  + fingerprints(),
-              Health.atEach(members.stream(), Machine::log)));
+                  + fingerprints()));
     }
     // With text in use, the line that looks like the old secret may be the only real one.
     boolean usesText =
@@ -72,8 +71,7 @@ final class SetupDiagnosis {
                     + " the old secret once all members present the new one. "
                     + fingerprints()
                     + " If you have begun no rotation, a line may be text: see \"Text in the secret"
-                    + " file\" in security.md.",
-                ""));
+                    + " file\" in security.md."));
   }
 
   private String thatReports() {
@@ -110,8 +108,7 @@ final class SetupDiagnosis {
               "no-authentication",
               "Authentication is off: everybody who can connect may read and write all keys. Create"
                   + " the user root and those of the applications, then enable it. Helm chart:"
-                  + " auth.rbac.create=true.",
-              "sampo user add root && sampo user grant-role root root && sampo auth enable"));
+                  + " auth.rbac.create=true."));
     }
     found.addAll(tls());
     found.addAll(
@@ -129,8 +126,7 @@ final class SetupDiagnosis {
                   + thatReports()
                   + " saves backups. Set --backup-dir on all members, to another disk or to"
                   + " s3://BUCKET/PREFIX; with --backup-continuous a restore loses only seconds."
-                  + " Helm chart: backups.url.",
-              "sampo snapshot save backup.db"));
+                  + " Helm chart: backups.url."));
     }
     setups.values().stream()
         .map(Setup::findings)
@@ -171,8 +167,8 @@ final class SetupDiagnosis {
     var without =
         members.stream().filter(one -> one.setup() != null && !has.test(one.setup())).toList();
     var names = without.stream().map(Health::member).collect(Collectors.joining(", "));
-    var command = Health.atEach(without.stream(), Machine::settings);
-    return without.isEmpty() ? List.of() : List.of(lack(id, text.replace("%s", names), command));
+
+    return without.isEmpty() ? List.of() : List.of(lack(id, text.replace("%s", names)));
   }
 
   private List<Finding> unknown() {
@@ -190,10 +186,10 @@ final class SetupDiagnosis {
 
   private static Finding unknown(Health member, Finding.Severity severity, String lack) {
     var text = "Its release does not " + lack + ". Upgrade it.";
-    return new Finding("setup-unknown", severity, member.member(), text, "sampo status -w table");
+    return new Finding("setup-unknown", severity, member.member(), text);
   }
 
-  private static Finding lack(String id, String text, String command) {
-    return new Finding(id, warning, "", text, command);
+  private static Finding lack(String id, String text) {
+    return new Finding(id, warning, "", text);
   }
 }

@@ -31,10 +31,9 @@ record Splits(List<Health> members, List<Contact> contacts) {
           + HistoryFence.REJOIN_FLAGS
           + ": see \"There are two histories\" in disasters.md.";
 
-  private static final String SAVE = "sampo snapshot save --allow-stale --endpoints=ENDPOINT FILE";
-
   private static final String SAVE_AT =
-      "ETCDCTL_ENDPOINTS=%s sampo snapshot save --allow-stale other.db";
+      " To save the other side, run `ETCDCTL_ENDPOINTS=%s sampo snapshot save --allow-stale"
+          + " other.db`.";
 
   /// A report, and the endpoint at which it was given; empty for one that a member has relayed.
   private record Side(String endpoint, Health health) {
@@ -63,8 +62,8 @@ record Splits(List<Health> members, List<Contact> contacts) {
         .toList();
   }
 
-  /// The command saves the other side. The one that gives it up stands in the text, because the
-  /// choice is the operator's.
+  /// The commands that save the other side and give it up stand in the text, because the choice is
+  /// the operator's.
   private Finding withCommands(Finding finding, List<Side> sides) {
     Side kept = sides.stream().max(Comparator.comparingLong(Side::revision)).orElse(null);
     var others =
@@ -75,17 +74,14 @@ record Splits(List<Health> members, List<Contact> contacts) {
     if (kept == null || others.isEmpty()) {
       return finding;
     }
-    return new Finding(
-        finding.id(),
-        finding.severity(),
-        finding.member(),
-        finding.text()
-            + new Links(List.of(kept.health), Map.of()).sentence(keepSide(kept, others, sides)),
+    String save =
         others.stream()
             .filter(side -> !side.endpoint.isEmpty())
             .findFirst()
             .map(side -> SAVE_AT.formatted(Machine.word(side.endpoint)))
-            .orElse(SAVE));
+            .orElse("");
+    String keep = new Links(List.of(kept.health), Map.of()).sentence(keepSide(kept, others, sides));
+    return finding.with(finding.severity(), finding.text() + save + keep);
   }
 
   private static Remedy keepSide(Side kept, List<Side> others, List<Side> all) {
@@ -171,8 +167,7 @@ record Splits(List<Health> members, List<Contact> contacts) {
             CLUSTERS,
             critical,
             "",
-            text.formatted(named.collect(Collectors.joining(", ")), REMEDY),
-            SAVE));
+            text.formatted(named.collect(Collectors.joining(", ")), REMEDY)));
   }
 
   /// Names the member with the most conflicts, and those that it differs from.
@@ -186,7 +181,7 @@ record Splits(List<Health> members, List<Contact> contacts) {
             most ->
                 text.formatted(
                     most.getKey().describe(), String.join(" and ", most.getValue()), REMEDY))
-        .map(full -> new Finding(HISTORIES, critical, "", full, SAVE));
+        .map(full -> new Finding(HISTORIES, critical, "", full));
   }
 
   private static List<String> opponents(Health member, List<Side> sides) {

@@ -11,6 +11,20 @@ import sampo.monitoring.insight.Finding;
 final class DoctorTest {
 
   @Test
+  void theReasonOfSeveralWaitsIsPrintedOnce() {
+    var findings =
+        List.of(
+            new Finding(Finding.WAITS, warning, "m1", "Long. No leader.", ""),
+            new Finding(Finding.WAITS, warning, "m2", "Long.", ""),
+            new Finding(Finding.WAITS, warning, "m3", "Other.", ""));
+    assertThat(Doctor.lines(findings))
+        .containsExactly(
+            "WARNING  m1: Long. No leader. (member-waits)",
+            "WARNING  m2: It runs, and waits for the same reason. (member-waits)",
+            "WARNING  m3: Other. (member-waits)");
+  }
+
+  @Test
   void eachFindingHasItsLineAndNeighboursShareACommand() {
     var findings =
         List.of(

@@ -130,6 +130,18 @@ final class TopScreenTest {
   }
 
   @Test
+  void aProgramGetsWholeNumbersOfWhichNoneIsWronglyZero() {
+    var reports = new HashMap<>(member(1).answers());
+    reports.put(
+        "history",
+        json("{series: {putsPerSecond: [0.3], readsPerSecond: [2.7], bytesInUse: [0]}}"));
+    var answers =
+        new MemberReports.Answers(List.of(new MemberReports.Answer("", reports, 0)), Map.of());
+    assertThat(TopScreen.forPipe(answers).lines(99, 200).get(1).replaceAll(" +", " "))
+        .isEqualTo("etcd-1 1 2 - - - 0 - - -");
+  }
+
+  @Test
   void noSizeIsExceeded() throws IOException {
     for (int size = 1; size < 130; size += 7) {
       var lines = screen(3, size / 3, size);

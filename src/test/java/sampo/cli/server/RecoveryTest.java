@@ -43,6 +43,7 @@ import process.fixture.Member;
 import process.fixture.MemberFlags;
 import process.fixture.Ports;
 import sampo.SampoNode;
+import sampo.autobackup.MemberRecords;
 import sampo.backup.archive.Archive;
 import sampo.backup.destination.Encryption;
 import sampo.backup.destination.Location;
@@ -526,6 +527,28 @@ final class RecoveryTest {
     lose("a");
     start("a");
     assertThat(allHave("kept")).isEqualTo(cluster);
+  }
+
+  @Test
+  void theStateNewWaitsForTheRecordedMembersThatHaveRunAndForNoOthers() throws Exception {
+    cluster("a", "b", "c");
+    common = List.of("--initial-cluster-state=new", "--backup-dir=" + backups());
+    start("a", "b");
+    put("a", "kept");
+    var location = new Location.Directory(backups()).open(Encryption.NONE);
+    await(
+        "the record",
+        () -> MemberRecords.list(location).newest().getLast().unstarted().size() == 1);
+    lose("a");
+    stop("b");
+    start("a");
+    awaitLine(
+        "bootstraps no cluster while [%s] may"
+            .formatted(URI.create(flags.get("b").peerUrl()).getAuthority()));
+    start("c");
+    var _ = node("c");
+    start("b");
+    allHave("kept");
   }
 
   @Test

@@ -57,7 +57,7 @@ final class BackupDiagnosisTest {
         .map(Finding::text)
         .allMatch(
             text -> text.startsWith("Cause: 403: allow it (cannot write the backup location). "));
-    assertThat(found.findings()).map(Finding::command).containsOnly(BackupState.SHOW);
+    assertThat(found.findings()).map(Finding::command).containsOnly("");
   }
 
   @ParameterizedTest
@@ -68,7 +68,10 @@ final class BackupDiagnosisTest {
     found.backups(
         name -> metrics.getOrDefault(name, -1L), state(Problem.NONE, AutoRestore.FAILS, ""));
     assertThat(found.findings()).map(Finding::id).contains("auto-restore", "second-writer");
-    assertThat(found.findings()).map(Finding::command).containsOnly(command);
+    assertThat(found.findings()).map(Finding::command).containsOnly("");
+    assertThat(found.findings())
+        .allMatch(one -> one.text().contains(command))
+        .allMatch(one -> one.text().contains("run `") == (stranded == 0));
   }
 
   /// The metrics of a member that has restored nothing for some seconds.
@@ -90,15 +93,15 @@ final class BackupDiagnosisTest {
   @ParameterizedTest
   @CsvSource({
     "PENDING, backup-unknown, info",
-    "FAILED, backup-unknown, warning",
+    "FAILED, backup-unknown backup-missing, warning",
     "UNMOUNTED, backup-disk, warning"
   })
-  void aLocationThatWasNotReadHasOneFindingAndIsNotEmpty(
-      Access access, String id, Finding.Severity severity) {
+  void aLocationThatWasNotReadHasTheIdsOfAllReleasesAndIsNotEmpty(
+      Access access, String ids, Finding.Severity severity) {
     assertThat(after(3600, access, 0))
-        .singleElement()
-        .extracting(Finding::id, Finding::severity, Finding::command)
-        .containsExactly(id, severity, BackupState.SHOW);
+        .allMatch(one -> one.severity() == severity && !one.text().contains("has no backup"))
+        .map(Finding::id)
+        .containsExactly(ids.split(" "));
   }
 
   @Test
@@ -119,7 +122,7 @@ final class BackupDiagnosisTest {
     assertThat(BackupDiagnosis.updated(old).text())
         .contains("or cannot be read")
         .doesNotContain("BACKUP-DIR", "has no backup");
-    assertThat(BackupDiagnosis.updated(old).command()).isEqualTo(BackupState.SHOW);
+    assertThat(BackupDiagnosis.updated(old).command()).isEmpty();
   }
 
   @ParameterizedTest

@@ -25,6 +25,8 @@ import sampo.raft.impairment.Impairment;
 /// A member, and all members together, say what is wrong or will be.
 final class DiagnosisTest {
 
+  private static final Room NO_ROOM = new Room(0, List.of(), _ -> 0, _ -> 0);
+
   private final Diagnosis found = new Diagnosis("m1");
 
   @ParameterizedTest
@@ -59,12 +61,12 @@ final class DiagnosisTest {
     found.leader(true, List.of());
     found.lag(10);
     found.disk(Duration.ofMillis(4), Duration.ofMillis(300), true, "");
-    found.space(1 << 20, 2L << 30, 100, () -> 0);
-    found.index(1 << 20, 160 << 20, 100, Long::toString, () -> 0);
-    found.freeDisk(Path.of("data"), 10L << 30, 256 << 20);
+    found.space(1 << 20, 2L << 30, 100, () -> NO_ROOM);
+    found.index(1 << 20, 160 << 20, 100, Long::toString, () -> NO_ROOM);
+    found.freeDisk(10L << 30, 256 << 20);
     found.memory(100, 1000, 2000);
     found.files(100, 65_536);
-    new FileDiagnosis(found).certificate("client", Duration.ofDays(200), null);
+    new FileDiagnosis(found).certificate("client", Duration.ofDays(200));
     found.watcher("", 3);
     found.backups(_ -> -1, null);
     backups(
@@ -80,23 +82,60 @@ final class DiagnosisTest {
 
   @Test
   void aCertificateThatEndsTomorrowIsCritical() {
-    new FileDiagnosis(found).certificate("peer", Duration.ofHours(20), null);
+    new FileDiagnosis(found).certificate("peer", Duration.ofHours(20));
     assertThat(found.findings()).first().extracting(Finding::severity).isEqualTo(Severity.critical);
     assertThat(found.findings().getFirst().text()).contains("for peers ends in 20 hours");
   }
 
-  /// Clients choose the prefix, and an operator pastes the command into a shell.
   @Test
-  void aQuoteInAPrefixStaysPartOfItsArgument() {
-    found.growth(ByteString.copyFromUtf8("it's/"), 0, 5000, 2);
-    assertThat(found.findings().getFirst().command()).endsWith(" -- 'it'\\''s/'");
+  void aFullStoreNamesItsLargestPrefixes() {
+    var sample =
+        Stream.of("a/1", "b/1", "b/2", "b/3", "c/1", "d/1", "d/2")
+            .map(ByteString::copyFromUtf8)
+            .toList();
+    found.alarm("NOSPACE", () -> new Room(0, sample, _ -> 5000, _ -> 2));
+    assertThat(found.findings().getFirst().text())
+        .containsSubsequence("\"b/\" (2 keys, 5,000 bytes)", "\"d/\"", "\"a/\"")
+        .doesNotContain("c/", "sampo compaction");
+  }
+
+  @Test
+  void eachGrowingPrefixHasOneFinding() {
+    found.growth(ByteString.copyFromUtf8("user:"), 0, 5000, 2);
+    found.growth(ByteString.copyFromUtf8("user:"), 1, 5001, 2);
+    found.growth(ByteString.copyFromUtf8("job:"), 0, 5000, 2);
+    assertThat(Causes.among(found.findings())).hasSize(2);
+  }
+
+  /// A stopped member may have the newest data, and needs only a start.
+  @ParameterizedTest
+  @CsvSource({"WAITS, SAMPO_CONTINUE_FROM=m1@c", "NOT_RUNNING, ssh root@m3 systemctl start"})
+  void aContinuationIsTheCommandOnlyIfAllOthersWait(Silence.Kind third, String command) {
+    var json =
+        new Gson()
+            .toJsonTree(member(1, "0.7.0", null, null, List.of("2", "3")).health())
+            .getAsJsonObject();
+    var unit =
+        new Machine(Machine.Kind.SYSTEMD, "m1", "sampo", "", 1, "/etc/sampo/sampo.yml", true, "/d");
+    json.add("machine", new Gson().toJsonTree(unit));
+    json.add(
+        "peerUrls",
+        new Gson().toJsonTree(Map.of("1", "http://m1:1", "2", "http://m2:1", "3", "http://m3:1")));
+    var silent =
+        Map.of("m2", new Silence("2", Silence.Kind.WAITS, ""), "m3", new Silence("3", third, ""));
+    assertThat(findings(List.of(new Answer(new Gson().fromJson(json, Health.class), 0)), silent))
+        .map(Finding::command)
+        .filteredOn(each -> !each.isEmpty())
+        .singleElement()
+        .asString()
+        .contains(command);
   }
 
   @Test
   void aFenceIsNoCorruption() {
     var alarm = AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT);
-    found.alarm(Diagnosis.nameOf(alarm.build()), () -> 0);
-    found.alarm(Diagnosis.nameOf(alarm.setMemberID(Diagnosis.FENCE_MEMBER).build()), () -> 0);
+    found.alarm(Diagnosis.nameOf(alarm.build()), () -> NO_ROOM);
+    found.alarm(Diagnosis.nameOf(alarm.setMemberID(Diagnosis.FENCE_MEMBER).build()), () -> NO_ROOM);
     assertThat(ids()).containsExactly("corrupt", "fenced");
   }
 
@@ -115,20 +154,20 @@ final class DiagnosisTest {
 
   @Test
   void theGrowthTellsWhenTheStoreIsFull() {
-    found.space(1L << 30, 2L << 30, 100_000, () -> 0);
+    found.space(1L << 30, 2L << 30, 100_000, () -> NO_ROOM);
     assertThat(found.findings().getFirst().text()).contains("is full in 2 hours");
   }
 
   @Test
   void theFirstLoadOfANewClusterIsNoWarning() {
-    found.space(11 << 20, 2L << 30, 200_000, () -> 0);
+    found.space(11 << 20, 2L << 30, 200_000, () -> NO_ROOM);
     assertThat(ids()).isEmpty();
   }
 
   @Test
   void theIndexIsNamedIfItIsFullBeforeTheStore() {
-    found.space(12 << 20, 2L << 30, 10_000, () -> 0);
-    found.index(20 << 20, 160 << 20, 10_000, bytes -> "it needs " + (bytes >> 20), () -> 0);
+    found.space(12 << 20, 2L << 30, 10_000, () -> NO_ROOM);
+    found.index(20 << 20, 160 << 20, 10_000, bytes -> "it needs " + (bytes >> 20), () -> NO_ROOM);
     assertThat(ids()).containsExactly("index-memory");
     assertThat(found.findings().getFirst().text()).contains("full in 4 hours", "it needs 320");
   }
@@ -312,7 +351,7 @@ final class DiagnosisTest {
     var first = new Answer(new Gson().fromJson(json, Health.class), 0);
     assertThat(findings(List.of(first, member(2), member(3)), Map.of()))
         .extracting(Finding::command)
-        .containsExactly("sampo snapshot location");
+        .containsExactly("");
   }
 
   @Test
