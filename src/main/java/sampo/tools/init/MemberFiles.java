@@ -55,6 +55,9 @@ final class MemberFiles {
     this.machines = machines;
     // A member reads only the first document, so nothing may end it before the URLs.
     this.shared = files.text(SHARED).replaceAll("(?m)^(---|\\.\\.\\.)\\h*$", "");
+    var read =
+        Configuration.parse(
+            files.path(SHARED), shared + "advertise-client-urls: https://localhost:2379\n");
     if (!TOKEN.matcher(shared).find()) {
       throw new InvalidSettings(
           ("%s has no initial-cluster-token, so the machines would get the settings of another"
@@ -62,9 +65,6 @@ final class MemberFiles {
                   + " takes it from the directories of the machines")
               .formatted(files.path(SHARED)));
     }
-    var read =
-        Configuration.parse(
-            files.path(SHARED), shared + "advertise-client-urls: https://localhost:2379\n");
     this.settings = read.settings();
     this.backups = String.valueOf(read.flags().getOrDefault("backup-dir", ""));
   }
