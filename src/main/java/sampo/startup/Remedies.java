@@ -291,7 +291,7 @@ final class Remedies {
   }
 
   private Stream<Remedy> withoutSilent(List<String> silent) {
-    var naming = Remedy.of("If other members run", Step.restart(self(), new Setting.AllMembers()));
+    var naming = Remedy.of("If others run", Step.restart(waiting(), new Setting.AllMembers()));
     if (!running.isEmpty() || reports.stream().noneMatch(each -> each.powers().bootstraps())) {
       return Stream.of(naming);
     }

@@ -124,6 +124,10 @@ final class SupervisorTest {
       assertThat(explained.text())
           .containsSubsequence("waits. ", "start [c:1]", "to lose its data", "a=http://a:1");
     }
+    var behindCondition =
+        List.of(Remedy.byHand("If it is lost", "replace it"), remedies.getFirst());
+    assertThat(new Supervisor(Kind.SYSTEMD, "/data").explain("", behindCondition).command())
+        .isEmpty();
   }
 
   @Test
