@@ -41,7 +41,14 @@ public final class JournalFailure {
       case DAMAGED -> String.valueOf(new JournalDamaged(IoFailure.text(root)).getMessage());
       case OTHER ->
           part + " failed: " + root.getClass().getSimpleName() + ": " + IoFailure.text(root);
-      case NO_SPACE, READ_ONLY, NOT_PERMITTED, TOO_MANY_FILES, DISK_FAILED, IN_USE, NOT_A_FOLDER ->
+      case NO_SPACE,
+          READ_ONLY,
+          NOT_PERMITTED,
+          TOO_MANY_FILES,
+          DISK_FAILED,
+          IN_USE,
+          NOT_A_FOLDER,
+          REPLACED ->
           IoFailure.explain(part, root);
     };
   }

@@ -118,7 +118,7 @@ public final class JournalPlugin extends AsyncWriteJournal {
     try {
       events().checkFiles().ifPresent(check.older());
     } catch (BackendException failure) {
-      if (failure.trouble() == IoFailure.DAMAGED) {
+      if (failure.trouble() == IoFailure.DAMAGED || failure.trouble() == IoFailure.REPLACED) {
         noteFailure(failure);
         self().tell(PoisonPill.getInstance(), self());
       } else {

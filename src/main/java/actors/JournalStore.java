@@ -1,8 +1,8 @@
 package actors;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -19,9 +19,12 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sampo.raft.Entry;
 import sampo.raft.EntryId;
 import sampo.raft.HardState;
+import sampo.raft.Membership;
 import sampo.raft.journal.DiskGuard;
 import sampo.raft.journal.JournalCheckpoint;
 import sampo.raft.journal.JournalDamaged;
@@ -29,7 +32,9 @@ import sampo.raft.journal.JournalEvent;
 import sampo.raft.journal.JournalFiles;
 import sampo.raft.journal.JournalIndex;
 import sampo.raft.journal.JournalSettings;
+import sampo.storage.Directories;
 import sampo.storage.RecordLog;
+import sampo.storage.Volumes;
 
 /// Stores the log, the term and the vote on disk with Pekko Persistence: one event for each write
 /// of [Journal]. [Journal] explains why there are two actors.
@@ -42,7 +47,8 @@ import sampo.storage.RecordLog;
 /// 2. The [JournalReader] reads the end of the log, up to a size. Entries before it stay on disk,
 ///    also if the store has not applied them ([ApplierFeed]).
 /// 3. If a snapshot has brought the store further than the log, or if the journal was lost, the log
-///    begins anew after the last entry that the store has applied.
+///    begins anew after the last entry that the store has applied. If only older events are lost,
+///    whose entries the store has, it begins after these.
 /// 4. The Raft actor receives [Raft.Recovered], and may write.
 ///
 /// The log is compacted when the store has its changes durably: an event names the new start, then
@@ -59,13 +65,15 @@ public final class JournalStore
   /// The name of the log in the files of the journal. Never to be changed.
   static final String PERSISTENCE_ID = "raft-log";
 
+  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
+
   private static final int SNAPSHOTS_KEPT = 2;
 
   /// The time after which a write to a full disk is tried again.
   private static final Duration FULL_DISK_WAIT = Duration.ofMillis(100);
 
   /// The messages of this actor.
-  public sealed interface Message permits Persist, Read, Compact, ReplaceLog, TailFound {}
+  public sealed interface Message permits Persist, Read, Compact, ReplaceLog, PassLost, TailFound {}
 
   /// Makes changes durable, all or none, then replies [Journal.Stored].
   ///
@@ -92,6 +100,9 @@ public final class JournalStore
   /// Begins the log anew after the last entry that the store has applied.
   private record ReplaceLog() implements Message {}
 
+  /// Begins the log after events that the disk has lost.
+  private record PassLost(JournalEvent.Start start) implements Message {}
+
   /// The applied entries of the key-value store when the member starts.
   ///
   /// @param last the last entry that is applied
@@ -103,6 +114,10 @@ public final class JournalStore
     /// journal was lost: [Bootstrapping] says how the member goes on then.
     boolean replaces(JournalIndex log) {
       return (bySnapshot || log.number() == 0) && !log.includes(last);
+    }
+
+    private boolean isOfSingleMember() {
+      return membership != null && Membership.of(membership).members().size() == 1;
     }
   }
 
@@ -132,6 +147,10 @@ public final class JournalStore
   private final Listener listener;
   private final JournalDeadline deadline;
 
+  /// Whether a log that ends before the store is no loss. A copy of a running member can have the
+  /// journal of an earlier moment, and a single member has promised nothing to others.
+  private boolean mayBeOlderCopy;
+
   private JournalStore(
       ActorContext<Message> context,
       JournalSettings settings,
@@ -154,12 +173,11 @@ public final class JournalStore
       JournalSettings settings, Applied applied, ActorRef<Raft.Message> raft, Listener listener) {
     return Behaviors.setup(
         context -> {
-          JournalFiles.prepare(settings.directory());
-          List<Path> volumes = RecordLog.volumes(settings.directory());
-          if (!volumes.isEmpty()) {
-            JournalFiles.prepare(volumes.getLast());
-          }
+          Directories.create(settings.directory());
+          var volumes = new Volumes(settings.directory());
+          JournalFiles.check(volumes.newestLogs());
           var store = new JournalStore(context, settings, applied, raft, listener);
+          store.mayBeOlderCopy = applied.isOfSingleMember() && volumes.wasOpen();
           context.watch(store.reader);
           if (settings.writeTimeout().isPositive()) {
             context.watch(context.spawn(store.deadline.watch().unsafeCast(), "deadline"));
@@ -192,6 +210,7 @@ public final class JournalStore
           case Read read -> onRead(index, read);
           case Compact compact -> onCompact(index, compact);
           case ReplaceLog request -> onReplaceLog(index, request);
+          case PassLost request -> onPassLost(index, request);
           case TailFound tail -> onTailFound(index, tail.entries());
         };
   }
@@ -203,8 +222,10 @@ public final class JournalStore
       return retryLater(persist);
     }
     long began = System.nanoTime();
+    // Each event has the term and the vote, so that the loss of older ones does not lose these.
     return write(
-        index.next(persist.hardState(), persist.entries()),
+        index.next(
+            Objects.requireNonNullElse(persist.hardState(), index.hardState()), persist.entries()),
         () -> {
           listener.written(lastIndex, bytes, System.nanoTime() - began);
           persist.replyTo().tell(new Journal.Stored());
@@ -241,6 +262,12 @@ public final class JournalStore
           tellRecovered(index, List.of());
           reader.tell(new JournalReader.Delete(start.lastObsolete()));
         });
+  }
+
+  private Effect<JournalEvent, JournalIndex> onPassLost(JournalIndex index, PassLost request) {
+    return guard.admits(0)
+        ? write(index.next(request.start()), () -> readTail(index))
+        : retryLater(request);
   }
 
   /// Keeps a message until the disk may have space again.
@@ -315,22 +342,38 @@ public final class JournalStore
   /// Checks the last event against the sequence number that the plugin has stored, and against the
   /// applied index of the key-value store: lost events at the end of the journal leave no gap.
   private void onRecoveryCompleted(JournalIndex index) {
-    index.requireWhole();
-    index.requireEventsFrom(RecordLog.first(settings.directory()));
+    long first = RecordLog.first(settings.directory());
+    var start = index.pastLostEvents(first, applied.last().index(), applied.membership());
     long written = lastSequenceNumber(context);
     if (written != index.number()) {
       throw new JournalDamaged(
           written + " events were written, the last one there is " + index.number());
     }
-    if (applied.replaces(index)) {
+    boolean isBehind = applied.last().index() > index.last().index();
+    if (applied.replaces(index) || (isBehind && mayBeOlderCopy)) {
       context.getSelf().tell(new ReplaceLog());
       return;
     }
-    if (applied.last().index() > index.last().index()) {
+    if (isBehind) {
       throw new JournalDamaged(
           "the store has applied entry %d, the log ends at %s"
               .formatted(applied.last().index(), index.last()));
     }
+    if (start == null) {
+      readTail(index);
+      return;
+    }
+    LOGGER.warn(
+        "another program has destroyed events of the journal {} before number {}. The store has"
+            + " their entries, so the log now begins after {}. Exclude the data directory from"
+            + " every cleanup",
+        settings.directory(),
+        start.number(),
+        start.base());
+    context.getSelf().tell(new PassLost(start));
+  }
+
+  private void readTail(JournalIndex index) {
     List<JournalIndex.Segment> tail = index.tail(settings.tailBytes());
     if (tail.isEmpty()) {
       tellRecovered(index, List.of());

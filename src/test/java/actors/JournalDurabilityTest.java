@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sampo.storage.Backend;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.RecordLog;
+import sampo.storage.Volumes;
 
 /// The journal asks LevelDB to sync each write. [JournalSyncTest] follows that to the system call,
 /// but needs a process and strace.
@@ -48,7 +49,7 @@ final class JournalDurabilityTest {
         synced.clear();
       }
     }
-    assertThat(RecordLog.volumes(directory.resolve("journal"))).hasSizeGreaterThan(1);
+    assertThat(new Volumes(directory.resolve("journal")).all()).hasSizeGreaterThan(1);
   }
 
   /// Only a log that syncs its records notes its end.

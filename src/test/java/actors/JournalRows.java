@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -62,12 +63,22 @@ record JournalRows(Path directory, DBFactory factory) {
     return events;
   }
 
-  /// Removes an event.
+  /// Removes an event. Its volume is written again, so that LevelDB counts as many changes as
+  /// before.
   void delete(long number) throws IOException {
-    Row event = events().get(number);
-    assertThat(event).isNotNull();
-    try (DB db = open(volumes().floorEntry(number).getValue())) {
-      db.delete(event.key());
+    var events = events();
+    assertThat(events).containsKey(number);
+    var volume = volumes().floorEntry(number);
+    long next = Objects.requireNonNullElse(volumes().higherKey(number), Long.MAX_VALUE);
+    factory.destroy(volume.getValue().toFile(), new Options());
+    try (DB db = open(volume.getValue())) {
+      for (Row event : events.subMap(volume.getKey(), next).values()) {
+        if (event.number() == number) {
+          db.delete(event.key());
+        } else {
+          db.put(event.key(), event.value());
+        }
+      }
     }
   }
 

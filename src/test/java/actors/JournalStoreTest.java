@@ -23,6 +23,7 @@ import sampo.raft.HardState;
 import sampo.raft.MemberId;
 import sampo.raft.journal.JournalIndex;
 import sampo.storage.RecordLog;
+import sampo.storage.Volumes;
 
 final class JournalStoreTest {
 
@@ -232,7 +233,8 @@ final class JournalStoreTest {
       }
     }
     try (var node = JournalNode.start(directory, 0)) {
-      assertThat(node.whyStopped()).containsPattern("the journal is damaged: .* lacks record \\d+");
+      assertThat(node.whyStopped())
+          .containsPattern("the journal is damaged: event \\d+ is missing");
     }
   }
 
@@ -303,7 +305,7 @@ final class JournalStoreTest {
   void aCheckReportsTheLossOfOlderFilesAndStopsTheJournalForThatOfTheNewest() throws IOException {
     try (var node = startWithVolumes()) {
       var older = node.kit.<RecordLog.Lost>createTestProbe();
-      List<Path> volumes = RecordLog.volumes(directory.resolve("journal"));
+      List<Path> volumes = List.copyOf(new Volumes(directory.resolve("journal")).all().values());
       Files.move(volumes.getFirst(), directory.resolve("oldest"));
       JournalPlugin.checkFiles(node.kit.system(), older.getRef()::tell);
       assertThat(older.receiveMessage().lastNumber()).isEqualTo(1);

@@ -61,7 +61,7 @@ public final class SimulatedJournalStore {
     this.disk = disk;
     this.listener = listener;
     events.forEach(this::append);
-    index.requireWhole();
+    var _ = index.pastLostEvents(1, -1, null);
   }
 
   /// Prepares the message for the Raft actor when the member starts.

@@ -19,7 +19,7 @@ import sampo.SampoNode;
 import sampo.etcd.etcdserverpb.PutRequest;
 import sampo.etcd.etcdserverpb.RangeRequest;
 import sampo.fixture.Nodes;
-import sampo.storage.RecordLog;
+import sampo.storage.Volumes;
 
 /// A cleanup empties the files `*.log` of all members at once. This class has a cluster that would
 /// lose its quorum for good if each member then replaced its journal.
@@ -42,13 +42,13 @@ final class EmptiedLogsTest {
       }
       assertKeys(cluster, KEYS);
       for (int member = 0; member < members; member++) {
-        assertThat(RecordLog.volumes(journal(cluster, member))).hasSizeGreaterThan(2);
+        assertThat(new Volumes(journal(cluster, member)).all()).hasSizeGreaterThan(2);
       }
 
       emptyLogs(cluster.directory);
       for (int member = 0; member < members; member++) {
         Path journal = journal(cluster, member);
-        await("the compaction of the log").until(() -> RecordLog.volumes(journal).size() == 1);
+        await("the compaction of the log").until(() -> new Volumes(journal).all().size() == 1);
       }
       put(cluster.nodes.getFirst(), KEYS);
       assertKeys(cluster, KEYS + 1);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import process.fixture.MemberFlags;
-import sampo.storage.RecordLog;
+import sampo.storage.Volumes;
 
 /// Does each [Damage] to a single member that runs, quietly or while a client writes. More writes
 /// follow, and then a restart.
@@ -42,7 +42,7 @@ final class RunningFiles implements Trials {
     if (isBusy) {
       member.reopenStore();
       keys = member.put(keys, 10);
-      assertThat(RecordLog.volumes(member.directory().resolve("journal"))).hasSizeGreaterThan(1);
+      assertThat(new Volumes(member.directory().resolve("journal")).all()).hasSizeGreaterThan(1);
     }
     Copies.replace(older, member.directory());
     keys = member.put(keys, isBusy ? 5 : 2);

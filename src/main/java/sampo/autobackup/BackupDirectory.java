@@ -322,7 +322,7 @@ final class BackupDirectory {
       case NOT_PERMITTED -> "the folder must belong to the user of the member";
       case NOT_A_FOLDER -> "it is no folder: give another --backup-dir";
       case DISK_FAILED -> "the disk fails, see the log of the operating system";
-      case TOO_MANY_FILES, IN_USE, DAMAGED, OTHER -> IoFailure.text(failure);
+      case TOO_MANY_FILES, IN_USE, DAMAGED, REPLACED, OTHER -> IoFailure.text(failure);
     };
   }
 }

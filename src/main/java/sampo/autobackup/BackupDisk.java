@@ -8,6 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.backup.archive.SavedBackup;
 import sampo.backup.destination.Mount;
+import sampo.storage.Directories;
+import sampo.storage.OpenedDirectory;
 
 /// Remembers across restarts on which disk the backups of a directory are. If that disk is not
 /// mounted at a startup, the path leads to the disk below it, where all seems to work.
@@ -38,7 +40,7 @@ final class BackupDisk {
 
   /// Accepts the disk that the directory is on now.
   void forget() throws IOException {
-    Files.deleteIfExists(file);
+    Directories.delete(file);
   }
 
   /// @param backups those of the member in a listing
@@ -90,7 +92,7 @@ final class BackupDisk {
 
   private void write(List<String> lines) {
     try {
-      Files.writeString(file, String.join("\n", lines) + "\n");
+      Files.writeString(OpenedDirectory.require(file), String.join("\n", lines) + "\n");
     } catch (IOException failed) {
       LOGGER.debug("{} is written after the next listing", file, failed);
     }

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import sampo.storage.Directories;
+import sampo.storage.OpenedDirectory;
 
 /// A small text file whose last line is a checksum of the others.
 ///
@@ -74,7 +75,8 @@ final class CheckedText {
     }
     int length = bytes.remaining();
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        FileChannel.open(
+            OpenedDirectory.require(file), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       while (bytes.hasRemaining()) {
         var _ = channel.write(bytes);
       }
@@ -87,7 +89,7 @@ final class CheckedText {
   /// @param text ends with a line break
   static void replace(Path file, String text) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".part");
-    Files.writeString(next, text + checksum(text));
+    Files.writeString(OpenedDirectory.require(next), text + checksum(text));
     Directories.sync(next);
     Directories.renameDurably(next, file);
   }

@@ -4,8 +4,10 @@ import actors.peers.RemovedFromCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +17,7 @@ import sampo.raft.Membership;
 import sampo.storage.BackendException;
 import sampo.storage.Directories;
 import sampo.storage.IoFailure;
+import sampo.storage.OpenedDirectory;
 import sampo.util.time.Time;
 
 /// The folder `member` of a data folder, which only its own member may use, and only as a whole.
@@ -28,6 +31,9 @@ import sampo.util.time.Time;
 /// 2. [#settings] also names the ids of the member, and the snapshot that the cluster began with.
 ///    [#requireOwn] compares them with the flags ([OwnerCheck]).
 /// 3. [#confirm] gives all parts a new number, once they have been opened and read.
+///
+/// The member writes and repairs nothing in a directory that has replaced this one
+/// ([OpenedDirectory]), or whose manifest a copy has overwritten ([#isKnown]).
 public final class DataDirectory implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
@@ -38,6 +44,7 @@ public final class DataDirectory implements AutoCloseable {
   private final ReceivedStore received;
   private final DirectoryOwner owner;
   private final CurrentMembers members;
+  private final List<OpenedDirectory> opened = new CopyOnWriteArrayList<>();
   private volatile DirectoryManifest manifest;
 
   private DataDirectory(Path folder, DirectoryOwner owner, DirectoryLock lock, Time time) {
@@ -103,6 +110,7 @@ public final class DataDirectory implements AutoCloseable {
       }
       PrivateFiles.restrictAll(folder);
       claimed.manifest.write(folder);
+      claimed.opened.add(new OpenedDirectory(folder, false));
       return claimed;
     } catch (IOException e) {
       close(lock);
@@ -208,14 +216,15 @@ public final class DataDirectory implements AutoCloseable {
 
   private boolean hasManifest() throws IOException {
     try {
-      return DirectoryManifest.read(folder) != null;
+      var found = DirectoryManifest.read(OpenedDirectory.require(folder));
+      return found != null && found.log() == manifest.log() && found.store() == manifest.store();
     } catch (CheckedText.Damaged | DirectoryManifest.OtherLayout changed) {
       return false;
     }
   }
 
-  /// Whether the directory still says whose it is. Otherwise a restart within this process would
-  /// take it for that of a new member.
+  /// Whether the directory still has the data of this startup. Otherwise a restart within this
+  /// process would repair other data, or take the directory for that of a new member.
   public boolean isKnown() {
     try {
       return hasManifest();
@@ -233,14 +242,26 @@ public final class DataDirectory implements AutoCloseable {
   ///
   /// @return whether the next start replaces the journal
   public boolean noteDamagedJournal(String damage) {
-    if (!repair().repairsJournal()) {
-      return false;
+    return repair().repairsJournal() && noteDamage(journal(folder), manifest.log(), damage);
+  }
+
+  /// If the store is damaged, keeps the member from starting with it again, although most of the
+  /// rows may still be readable.
+  public void noteFailedStore(BackendException failure) {
+    if (failure.trouble() == IoFailure.DAMAGED) {
+      var _ = noteDamage(store(folder), manifest.store(), String.valueOf(failure.getMessage()));
     }
+  }
+
+  private boolean noteDamage(Path part, long number, String damage) {
     try {
-      new StampedDirectory(journal(folder)).noteDamage(damage);
-      return true;
+      boolean isOwn = hasManifest();
+      if (isOwn) {
+        new StampedDirectory(part).noteDamage(damage, number);
+      }
+      return isOwn;
     } catch (IOException e) {
-      LOGGER.warn("the damage of the journal could not be noted: {}", e.getMessage());
+      LOGGER.warn("the damage of {} could not be noted: {}", part, e.getMessage());
       return false;
     }
   }
@@ -253,10 +274,13 @@ public final class DataDirectory implements AutoCloseable {
     try {
       long log = number(random);
       long store = number(random);
-      new StampedDirectory(journal(folder)).stamp(log, manifest.log());
-      new StampedDirectory(journalIndex(folder)).stamp(log, manifest.log());
+      // The journal comes second, see DirectoryRepair.
       new StampedDirectory(store(folder)).stamp(store, manifest.store());
       new StampedDirectory(storeIndex(folder)).stamp(store, manifest.store());
+      new StampedDirectory(journal(folder)).stamp(log, manifest.log());
+      new StampedDirectory(journalIndex(folder)).stamp(log, manifest.log());
+      opened.add(new OpenedDirectory(store(folder), true));
+      opened.add(new OpenedDirectory(journal(folder), true));
       var confirmed = manifest.with(log, store);
       confirmed.write(folder);
       manifest = confirmed;
@@ -308,6 +332,7 @@ public final class DataDirectory implements AutoCloseable {
   @Override
   public void close() {
     members.close();
+    opened.forEach(OpenedDirectory::close);
     close(lock);
   }
 

@@ -31,7 +31,7 @@ import sampo.storage.Directories;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.LevelDbCopy;
 import sampo.storage.LevelDbCopy.Loss;
-import sampo.storage.RecordLog;
+import sampo.storage.Volumes;
 import sampo.wire.JournalSerializer;
 
 /// A backup that is made from the store in a member's directory, or in a file copy of one. The
@@ -89,9 +89,9 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
       return new Reading(store, work, progress).read(revision);
     } catch (BackendException failed) {
       throw new IOException(
-          "%s cannot be restored: %s".formatted(store, failed.getMessage()), failed);
+          "%s cannot be restored: %s. %s".formatted(store, failed.getMessage(), REMEDY), failed);
     } finally {
-      new StampedDirectory(work).delete();
+      Directories.delete(work);
     }
   }
 
@@ -161,7 +161,12 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
       if (loss != null) {
         notes.add("warning: the store may have had later writes: " + loss.cause());
       }
-      String damage = new StampedDirectory(source).damageFound();
+      for (Path other : LevelDbCopy.otherManifests(source)) {
+        notes.add(
+            "warning: %s and its files are of another store or startup than CURRENT, and are not restored"
+                .formatted(other));
+      }
+      String damage = new StampedDirectory(source).damageFound(0);
       if (damage != null) {
         notes.add("warning: the store " + damage.strip());
       }
@@ -184,7 +189,8 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
     /// does not depend on the journal, so one that is missing or unreadable does not fail it.
     private long lastEntry() {
       try {
-        for (Path volume : RecordLog.volumes(DataDirectory.journal(member())).reversed()) {
+        for (Path volume :
+            new Volumes(DataDirectory.journal(member())).own().descendingMap().values()) {
           JournalEvent last = lastEvent(volume);
           if (last != null) {
             return last.previous().index() + last.entries().size();
@@ -209,7 +215,7 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
               return true;
             });
       }
-      new StampedDirectory(copy).delete();
+      Directories.delete(copy);
       if (last[0] == null) {
         return null;
       }

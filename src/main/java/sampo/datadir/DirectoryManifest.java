@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import sampo.config.InvalidSettings;
 import sampo.config.Settings;
@@ -37,17 +37,10 @@ record DirectoryManifest(
 
   static final String FILE = "manifest";
 
-  /// The names that a folder without data may contain.
-  private static final Set<String> NO_DATA =
-      Set.of(
-          DirectoryLock.FILE,
-          FILE,
-          StoredSecrets.FILE,
-          "journal-end",
-          "lost+found",
-          "last-scan",
-          "last-comparison",
-          "last-compact-hash");
+  /// The names that show data, also of etcd or as a renamed copy. Other entries are no obstacle.
+  private static final Pattern DATA =
+      Pattern.compile(
+          "(?!journal-end$)(journal|store|snap|wal|members|joined|initial-cluster|continue-from|second-cluster).*");
 
   /// The layout of the folder, to be raised with every change that an older program cannot read.
   private static final String FIRST_LINE = "sampo data folder, layout 1";
@@ -112,7 +105,8 @@ record DirectoryManifest(
   }
 
   static boolean holdsNoData(Path entry) {
-    return NO_DATA.contains(entry.getFileName().toString()) || EtcdDirectory.isEmptyPart(entry);
+    return !DATA.matcher(entry.getFileName().toString()).matches()
+        || EtcdDirectory.isEmptyPart(entry);
   }
 
   /// @throws InvalidSettings if a directory without a manifest has data

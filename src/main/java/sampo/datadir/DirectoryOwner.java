@@ -107,7 +107,7 @@ record DirectoryOwner(
     LOGGER.info("{} has the data of a member that was removed. This member joins anew", folder);
     for (Path data : Directories.list(folder)) {
       if (Directories.isDirectory(data)) {
-        new StampedDirectory(data).delete();
+        Directories.delete(data);
       }
     }
     Files.deleteIfExists(folder.resolve(RestoredMembers.FILE));

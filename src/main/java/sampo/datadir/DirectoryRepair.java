@@ -3,13 +3,20 @@ package sampo.datadir;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.config.ApplicationConf;
 import sampo.config.InvalidSettings;
 import sampo.datadir.StampedDirectory.State;
+import sampo.raft.journal.JournalDamaged;
 import sampo.storage.Directories;
+import sampo.storage.IoFailure;
+import sampo.storage.LevelDbCheck;
+import sampo.storage.LevelDbCopy;
+import sampo.storage.Volumes;
 
 /// Compares the parts of a data folder with its manifest at a start, before any of them is opened.
 /// Parts that are damaged or missing are replaced if the other members have their data. Otherwise
@@ -21,7 +28,7 @@ import sampo.storage.Directories;
 /// - A damaged **store** is kept as `store.damaged`. It is made again from the log, or taken from
 ///   another member. A restored one is not replaced before its first startup: no log shows yet that
 ///   it had data, so members that all lack it would begin an empty cluster.
-/// - The indexes only save time, and are deleted.
+/// - The indexes only save time. They are deleted if they may be left from other data.
 ///
 /// A journal or a store of another member, or an older copy of this one's, is never replaced:
 /// somebody has put it there by mistake, and has the right one.
@@ -37,6 +44,8 @@ final class DirectoryRepair {
 
   private static final String NO_ROOT = "is damaged: its file CURRENT is missing";
   private static final String MISSING = "is missing";
+
+  private static final Pattern CHECKPOINT = Pattern.compile("snapshot-.*-(\\d{1,18})-\\d+");
 
   private final Path folder;
   private final boolean hasPeers;
@@ -58,6 +67,20 @@ final class DirectoryRepair {
     var journal = new StampedDirectory(DataDirectory.journal(folder));
     var store = new StampedDirectory(DataDirectory.store(folder));
     String journalFault = fault(journal, manifest.log());
+    // A restored directory was unpacked over one that had been started once.
+    if (manifest.isAsRestored() && journal.isAhead(0) && !store.isAhead(manifest.store())) {
+      journalFault = FOREIGN;
+    }
+    long lastEvent = 0;
+    try {
+      lastEvent = journalFault == null ? new Volumes(journal.folder()).requireLast() : 0;
+    } catch (IOException failed) {
+      journalFault = asDamage(failed);
+      if (!repairsJournal()) {
+        String damage = new JournalDamaged(IoFailure.text(failed)).getMessage();
+        throw new InvalidSettings(damage + ". " + DataDirectory.restore(folder));
+      }
+    }
     if (journalFault != null && (journalFault.equals(FOREIGN) || !repairsJournal())) {
       throw new InvalidSettings(
           "the journal %s %s. It has the votes and the log of this member: bring the last one back;"
@@ -66,17 +89,47 @@ final class DirectoryRepair {
               + DataDirectory.lost(folder));
     }
     String storeFault = fault(store, store.isNew() ? 0 : manifest.store());
+    storeFault = storeFault == null ? lostFile(store) : storeFault;
     if (storeFault != null && !mayReplaceStore(storeFault)) {
       throw new InvalidSettings(
           "the store %s %s. %s".formatted(store.folder(), storeFault, advice()));
     }
+    boolean isMixed = !LevelDbCopy.otherManifests(store.folder()).isEmpty();
     if (storeFault != null) {
       replaceStore(store, storeFault);
     }
     var checked = journalFault == null ? manifest : replaceJournal(journal, journalFault);
-    dropForeign(new StampedDirectory(DataDirectory.journalIndex(folder)), checked.log());
-    dropForeign(new StampedDirectory(DataDirectory.storeIndex(folder)), checked.store());
+    Path index = DataDirectory.journalIndex(folder);
+    dropForeign(index, checked.log(), isMixed || lastCheckpoint(index) > lastEvent);
+    dropForeign(DataDirectory.storeIndex(folder), checked.store(), isMixed);
     return checked;
+  }
+
+  private static @Nullable String lostFile(StampedDirectory store) throws IOException {
+    try {
+      LevelDbCheck.requireFiles(store.folder());
+      return null;
+    } catch (IOException failed) {
+      return asDamage(failed);
+    }
+  }
+
+  /// @throws IOException the failure, unless it proves damage
+  private static String asDamage(IOException failure) throws IOException {
+    if (IoFailure.of(failure) != IoFailure.DAMAGED) {
+      throw failure;
+    }
+    return "is damaged: " + IoFailure.text(failure);
+  }
+
+  /// The highest event number in the names of Pekko's snapshots; 0 for none.
+  private static long lastCheckpoint(Path index) throws IOException {
+    return Directories.list(index).stream()
+        .map(file -> CHECKPOINT.matcher(file.getFileName().toString()))
+        .filter(Matcher::matches)
+        .mapToLong(name -> Long.parseLong(name.group(1)))
+        .max()
+        .orElse(0);
   }
 
   /// The fault of a part; null if it can be used.
@@ -84,7 +137,7 @@ final class DirectoryRepair {
   /// @param number the number of the part in the manifest; 0 if the part has none yet
   static @Nullable String fault(StampedDirectory part, long number) throws IOException {
     return switch (part.state(number)) {
-      case OWN -> number != 0 && part.hasLostItsRoot() ? NO_ROOT : part.damageFound();
+      case OWN -> number != 0 && part.hasNoDatabase() ? NO_ROOT : part.damageFound(number);
       case FOREIGN -> FOREIGN;
       case UNKNOWN -> UNKNOWN;
       case MISSING -> number == 0 ? null : MISSING;
@@ -140,18 +193,18 @@ final class DirectoryRepair {
     if (part.setAside(aside)) {
       LOGGER.warn("the old files are kept as {}", aside);
     }
-    new StampedDirectory(index).delete();
+    Directories.delete(index);
     Directories.sync(folder);
   }
 
   /// Deletes a part that only saves time if it is not this folder's.
-  private static void dropForeign(StampedDirectory part, long expected) throws IOException {
-    State state = part.state(expected);
-    if (state == State.FOREIGN || state == State.UNKNOWN) {
+  private static void dropForeign(Path part, long expected, boolean isMixed) throws IOException {
+    State state = new StampedDirectory(part).state(expected);
+    if (state != State.MISSING && (isMixed || state != State.OWN)) {
       LOGGER.warn(
-          "{} belongs to other data or is damaged, and is deleted; this start takes longer",
-          part.folder());
-      part.delete();
+          "{} may belong to other data or is damaged, and is deleted; this start takes longer",
+          part);
+      Directories.delete(part);
     }
   }
 

@@ -128,7 +128,7 @@ final class EtcdDirectory {
   private void deleteUnused() throws IOException {
     if (Directories.exists(folder)) {
       DirectoryManifest.requireUnused(folder);
-      new StampedDirectory(folder).delete();
+      Directories.delete(folder);
     }
   }
 

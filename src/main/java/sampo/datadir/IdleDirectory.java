@@ -132,7 +132,7 @@ public final class IdleDirectory {
   public Path clearStaged() throws IOException {
     Path staged = dataDir.resolve(STAGED);
     if (Directories.exists(staged)) {
-      new StampedDirectory(staged).delete();
+      Directories.delete(staged);
     }
     return staged;
   }
@@ -140,7 +140,7 @@ public final class IdleDirectory {
   /// Puts the restored data in place. The directory must have no data ([#hasData]).
   public void acceptStaged() throws IOException {
     if (entries().stream().allMatch(DirectoryManifest::holdsNoData)) {
-      new StampedDirectory(member).delete();
+      Directories.delete(member);
     } else {
       var _ = moveAside("restore");
     }

@@ -1,18 +1,23 @@
 package sampo.datadir;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import org.slf4j.LoggerFactory;
 import sampo.storage.CFunction;
 import sampo.storage.Directories;
+import sampo.storage.IoFailure;
+import sampo.storage.OpenedDirectory;
 
 /// Folders and files that only the user of the member can read. They hold all keys and values.
 public final class PrivateFiles {
@@ -37,7 +42,7 @@ public final class PrivateFiles {
   /// Creates a folder and its missing parents, and makes them durable. An existing folder keeps its
   /// permissions.
   public static void createFolder(Path folder) throws IOException {
-    if (Directories.isDirectory(folder)) {
+    if (Directories.isDirectory(OpenedDirectory.require(folder))) {
       return;
     }
     Path parent = folder.toAbsolutePath().getParent();
@@ -51,36 +56,36 @@ public final class PrivateFiles {
     }
   }
 
-  /// Takes the permissions of all other users from a folder and everything in it.
-  static void restrictAll(Path root) throws IOException {
-    Files.walkFileTree(
-        root,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes)
-              throws IOException {
-            restrict(folder, FOLDER);
-            return FileVisitResult.CONTINUE;
-          }
+  /// Takes the permissions of all other users from a directory and everything in it. Only the owner
+  /// of a file may do that, so a failure is only a warning.
+  static void restrictAll(Path root) {
+    var failures = new ArrayList<IOException>();
+    restrictAll(root, failures);
+    if (!failures.isEmpty()) {
+      LoggerFactory.getLogger("sampo.node")
+          .warn(
+              "other users may be able to read {} files in {}. If they must not, give"
+                  + " these files to the user of the member: {}",
+              failures.size(),
+              root,
+              IoFailure.text(failures.getFirst()));
+    }
+  }
 
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            if (attributes.isRegularFile()) {
-              restrict(file, FILE);
-            }
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFileFailed(Path file, IOException failure)
-              throws IOException {
-            if (failure instanceof NoSuchFileException) {
-              return FileVisitResult.CONTINUE;
-            }
-            throw failure;
-          }
-        });
+  private static void restrictAll(Path path, List<IOException> failures) {
+    try {
+      var kind = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      if (kind.isDirectory()) {
+        Directories.list(path).forEach(entry -> restrictAll(entry, failures));
+      }
+      if (kind.isDirectory() || kind.isRegularFile()) {
+        restrict(path, kind.isDirectory() ? FOLDER : FILE);
+      }
+    } catch (NoSuchFileException | AccessDeniedException _) {
+      // A file that is gone, or a directory such as lost+found, has none of the data.
+    } catch (IOException failed) {
+      failures.add(failed);
+    }
   }
 
   private static void restrict(Path path, Set<PosixFilePermission> allowed) throws IOException {

@@ -116,7 +116,7 @@ final class ReceivedFiles implements FileTransfer.Target {
 
   @Override
   public void discard() throws IOException {
-    new StampedDirectory(partial).delete();
+    Directories.delete(partial);
   }
 
   /// Writes on the caller's thread, and verifies and syncs on others.

@@ -79,7 +79,7 @@ public final class ReceivedStore implements AutoCloseable {
 
   private void clear() throws IOException {
     last = null;
-    new StampedDirectory(received).delete();
+    Directories.delete(received);
   }
 
   /// Makes the files in `store.received` a store that [#accept] takes.
@@ -112,7 +112,7 @@ public final class ReceivedStore implements AutoCloseable {
   /// @throws IOException if the transfer fails or the data are damaged
   synchronized void restore(InputStream snapshot, Config file) throws IOException {
     clear();
-    new StampedDirectory(partial).delete();
+    Directories.delete(partial);
     PrivateFiles.createFolder(received);
     boolean complete = false;
     try {
@@ -127,7 +127,7 @@ public final class ReceivedStore implements AutoCloseable {
       complete = true;
     } finally {
       if (!complete) {
-        new StampedDirectory(received).delete();
+        Directories.delete(received);
       }
     }
   }
@@ -162,11 +162,11 @@ public final class ReceivedStore implements AutoCloseable {
 
   /// Puts an accepted store into its place, and deletes one that was not accepted.
   void putInPlace() throws IOException {
-    new StampedDirectory(received).delete();
-    new StampedDirectory(SentFiles.directory(member)).delete();
+    Directories.delete(received);
+    Directories.delete(SentFiles.directory(member));
     if (Directories.exists(next)) {
-      new StampedDirectory(DataDirectory.store(member)).delete();
-      new StampedDirectory(DataDirectory.storeIndex(member)).delete();
+      Directories.delete(DataDirectory.store(member));
+      Directories.delete(DataDirectory.storeIndex(member));
       moveCheckpoint();
       Files.move(next, DataDirectory.store(member));
       Directories.sync(member);

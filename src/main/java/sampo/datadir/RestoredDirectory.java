@@ -91,7 +91,7 @@ public final class RestoredDirectory implements Closeable {
   private void clear() throws IOException {
     for (Path entry : entries(unfinished)) {
       if (!entry.endsWith(DirectoryLock.FILE)) {
-        new StampedDirectory(entry).delete();
+        Directories.delete(entry);
       }
     }
   }

@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sampo.state.mvcc.IndexCheckpoint;
 import sampo.state.mvcc.View;
+import sampo.storage.Directories;
 import sampo.storage.LevelDbImage;
 import sampo.util.threads.Worker;
 import sampo.util.time.Time;
@@ -114,7 +115,7 @@ public final class SentFiles implements FileTransfer.Source, AutoCloseable {
 
   private static void delete(Path links) {
     try {
-      new StampedDirectory(links).delete();
+      Directories.delete(links);
     } catch (IOException e) {
       LOGGER.warn("{} cannot be deleted before the next startup: {}", links, e.toString());
     }

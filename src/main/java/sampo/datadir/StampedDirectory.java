@@ -1,17 +1,15 @@
 package sampo.datadir;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import sampo.storage.Directories;
-import sampo.storage.RecordLog;
+import sampo.storage.OpenedDirectory;
+import sampo.storage.Volumes;
 
 /// A folder within a data folder that must not come from anywhere else. A file in it has the number
 /// that the [DirectoryManifest] names.
@@ -32,12 +30,17 @@ record StampedDirectory(Path folder) {
   /// The empty file of a directory that replaces a lost one, until it has its first stamp.
   private static final String NEW = "new";
 
-  /// The file that LevelDB creates first and never deletes, see [RecordLog#hasLostRoot].
-  private static final String LEVELDB_ROOT = "CURRENT";
+  /// Begins the last line of [#DAMAGED], which has the number of the part. Releases up to 0.6.0
+  /// write no such line.
+  private static final String FOUND_IN = "\nstamp ";
+
+  /// The names that show data in a part. A file system or another program may add others.
+  private static final Pattern OWN_NAME =
+      Pattern.compile("stamp|new|id|CURRENT|MANIFEST-.*|\\p{Nd}.*|checkpoint|snapshot-.*");
 
   /// The relation of a part to a manifest.
   enum State {
-    /// There is nothing, or an empty folder.
+    /// There is nothing, or a directory without data.
     MISSING,
     OWN,
     /// The part is that of another data folder, or an older copy of this one's.
@@ -69,33 +72,46 @@ record StampedDirectory(Path folder) {
     return own ? State.OWN : State.FOREIGN;
   }
 
-  /// Whether the first file of LevelDB is missing although others are there. The journal has
-  /// several databases, the store has one.
-  boolean hasLostItsRoot() throws IOException {
-    List<Path> volumes = RecordLog.volumes(folder);
-    for (Path volume : volumes) {
-      if (RecordLog.hasLostRoot(volume)) {
-        return true;
-      }
-    }
-    return volumes.isEmpty() && !Directories.exists(folder.resolve(LEVELDB_ROOT));
+  /// Whether the part has the number that follows that of the manifest, as after an interrupted
+  /// startup.
+  boolean isAhead(long expected) throws IOException {
+    String text =
+        state(expected) == State.OWN && !CheckedText.isUnwritten(folder.resolve(FILE))
+            ? CheckedText.read(folder.resolve(FILE))
+            : null;
+    return text != null && !text.startsWith(DirectoryManifest.hex(expected));
+  }
+
+  /// Whether LevelDB would begin anew here. The journal has volumes, and the store is one database.
+  boolean hasNoDatabase() throws IOException {
+    return !Directories.exists(folder.resolve("CURRENT")) && new Volumes(folder).all().isEmpty();
   }
 
   private boolean isEmpty() throws IOException {
-    return Directories.list(folder).isEmpty();
+    return Directories.list(folder).stream()
+        .noneMatch(entry -> OWN_NAME.matcher(entry.getFileName().toString()).matches());
   }
 
-  /// The damage that was found in this part at an earlier time; null if there was none.
-  @Nullable String damageFound() throws IOException {
+  /// The damage that was found in this part at an earlier time; null if there was none. A note does
+  /// not count once the copy of another startup has been unpacked over the part.
+  ///
+  /// @param number that of the part in the manifest; 0 if it is unknown
+  @Nullable String damageFound(long number) throws IOException {
     Path note = folder.resolve(DAMAGED);
-    return Directories.exists(note)
-        ? "is damaged, as was found before: " + Files.readString(note)
+    if (!Directories.exists(note)) {
+      return null;
+    }
+    String[] parts = Files.readString(note).split(FOUND_IN, 2);
+    return parts.length == 1 || number == 0 || parts[1].equals(DirectoryManifest.hex(number))
+        ? "is damaged, as was found before: " + parts[0]
         : null;
   }
 
-  /// Notes that the part is damaged.
-  void noteDamage(String damage) throws IOException {
-    Files.writeString(folder.resolve(DAMAGED), damage);
+  /// Notes that the part with a number is damaged.
+  void noteDamage(String damage, long number) throws IOException {
+    Files.writeString(
+        OpenedDirectory.require(folder.resolve(DAMAGED)),
+        damage + FOUND_IN + DirectoryManifest.hex(number));
   }
 
   /// Creates the directory in the place of a lost one. The manifest still has the number of that
@@ -143,21 +159,5 @@ record StampedDirectory(Path folder) {
     }
     Files.move(folder, aside);
     return true;
-  }
-
-  /// Deletes the part.
-  void delete() throws IOException {
-    if (!Directories.exists(folder)) {
-      return;
-    }
-    List<Path> all;
-    try (Stream<Path> files = Files.walk(folder)) {
-      all = files.sorted(Comparator.reverseOrder()).toList();
-    } catch (UncheckedIOException failed) {
-      throw failed.getCause();
-    }
-    for (Path path : all) {
-      Files.delete(path);
-    }
   }
 }

@@ -12,22 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
-import sampo.storage.IoFailure;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.NativeLevelDb;
 import sampo.storage.NativeLibrary;
 
 /// The files of a member's store.
-///
-/// When damage is found, a file in their folder says so. The member then does not start with them
-/// again, although most of the rows may still be readable.
 public final class StoreFiles {
-
-  private static final Logger LOGGER = LoggerFactory.getLogger("sampo.node");
 
   /// The folder of LevelDB's native library, beside the store.
   private static final String NATIVE = "native";
@@ -91,15 +83,9 @@ public final class StoreFiles {
     stalls = listener;
   }
 
-  /// Notes the first failure. If the files are damaged, they are not used again.
+  /// Reports a failure of the open store.
   public void note(BackendException found) {
-    if (failure.complete(found) && found.trouble() == IoFailure.DAMAGED) {
-      try {
-        new StampedDirectory(directory).noteDamage(String.valueOf(found.getMessage()));
-      } catch (IOException e) {
-        LOGGER.warn("the damage of {} could not be noted: {}", directory, e.getMessage());
-      }
-    }
+    failure.complete(found);
   }
 
   /// Completes with the first failure of an open store, after which it must not be used any more.

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import sampo.storage.IoFailure;
+import sampo.storage.OpenedDirectory;
 import sampo.util.threads.Threads;
 import sampo.util.time.Time;
 
@@ -77,7 +78,8 @@ final class DiskProbe {
   private Result sync() {
     long shortest = Long.MAX_VALUE;
     long until = time.nanoTime() + TIMEOUT_NANOS / 4;
-    try (var channel = FileChannel.open(file, CREATE, WRITE, DELETE_ON_CLOSE)) {
+    try (var channel =
+        FileChannel.open(OpenedDirectory.require(file), CREATE, WRITE, DELETE_ON_CLOSE)) {
       int done = 0;
       do {
         long before = time.nanoTime();

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import org.slf4j.LoggerFactory;
+import sampo.storage.OpenedDirectory;
 import sampo.util.threads.Worker;
 import sampo.util.time.Time;
 
@@ -49,7 +50,8 @@ final class DurableInterval {
 
   private void record() {
     try {
-      Files.setLastModifiedTime(Files.write(file, new byte[0]), FileTime.from(time.instant()));
+      Files.setLastModifiedTime(
+          Files.write(OpenedDirectory.require(file), new byte[0]), FileTime.from(time.instant()));
     } catch (IOException failed) {
       LoggerFactory.getLogger("sampo.node").debug("{} is not written", file, failed);
     }

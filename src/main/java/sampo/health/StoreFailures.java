@@ -55,6 +55,7 @@ public final class StoreFailures {
 
   /// Called on a thread that has used the store, so it must not wait.
   private void end(BackendException failure) {
+    folder.noteFailedStore(failure);
     var reason = new MemberStatus.PartFailure(folder.explain(failure), failure);
     parts.status().explainBy(reason);
     var _ =

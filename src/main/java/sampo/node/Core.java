@@ -96,9 +96,13 @@ public final class Core {
     try {
       return start(folder, given, time);
     } catch (BackendException unusable) {
+      boolean isRepaired =
+          mayRepair && unusable.trouble() == IoFailure.DAMAGED && folder.repairsStore();
+      if (isRepaired) {
+        folder.noteFailedStore(unusable);
+      }
       folder.close();
-      if (mayRepair && unusable.trouble() == IoFailure.DAMAGED && folder.repairsStore()) {
-        new StoreFiles(DataDirectory.store(DataDirectory.of(settings.dataDir()))).note(unusable);
+      if (isRepaired) {
         return start(settings, given, false);
       }
       throw new InvalidSettings(folder.explain(unusable));

@@ -30,6 +30,13 @@ public final class BackendException extends RuntimeException {
   /// The failure of LevelDB or of the operating system at some files.
   static BackendException of(Path files, Exception cause) {
     Exception known = IoFailure.of(cause) == IoFailure.OTHER ? examined(files, cause) : cause;
+    try {
+      OpenedDirectory.require(files);
+    } catch (OpenedDirectory.Replaced replaced) {
+      known = replaced;
+    } catch (IOException unknown) {
+      cause.addSuppressed(unknown);
+    }
     return new BackendException(IoFailure.explain(files, known), known);
   }
 

@@ -3,6 +3,7 @@ package sampo.storage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /// The files of a volume of a [RecordLog] while no library has it open.
@@ -21,10 +22,14 @@ final class ClosedVolume implements Closeable {
     this.log = FileChannel.open(files.log());
   }
 
-  /// Whether the end of the log shows that the volume has so many records. If not, only opening it
-  /// can tell.
-  boolean isKnownToHave(long records) throws IOException {
-    return files.lastSequence() >= records;
+  /// Whether the end of its log shows that a volume has exactly so many records. If not, only
+  /// [Preflight] can tell.
+  static boolean isKnownToHave(Path directory, long records) throws IOException {
+    try (var volume = new ClosedVolume(directory)) {
+      return volume.files.lastSequence() == records;
+    } catch (CorruptFile | NoSuchFileException _) {
+      return false;
+    }
   }
 
   /// @return false if the log was written again, so that this object holds the wrong file

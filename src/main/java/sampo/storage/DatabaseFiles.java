@@ -5,13 +5,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.iq80.leveldb.impl.Filename;
 
 /// One listing of the directory of a LevelDB database: its files of each kind, by their numbers.
+///
+/// The upper half of a number names the *opening* of the database that has created the file, and is
+/// random. So the files of another database, or of a later opening, replace none of these files in
+/// a copy that deletes nothing, and cannot pass for them. Releases up to 0.6.0 keep the upper half,
+/// which is 0 in a database that only they have opened.
 record DatabaseFiles(
     boolean hasCurrent,
     NavigableMap<Long, Path> manifests,
@@ -23,6 +31,9 @@ record DatabaseFiles(
 
   /// The manifest with which both libraries begin a database.
   static final String FIRST_MANIFEST = Filename.descriptorFileName(1);
+
+  /// Earlier releases read numbers of up to 18 digits, which last for a million openings.
+  private static final long MAX_OPENING = opening(999_999_999_999_999_999L) - 1;
 
   private static final Pattern NUMBERED =
       Pattern.compile("MANIFEST-(\\d{1,18})|(\\d{1,18})\\.(log|sst)");
@@ -36,7 +47,7 @@ record DatabaseFiles(
             new TreeMap<>(),
             new TreeMap<>());
     for (Path file : names) {
-      Matcher name = NUMBERED.matcher(RecordLog.inAsciiDigits(file.getFileName().toString()));
+      Matcher name = NUMBERED.matcher(inAsciiDigits(file.getFileName().toString()));
       if (!name.matches()) {
         continue;
       }
@@ -48,6 +59,22 @@ record DatabaseFiles(
       }
     }
     return found;
+  }
+
+  /// A name that an earlier release has written may have the digits of a locale such as ar_EG.
+  static String inAsciiDigits(String name) {
+    return name.chars()
+        .map(one -> Character.isDigit(one) ? '0' + Character.digit(one, 10) : one)
+        .mapToObj(Character::toString)
+        .collect(Collectors.joining());
+  }
+
+  static long opening(long number) {
+    return number >>> Integer.SIZE;
+  }
+
+  static long numberOf(Path file) {
+    return Filename.parseFileName(file.toFile()).getFileNumber();
   }
 
   /// The manifest that [#CURRENT] names. It may not exist.
@@ -80,12 +107,42 @@ record DatabaseFiles(
     return !hasCurrent && !(logs.isEmpty() && tables.isEmpty());
   }
 
-  /// A number above those of all files.
-  long freeNumber() {
-    return 1 + Math.max(highest(manifests), Math.max(highest(logs), highest(tables)));
+  /// The manifests of the opening that [#CURRENT] names, up to the current one. There are several
+  /// only if that opening was interrupted.
+  ///
+  /// @throws CorruptFile if the current one is missing
+  List<Path> ownManifests(Path directory) throws IOException {
+    Path current = currentManifest(directory);
+    if (!manifests.containsValue(current)) {
+      throw CorruptFile.missing(current);
+    }
+    long number = numberOf(current);
+    long first = opening(number) == 0 ? number : opening(number) << Integer.SIZE;
+    return List.copyOf(manifests.subMap(first, true, number, true).values());
   }
 
-  private static long highest(NavigableMap<Long, Path> files) {
-    return files.isEmpty() ? 0 : files.lastKey();
+  /// The highest number that a file can have if it was created after the oldest log of a manifest,
+  /// by the same opening. A later manifest begins another one, also in an earlier release.
+  long lastOfOpening(Path manifest, long oldestLog) {
+    long last = oldestLog | 0xffff_ffffL;
+    Long next = manifests.higherKey(Math.max(numberOf(manifest), oldestLog));
+    return next == null ? last : Math.min(last, next);
+  }
+
+  /// The first number of a new opening, which is above those of all files. The lower half counts
+  /// on, because LevelDB in Java orders tables by that half alone.
+  ///
+  /// @param next the first number that the manifest knows no file for
+  long newOpening(long next) {
+    long opening = opening(next);
+    long count = next & 0xffff_ffffL;
+    for (var kind : List.of(manifests, logs, tables)) {
+      for (long number : kind.keySet()) {
+        opening = Math.max(opening, opening(number));
+        count = Math.max(count, (number & 0xffff_ffffL) + 1);
+      }
+    }
+    long step = 1L + new SecureRandom().nextInt(opening == 0 ? 1 << 26 : 1 << 8);
+    return (opening + step <= MAX_OPENING ? opening + step : opening) << Integer.SIZE | count;
   }
 }

@@ -34,7 +34,6 @@ record DbHandle(DB db, ManifestGuard guard, MetadataFiles metadata, NeededFiles 
     var guard = ManifestGuard.beforeOpening(directory);
     try {
       DB db = factory.open(directory.toFile(), options);
-      options.createIfMissing(false);
       try {
         return of(db, guard, directory, growthBytes);
       } catch (IOException | RuntimeException failed) {

@@ -83,6 +83,16 @@ public final class Directories {
     }
   }
 
+  /// Deletes a file, or a directory with all that it has, if it exists.
+  public static void delete(Path path) throws IOException {
+    if (isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path entry : list(path)) {
+        delete(entry);
+      }
+    }
+    Files.deleteIfExists(OpenedDirectory.require(path));
+  }
+
   /// Makes the entries of a directory durable, or the content of a file.
   public static void sync(Path path) throws IOException {
     boolean isWindows = isOnWindows(path);

@@ -65,8 +65,14 @@ public final class DiskReserve implements AutoCloseable {
   /// Takes the space from the disk, or what is missing of it. Does nothing where a file system
   /// cannot allocate space.
   public synchronized void hold() {
-    if (IS_LINUX && held() < BYTES && !AllocatedFiles.create(file, BYTES)) {
-      release();
+    try {
+      if (IS_LINUX
+          && held() < BYTES
+          && !AllocatedFiles.create(OpenedDirectory.require(file), BYTES)) {
+        release();
+      }
+    } catch (IOException e) {
+      LOGGER.debug("no disk space is reserved", e);
     }
   }
 
@@ -80,6 +86,7 @@ public final class DiskReserve implements AutoCloseable {
   private synchronized boolean release(long bytes) {
     long rest = held() - bytes;
     try {
+      OpenedDirectory.require(file);
       if (rest <= 0) {
         return Files.deleteIfExists(file);
       }

@@ -14,12 +14,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.Snapshot;
 import org.iq80.leveldb.WriteOptions;
 import org.iq80.leveldb.impl.DbImpl;
 import org.iq80.leveldb.impl.FileMetaData;
-import org.iq80.leveldb.impl.Filename;
 import org.iq80.leveldb.impl.InternalUserComparator;
 import org.iq80.leveldb.impl.LogWriter;
 import org.iq80.leveldb.impl.MemTable;
@@ -59,10 +59,10 @@ final class GuardedDb extends DbImpl {
     return PortFields.of(DbImpl.class, name);
   }
 
-  /// Opens or creates a database. Waits for a compaction that the library begins at once.
+  /// Opens a database. Waits for a compaction that the library begins at once.
   static GuardedDb open(File directory, Options options, Preflight.Expected expected)
       throws IOException {
-    var opening = new Opening(directory, expected, options.createIfMissing());
+    var opening = new Opening(directory, expected);
     GuardedDb db;
     try {
       db = new GuardedDb(options, opening);
@@ -225,14 +225,12 @@ final class GuardedDb extends DbImpl {
     static final String BEGUN_ANEW = "LevelDB has failed to look up the file CURRENT";
 
     private final transient Preflight.Expected expected;
-    private final boolean isNew;
     private int listings;
     private @Nullable IOException failure;
 
-    Opening(File directory, Preflight.Expected expected, boolean isNew) {
+    Opening(File directory, Preflight.Expected expected) {
       super(directory.getPath());
       this.expected = expected;
-      this.isNew = isNew;
     }
 
     /// [Preflight] has just listed it.
@@ -266,8 +264,7 @@ final class GuardedDb extends DbImpl {
 
     /// A database that has begun anew would give its first tables the names of existing ones.
     private File[] logs() throws IOException {
-      if (!isNew
-          && DatabaseFiles.currentManifest(toPath()).endsWith(DatabaseFiles.FIRST_MANIFEST)) {
+      if (DatabaseFiles.currentManifest(toPath()).endsWith(DatabaseFiles.FIRST_MANIFEST)) {
         throw new IOException(BEGUN_ANEW);
       }
       return DatabaseFiles.in(toPath()).logs().values().stream()
@@ -296,7 +293,7 @@ final class GuardedDb extends DbImpl {
 
   /// The directory as the library lists it after each compaction, to delete obsolete files. It
   /// searches a list of all live tables for each file, which takes quadratic time while reads and
-  /// writes wait. It would keep the files that are left out here.
+  /// writes wait. It would keep the files that are left out here, or fail at their names.
   private static final class WithoutLiveTables extends File {
     private static final long serialVersionUID = 1;
 
@@ -311,13 +308,16 @@ final class GuardedDb extends DbImpl {
     public File @Nullable [] listFiles() {
       Set<Long> live =
           versions.getLiveFiles().stream().map(FileMetaData::getNumber).collect(Collectors.toSet());
-      return listFiles(
-          (File file) -> {
-            var name = Filename.parseFileName(file);
-            return name == null
-                || name.getFileType() != Filename.FileType.TABLE
-                || !live.contains(name.getFileNumber());
-          });
+      try {
+        var files = DatabaseFiles.in(OpenedDirectory.require(toPath()));
+        files.tables().keySet().removeAll(live);
+        return Stream.of(files.manifests(), files.logs(), files.tables())
+            .flatMap(kind -> kind.values().stream())
+            .map(Path::toFile)
+            .toArray(File[]::new);
+      } catch (IOException _) {
+        return null;
+      }
     }
   }
 }

@@ -84,6 +84,7 @@ final class GuardedVersions extends VersionSet {
   public void logAndApply(VersionEdit edit) {
     if (failure == null) {
       try {
+        OpenedDirectory.require(directory);
         requireDurableTables(edit);
         super.logAndApply(edit.getLogNumber() == null ? edit : atLevel0(edit));
         PortFields.requireWhole((LogWriter) PortFields.get(MANIFEST, this));

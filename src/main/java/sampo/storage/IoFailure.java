@@ -37,6 +37,9 @@ public enum IoFailure {
       "%s is in use by another process: stop it, or give another --data-dir",
       "resource temporarily unavailable", "already held by process", "unable to acquire lock"),
   NOT_A_FOLDER("%s is not a directory: give another --data-dir", "not a directory"),
+  REPLACED(
+      "%s was moved or replaced while the member ran. The member writes nothing there: start it"
+          + " again once the right directory is in place"),
   DAMAGED("%s is damaged"),
   OTHER("%s cannot be used");
 
@@ -82,6 +85,7 @@ public enum IoFailure {
       case NotDirectoryException _, FileAlreadyExistsException _ -> NOT_A_FOLDER;
       case OverlappingFileLockException _ -> IN_USE;
       case CorruptFile _ -> DAMAGED;
+      case OpenedDirectory.Replaced _ -> REPLACED;
       case BackendException known -> known.trouble();
       case FileSystemException other -> ofText(String.valueOf(other.getReason()));
       default -> ofText(String.valueOf(cause.getMessage()));

@@ -108,11 +108,7 @@ final class LevelDb implements Backend {
 
   /// A database that is never reopened.
   LevelDb(Path directory, DB db, Compactor compactor) throws IOException {
-    this(
-        directory,
-        DbHandle.of(db, new ManifestGuard(directory.toString()), directory, 0),
-        compactor,
-        null);
+    this(directory, DbHandle.of(db, new ManifestGuard(directory), directory, 0), compactor, null);
   }
 
   private LevelDb(
@@ -139,7 +135,7 @@ final class LevelDb implements Backend {
       throw BackendException.of(directory, e);
     }
     try {
-      Directories.create(directory);
+      Directories.create(OpenedDirectory.require(directory));
       DbHandle.Opener opener = () -> DbHandle.open(factory, directory, options, growthBytes);
       return new LevelDb(directory, opener.open(), compactor, opener);
     } catch (IOException | RuntimeException e) {
@@ -330,7 +326,7 @@ final class LevelDb implements Backend {
     try {
       handle.files().check();
       hasLog = handle.files().hasLog();
-    } catch (CorruptFile lost) {
+    } catch (CorruptFile | OpenedDirectory.Replaced lost) {
       throw failed(lost);
     } catch (IOException unknown) {
       throw BackendException.of(directory, unknown);
@@ -412,8 +408,9 @@ final class LevelDb implements Backend {
     long stamp = enter();
     runningCompactions.incrementAndGet();
     try {
+      OpenedDirectory.require(directory);
       compactor.compact(handle.db(), from, to);
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       throw failed(e);
     } finally {
       runningCompactions.decrementAndGet();
@@ -440,8 +437,9 @@ final class LevelDb implements Backend {
     hasObsoleteFiles.set(false);
     long stamp = enter();
     try {
+      OpenedDirectory.require(directory);
       handle.flush();
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       throw failed(e);
     } finally {
       closing.unlockRead(stamp);

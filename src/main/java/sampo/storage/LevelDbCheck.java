@@ -40,6 +40,13 @@ public final class LevelDbCheck {
     this.table = table.order(ByteOrder.LITTLE_ENDIAN);
   }
 
+  /// Checks that a closed database has the files that its manifest names, and changes nothing.
+  ///
+  /// @throws IOException with [IoFailure#DAMAGED] if it has not
+  public static void requireFiles(Path directory) throws IOException {
+    var _ = Preflight.inspect(directory);
+  }
+
   /// Whether a table is complete, and all its checksums are right.
   public static boolean isIntactTable(Path path) throws IOException {
     return isIntactTable(path, true);

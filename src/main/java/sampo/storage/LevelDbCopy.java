@@ -8,7 +8,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -59,6 +61,19 @@ public final class LevelDbCopy {
     }
   }
 
+  /// The manifests in a database that are of another database, or of another of its openings. A
+  /// copy that deletes nothing leaves them, and so does a crash during an opening.
+  public static List<Path> otherManifests(Path directory) throws IOException {
+    var files = DatabaseFiles.in(directory);
+    var others = new ArrayList<>(files.manifests().values());
+    try {
+      others.removeAll(files.ownManifests(directory));
+      return others;
+    } catch (CorruptFile _) {
+      return List.of();
+    }
+  }
+
   /// The size of the files that [#assemble] would copy now.
   public long bytes() throws IOException {
     return list(source).values().stream().mapToLong(Long::longValue).sum();
@@ -81,13 +96,20 @@ public final class LevelDbCopy {
     Map<String, Long> listed = list(source);
     for (int round = 1; ; round++) {
       copy(listed, before, copies);
-      var rows = WholeRows.of(copies, verified);
-      Loss loss = rows.loss();
       before = listed;
       listed = list(source);
-      if (loss == null || listed.keySet().equals(before.keySet()) || round == MAX_ROUNDS) {
-        rows.moveTo(Files.createDirectory(database));
-        return loss;
+      boolean isLast = listed.keySet().equals(before.keySet()) || round == MAX_ROUNDS;
+      try {
+        var rows = WholeRows.of(copies, verified);
+        Loss loss = rows.loss();
+        if (loss == null || isLast) {
+          rows.moveTo(Files.createDirectory(database));
+          return loss;
+        }
+      } catch (CorruptFile mixed) {
+        if (isLast) {
+          throw new BackendException(String.valueOf(mixed.getMessage()), mixed);
+        }
       }
     }
   }

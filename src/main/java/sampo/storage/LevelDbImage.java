@@ -2,7 +2,6 @@ package sampo.storage;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -139,14 +138,11 @@ public final class LevelDbImage {
 
   private void linkLogs() throws IOException {
     logs.clear();
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(database, "[0-9]*.log")) {
-      for (Path log : all) {
-        String name = log.getFileName().toString();
-        long number = Filename.parseFileName(log.toFile()).getFileNumber();
-        if (number >= content.oldestLog() && link(name)) {
-          try (FileChannel file = FileChannel.open(links.resolve(name))) {
-            logs.put(number, new LogFile(file).length());
-          }
+    for (long number : DatabaseFiles.in(database).logs().tailMap(content.oldestLog()).keySet()) {
+      String name = Filename.logFileName(number);
+      if (link(name)) {
+        try (FileChannel file = FileChannel.open(links.resolve(name))) {
+          logs.put(number, new LogFile(file).length());
         }
       }
     }

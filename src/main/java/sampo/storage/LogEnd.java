@@ -6,38 +6,52 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// A number of records that a [RecordLog] has had on the disk. Records that are lost at the end of
 /// a log leave no gap, so only a file outside of it can tell of them.
 ///
 /// - The number is written after each synced append, and is itself synced only at the end. So it is
 ///   exact unless the machine has crashed, and is never too high.
-/// - It counts only for the log with the same random id. A log that replaces a lost one has another
-///   id, or none if an earlier release has made it.
-/// - Without the file nothing is known, and nothing is lost.
+/// - It counts only for the log with the same random id, which changes at each opening. A log that
+///   replaces a lost one has another id, or none if an earlier release has made it.
+/// - Each volume that an opening writes has an empty file with that id as its name. Earlier
+///   releases write no such file, and keep the id.
+/// - Without the files nothing is known, and nothing is lost.
 final class LogEnd {
 
   private static final byte[] NO_KEY = {};
 
+  private static final String MARK = ".opening";
+
+  private final Path directory;
   private final Path path;
-  private final long id;
   private final long known;
 
-  /// Not a channel, which an interrupt would close.
-  private RandomAccessFile file;
+  /// 0 if it is unknown.
+  private volatile long id;
 
-  /// Reads the number.
+  /// Null before [#begin]. Not a channel, which an interrupt would close.
+  private @Nullable RandomAccessFile file;
+
+  /// Reads the number, and changes nothing.
   ///
   /// @param directory that of the log. The file is beside it
   LogEnd(Path directory) throws IOException {
+    this.directory = directory;
     this.path = directory.resolveSibling(directory.getFileName() + "-end");
-    Path idFile = directory.resolve("id");
-    ByteBuffer own = read(idFile);
-    this.id = own.remaining() == Long.BYTES ? own.getLong() : create(idFile);
+    ByteBuffer own = read(directory.resolve("id"));
+    this.id = own.remaining() == Long.BYTES ? own.getLong() : 0;
     ByteBuffer end = read(path);
     this.known = end.remaining() == 2 * Long.BYTES && end.getLong() == id ? end.getLong() : 0;
-    this.file = new RandomAccessFile(path.toFile(), "rw");
+  }
+
+  Path directory() {
+    return directory;
   }
 
   /// Empty if the file is missing or corrupt.
@@ -50,12 +64,49 @@ final class LogEnd {
     }
   }
 
-  private static long create(Path idFile) throws IOException {
-    long id = ThreadLocalRandom.current().nextLong();
-    byte[] content = ByteBuffer.allocate(Long.BYTES).putLong(id).array();
-    Files.write(idFile, RowChecksum.seal(NO_KEY, content));
-    Directories.sync(idFile);
-    return id;
+  private static Path markOf(Path volume, long opening) {
+    return volume.resolve(HexFormat.of().toHexDigits(opening) + MARK);
+  }
+
+  private static List<Path> marks(Path volume) throws IOException {
+    return Directories.list(volume).stream()
+        .filter(file -> file.getFileName().toString().matches("\\p{XDigit}{16}" + MARK))
+        .toList();
+  }
+
+  /// Whether nothing shows that a volume is from another opening than the last one.
+  boolean mayBeNewest(Path volume) throws IOException {
+    List<Path> marks = marks(volume);
+    return id == 0 || marks.isEmpty() || marks.contains(markOf(volume, id));
+  }
+
+  /// Marks a new volume. The caller makes that durable before the first record.
+  void mark(Path volume) throws IOException {
+    Files.write(markOf(volume, id), NO_KEY);
+  }
+
+  /// Begins an opening. The newest volume has the mark of the id at each moment.
+  ///
+  /// @param last the number of its last record, which is on the disk
+  synchronized void begin(Path newest, long last) throws IOException {
+    // Without marks a volume counts for each id, and with the new mark alone it would not.
+    mark(newest);
+    id = new SecureRandom().nextLong() | 1;
+    mark(newest);
+    Directories.sync(newest);
+    try (var idFile = new RandomAccessFile(directory.resolve("id").toFile(), "rw")) {
+      idFile.write(RowChecksum.seal(NO_KEY, ByteBuffer.allocate(Long.BYTES).putLong(id).array()));
+      idFile.setLength(idFile.getFilePointer());
+      idFile.getFD().sync();
+    }
+    Directories.sync(directory);
+    file = new RandomAccessFile(path.toFile(), "rw");
+    write(last);
+    for (Path mark : marks(newest)) {
+      if (!mark.equals(markOf(newest, id))) {
+        Files.delete(mark);
+      }
+    }
   }
 
   /// The number when the file was opened; 0 if it is unknown.
@@ -66,14 +117,14 @@ final class LogEnd {
   /// @param last the number of a record that is on the disk
   synchronized void write(long last) throws IOException {
     byte[] content = ByteBuffer.allocate(2 * Long.BYTES).putLong(id).putLong(last).array();
-    file.seek(0);
+    Objects.requireNonNull(file).seek(0);
     file.write(RowChecksum.seal(NO_KEY, content));
   }
 
   /// Writes the file again if another program has removed or changed it.
   synchronized void renew(long last) throws IOException {
-    if (file.getFD().valid() && read(path).remaining() == 0) {
-      var again = new RandomAccessFile(path.toFile(), "rw");
+    if (file != null && file.getFD().valid() && read(path).remaining() == 0) {
+      var again = new RandomAccessFile(OpenedDirectory.require(path).toFile(), "rw");
       file.close();
       file = again;
       file.setLength(0);
@@ -83,7 +134,7 @@ final class LogEnd {
 
   synchronized void close() throws IOException {
     try (var open = file) {
-      if (open.getFD().valid()) {
+      if (open != null && open.getFD().valid()) {
         open.getFD().sync();
       }
     }

@@ -124,6 +124,28 @@ final class LogFile {
     return true;
   }
 
+  /// Whether a record that is not whole is followed by the beginning of another one. Zeros in the
+  /// place of the first one do not count: a copy that overtakes the writer leaves them.
+  ///
+  /// @param end a result of [#read]
+  boolean hasRecordAfterCorruption(long end) throws IOException {
+    if (endsAt(end)) {
+      return false;
+    }
+    // The first fragment of the corrupt record, which may be intact, begins here.
+    long rest = BLOCK_BYTES - end % BLOCK_BYTES;
+    long from = rest < HEADER_BYTES ? end + rest : end;
+    for (long start = from - from % BLOCK_BYTES; load(start); start += BLOCK_BYTES) {
+      for (int at = (int) Math.max(0, from + 1 - start); at + HEADER_BYTES <= block.limit(); at++) {
+        byte type = block.get(at + TYPE);
+        if ((type == FULL || type == FIRST) && isFragment(at)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /// The length without the zeros after the last fragment. It reads only the end of the file.
   long length() throws IOException {
     long size = file.size();

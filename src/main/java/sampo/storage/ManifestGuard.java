@@ -38,6 +38,9 @@ final class ManifestGuard implements AutoCloseable {
 
   private final String directory;
 
+  /// The directory as the member spells it.
+  private final Path given;
+
   /// Null while the database is being opened.
   private @Nullable FileChannel manifest;
 
@@ -46,8 +49,9 @@ final class ManifestGuard implements AutoCloseable {
   private volatile @Nullable IOException failure;
 
   /// A guard that no library asks.
-  ManifestGuard(String directory) {
-    this.directory = directory;
+  ManifestGuard(Path directory) throws IOException {
+    this.directory = directory.toRealPath().toString();
+    this.given = directory;
   }
 
   /// Replaces the function in a library that this process has loaded.
@@ -63,7 +67,7 @@ final class ManifestGuard implements AutoCloseable {
   /// @throws OverlappingFileLockException if this process has it open. A second attempt to lock its
   ///   files would release the lock of the first
   static ManifestGuard beforeOpening(Path directory) throws IOException {
-    var guard = new ManifestGuard(directory.toRealPath().toString());
+    var guard = new ManifestGuard(directory);
     if (ALL.putIfAbsent(guard.directory, guard) != null) {
       throw new OverlappingFileLockException();
     }
@@ -104,6 +108,7 @@ final class ManifestGuard implements AutoCloseable {
       return false;
     }
     try {
+      OpenedDirectory.require(given);
       var records = new LogFile(manifest);
       long end = records.read(checkedBytes, content::apply);
       if (!records.endsAt(end)) {

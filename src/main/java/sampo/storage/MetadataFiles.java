@@ -34,11 +34,6 @@ final class MetadataFiles {
         && directory.toFile().getUsableSpace() > FREE_BYTES;
   }
 
-  /// Whether the native library must not read the manifest: it would keep all records in memory.
-  static boolean hasLargeManifest(Path directory) {
-    return manifestBytes(directory) > 2 * GROWTH_BYTES;
-  }
-
   /// Deletes the `LOG` of the previous run if it is large.
   static void deleteLargeOldLog(Path directory) throws IOException {
     Path old = directory.resolve("LOG.old");

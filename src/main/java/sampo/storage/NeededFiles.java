@@ -87,9 +87,10 @@ final class NeededFiles {
       log = now;
       return true;
     }
-    var logs = DatabaseFiles.in(directory).logs();
-    long known = Filename.parseFileName(log.path().toFile()).getFileNumber();
-    var newest = logs.tailMap(known, false).lastEntry();
+    var files = DatabaseFiles.in(OpenedDirectory.require(directory));
+    long known = DatabaseFiles.numberOf(log.path());
+    long last = files.lastOfOpening(manifestFile.path(), known);
+    var newest = files.logs().subMap(known, false, last, true).lastEntry();
     Seen next = newest == null ? null : Seen.at(newest.getValue());
     if (next != null) {
       log = next;
@@ -110,7 +111,7 @@ final class NeededFiles {
   ///
   /// @throws CorruptFile if one of them is lost
   synchronized void check() throws IOException {
-    Path path = manifestFile.path();
+    Path path = OpenedDirectory.require(manifestFile.path());
     if (!DatabaseFiles.currentManifest(directory).equals(path)) {
       throw new CorruptFile(directory.resolve(DatabaseFiles.CURRENT), "names an old manifest");
     }

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.impl.DbLock;
 import org.iq80.leveldb.impl.FileMetaData;
@@ -20,6 +21,7 @@ import org.iq80.leveldb.impl.Filename;
 import org.iq80.leveldb.impl.InternalKey;
 import org.iq80.leveldb.impl.ValueType;
 import org.iq80.leveldb.util.Slices;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the files of a closed database before a library opens it. Both libraries take a file that
 /// is missing or unreadable for one without rows.
@@ -27,11 +29,13 @@ import org.iq80.leveldb.util.Slices;
 /// 1. A directory without logs and tables is a new database. No library may begin any other anew.
 /// 2. The tables and the log that the manifest names must exist. A last record of the manifest that
 ///    a power cut has torn is dropped, because the files of the state before it then exist.
-/// 3. An opening deletes the previous manifest only once it has succeeded ([DbHandle]). If that one
-///    is still there, with all its files and no fewer writes, it counts.
-/// 4. The logs are cut at their first gap. So the database has all writes up to one, and no later
-///    ones.
-/// 5. The database gets a new manifest, atomically, where a library would misread the old one:
+/// 3. `CURRENT` says which manifest counts, because every copy overwrites that file. Only if its
+///    opening was interrupted ([DbHandle]), the manifest of step 5 is still there. That one counts
+///    if it has all its files and no fewer writes.
+/// 4. The logs of other openings are deleted ([DatabaseFiles]), and the others are cut at their
+///    first gap. So the database has all writes up to one, and no later ones.
+/// 5. The database gets a new manifest, atomically, which begins the numbers of this opening. A
+///    library might also misread the old one:
 ///    - The native library keeps all records of a manifest in memory, also those of deleted tables.
 ///    - LevelDB in Java records each table of a compaction as four bytes longer than it is. The
 ///      native library looks for the end of a table by that size.
@@ -70,7 +74,6 @@ final class Preflight {
   private final Map<Path, Long> logEnds = new LinkedHashMap<>();
 
   private long lastSequence;
-  private boolean isMisread;
 
   /// Reads the state of one manifest, and changes nothing.
   private Preflight(Path directory, DatabaseFiles files, Path file, Manifest manifest)
@@ -91,32 +94,50 @@ final class Preflight {
     if (!hasLog) {
       throw CorruptFile.missing(directory.resolve(Filename.logFileName(manifest.oldestLog())));
     }
-    isMisread = !isWhole || manifest.hasRepetition();
     correctSizes();
     readLogs();
   }
 
-  /// Prepares a database for one of the libraries.
+  /// Reads the state of a database, and changes nothing.
   ///
-  /// @param options say whether a database may be created; afterwards, whether one has to be
+  /// @return null if no database has been created there
+  /// @throws CorruptFile if a file is corrupt or missing
+  static @Nullable Preflight inspect(Path directory) throws IOException {
+    var files = DatabaseFiles.in(directory);
+    if (files.hasLostCurrent()) {
+      throw CorruptFile.missing(directory.resolve(CURRENT));
+    }
+    return files.hasCurrent() ? choose(directory, files) : null;
+  }
+
+  /// LevelDB's number of the last changed row.
+  long lastSequence() {
+    return lastSequence;
+  }
+
+  /// The logs of the manifest's opening whose rows are not in the tables, oldest first.
+  Set<Path> logs() {
+    return logEnds.keySet();
+  }
+
+  /// Prepares a database for one of the libraries, or creates it.
+  ///
+  /// @param options say whether a database may be created; afterwards, that none may
   /// @throws CorruptFile if a file is corrupt or missing
   static Expected run(Path directory, Options options, boolean isForJava) throws IOException {
     var lock = new DbLock(directory.resolve(Filename.lockFileName()).toFile());
     try {
-      var files = DatabaseFiles.in(directory);
-      if (files.hasLostCurrent() || (!files.hasCurrent() && !options.createIfMissing())) {
+      Preflight state = inspect(directory);
+      if (state == null && !options.createIfMissing()) {
         throw CorruptFile.missing(directory.resolve(CURRENT));
       }
-      Preflight state = files.hasCurrent() ? choose(directory, files) : null;
-      if (state != null && (state.manifest.oldestLog() != 0 || !options.createIfMissing())) {
-        options.createIfMissing(false);
+      options.createIfMissing(false);
+      if (state != null) {
         return state.prepare(isForJava);
       }
-      for (Path empty : files.logs().values()) {
-        Files.delete(empty);
-      }
-      Files.deleteIfExists(directory.resolve(CURRENT));
-      return new Expected(0, 1);
+      long number = DatabaseFiles.in(directory).newOpening(0);
+      new Manifest().makeCurrent(directory, number);
+      return new Expected(0, number);
     } finally {
       lock.release();
     }
@@ -135,23 +156,18 @@ final class Preflight {
 
   /// The state with the most writes, and of these the oldest.
   private static Preflight choose(Path directory, DatabaseFiles files) throws IOException {
-    Path current = DatabaseFiles.currentManifest(directory);
-    if (!files.manifests().containsValue(current)) {
-      throw CorruptFile.missing(current);
-    }
     Preflight best = null;
     var faults = new ArrayList<CorruptFile>();
-    for (Path file : files.manifests().values()) {
+    for (Path file : files.ownManifests(directory)) {
       try {
         var state = read(directory, files, file);
-        state.isMisread |= !file.equals(current);
         best = best == null || state.lastSequence > best.lastSequence ? state : best;
       } catch (CorruptFile fault) {
-        faults.add(file.equals(current) ? 0 : faults.size(), fault);
+        faults.add(fault);
       }
     }
     if (best == null) {
-      throw faults.getFirst();
+      throw faults.getLast();
     }
     return best;
   }
@@ -170,10 +186,11 @@ final class Preflight {
     }
   }
 
-  /// Whether the creation of the database was interrupted. A power cut may have emptied the
-  /// manifest then, which is not synced.
+  /// Whether the creation of the database was interrupted. A power cut may have emptied the first
+  /// manifest of an earlier release then, which is not synced.
   private boolean isUnused() throws IOException {
-    if (manifest.oldestLog() != 0 || !file.endsWith(FIRST_MANIFEST)) {
+    if (manifest.oldestLog() != 0
+        || (manifest.nextNumber() == 0 && !file.endsWith(FIRST_MANIFEST))) {
       return false;
     }
     for (Path log : files.logs().values()) {
@@ -188,11 +205,7 @@ final class Preflight {
 
   private void correctSizes() throws IOException {
     for (Manifest.Table table : List.copyOf(manifest.tables().values())) {
-      long size = table.requireFile(directory);
-      if (size < table.file().getFileSize()) {
-        manifest.resize(table, size);
-        isMisread = true;
-      }
+      manifest.resize(table, Math.min(table.requireFile(directory), table.file().getFileSize()));
     }
   }
 
@@ -200,7 +213,9 @@ final class Preflight {
   /// number from the middle of the logs.
   private void readLogs() throws IOException {
     long last = -1;
-    for (Path log : files.logs().tailMap(manifest.oldestLog()).values()) {
+    long oldest = manifest.oldestLog();
+    for (Path log :
+        files.logs().subMap(oldest, true, files.lastOfOpening(file, oldest), true).values()) {
       try (FileChannel channel = FileChannel.open(log)) {
         LogFile.Writes writes = new LogFile(channel).writes();
         boolean follows =
@@ -213,10 +228,13 @@ final class Preflight {
   }
 
   private Expected prepare(boolean isForJava) throws IOException {
-    for (var log : logEnds.entrySet()) {
-      if (Files.size(log.getKey()) > log.getValue()) {
-        try (FileChannel channel = FileChannel.open(log.getKey(), WRITE)) {
-          channel.truncate(log.getValue());
+    for (Path log : files.logs().tailMap(manifest.oldestLog()).values()) {
+      Long end = logEnds.get(log);
+      if (end == null) {
+        Files.delete(log);
+      } else if (Files.size(log) > end) {
+        try (FileChannel channel = FileChannel.open(log, WRITE)) {
+          channel.truncate(end);
         }
       }
     }
@@ -224,14 +242,8 @@ final class Preflight {
       Files.deleteIfExists(directory.resolve(NATIVE_LOG));
       widenLevel0();
     }
-    // No new file may get the name of one that a crash has left, which is deleted later.
-    long number = Math.max(manifest.nextNumber(), files.freeNumber());
-    if (isForJava
-        || isMisread
-        || number > manifest.nextNumber()
-        || MetadataFiles.hasLargeManifest(directory)) {
-      manifest.makeCurrent(directory, number);
-    }
+    long number = files.newOpening(manifest.nextNumber());
+    manifest.makeCurrent(directory, number);
     return new Expected(lastSequence, number);
   }
 

@@ -3,17 +3,14 @@ package sampo.storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /// volume are in the log file of LevelDB. LevelDB makes a table of them when the volume is opened
 /// again, which is seldom necessary.
 ///
-/// A log that has lost records does not open: each volume must reach up to the next one, and the
-/// last one up to the [LogEnd].
+/// A log that has lost its newest records does not open. One that has lost others begins after them
+/// ([Volumes]). Volumes that are not a part of the log are deleted with the obsolete ones.
 ///
 /// One thread at a time may append. All other methods are thread-safe. Every method raises
 /// [BackendException] if the disk or the files fail.
@@ -78,6 +75,11 @@ public final class RecordLog implements AutoCloseable {
   /// The volumes by the numbers of their first records; never empty.
   private final ConcurrentNavigableMap<Long, Volume> volumes = new ConcurrentSkipListMap<>();
 
+  /// The directories that are still to be deleted, oldest first. Releases up to 0.6.0 would reject
+  /// a gap between them.
+  private final NavigableSet<Path> unused = new ConcurrentSkipListSet<>();
+
+  private final Object discarding = new Object();
   private final Object reading = new Object();
 
   /// The volume that was read last, which stays open for the next read.
@@ -103,47 +105,35 @@ public final class RecordLog implements AutoCloseable {
     this.syncs = syncs;
     this.opener = opener;
     this.volumeBytes = volumeBytes;
-    for (Path folder : folders(directory)) {
-      if (isDeleted(folder)) {
-        delete(folder);
-      }
-    }
-    for (Path folder : volumes(directory)) {
-      var volume = new Volume(folder);
-      volumes.put(volume.first, volume);
-    }
-    this.end = new LogEnd(directory);
-    this.written = volumes.isEmpty() ? add(1) : volumes.lastEntry().getValue();
+    var found = new Volumes(directory);
+    this.end = found.end();
+    long known = Math.min(found.requireLast(), end.known());
+    var own = found.own();
+    own.forEach((first, folder) -> volumes.put(first, new Volume(first, folder)));
+    found.all().values().stream().filter(one -> !own.containsValue(one)).forEach(unused::add);
+    Directories.list(directory).stream().filter(RecordLog::isDeleted).forEach(unused::add);
+    volumes.computeIfAbsent(
+        own.isEmpty() ? 1 : own.lastKey(), one -> new Volume(one, folderOf(one)));
+    this.written = volumes.lastEntry().getValue();
     try {
+      for (Volume volume : volumes.headMap(written.first).values()) {
+        volume.hold(volumes.higherKey(volume.first) - volume.first);
+      }
       this.writtenBytes = sizeOf(written.folder);
       // The process that has created this volume may have ended before it has synced the entry.
+      Directories.create(written.folder);
       Directories.sync(directory);
+      end.begin(written.folder, known);
       this.rows = written.open();
       this.last = findLast();
-      requireWhole();
+      if (last < known) {
+        throw new CorruptFile(written.folder, "lacks record " + known);
+      }
     } catch (IOException | RuntimeException unusable) {
       close();
       throw unusable;
     }
     noteEnd();
-  }
-
-  private void requireWhole() throws IOException {
-    if (last < end.known()) {
-      throw new CorruptFile(
-          written.folder,
-          "ends with record %d, but %d were written: files were removed, shortened or replaced"
-              .formatted(last, end.known()));
-    }
-    for (Volume volume : volumes.headMap(written.first).values()) {
-      long next = volumes.higherKey(volume.first);
-      if (!volume.isKnownToHave(next - volume.first)) {
-        if (!has(volume, next - 1)) {
-          throw new CorruptFile(volume.folder, "lacks record " + (next - 1));
-        }
-        volume.close();
-      }
-    }
   }
 
   /// A lower number is still true, so a failure here loses nothing.
@@ -204,56 +194,24 @@ public final class RecordLog implements AutoCloseable {
     }
   }
 
-  /// The folders of the volumes in `directory`, in the order of their records.
-  public static List<Path> volumes(Path directory) throws IOException {
-    return folders(directory).stream()
-        .filter(folder -> !isDeleted(folder))
-        .sorted(Comparator.comparing(folder -> inAsciiDigits(folder.getFileName().toString())))
-        .toList();
-  }
-
-  /// The name of an older volume may have the digits of a locale such as ar_EG.
-  static String inAsciiDigits(String name) {
-    return name.chars()
-        .map(one -> Character.isDigit(one) ? '0' + Character.digit(one, 10) : one)
-        .mapToObj(Character::toString)
-        .collect(Collectors.joining());
-  }
-
   private static boolean isDeleted(Path folder) {
     return folder.toString().endsWith(DELETED);
-  }
-
-  /// Whether LevelDB would begin a volume anew although it had records. A volume whose creation was
-  /// interrupted had none.
-  public static boolean hasLostRoot(Path volume) throws IOException {
-    return DatabaseFiles.in(volume).hasLostCurrent();
   }
 
   /// The number of the first record of a log that is closed or open; 1 if it has none.
   public static long first(Path directory) {
     try {
-      List<Path> all = volumes(directory);
-      return all.isEmpty() ? 1 : Long.parseLong(all.getFirst().getFileName().toString());
+      var own = new Volumes(directory).own();
+      return own.isEmpty() ? 1 : own.firstKey();
     } catch (IOException e) {
       throw BackendException.of(directory, e);
     }
   }
 
-  private static List<Path> folders(Path directory) throws IOException {
-    var folders = new ArrayList<Path>();
-    for (Path entry : Directories.list(directory)) {
-      if (Directories.isDirectory(entry)) {
-        folders.add(entry);
-      }
-    }
-    return folders;
-  }
-
   private static long sizeOf(Path folder) throws IOException {
     long bytes = 0;
     for (Path file : Directories.list(folder)) {
-      bytes += Files.size(file);
+      bytes += file.toFile().length();
     }
     return bytes;
   }
@@ -290,7 +248,14 @@ public final class RecordLog implements AutoCloseable {
 
   private void beginVolume() {
     Volume full = written;
-    var next = new Volume(folderOf(last + 1));
+    var next = new Volume(last + 1, folderOf(last + 1));
+    try {
+      discard(next.folder);
+      Directories.create(next.folder);
+      end.mark(next.folder);
+    } catch (IOException e) {
+      throw BackendException.of(directory, e);
+    }
     rows = next.open();
     volumes.put(next.first, next);
     written = next;
@@ -299,18 +264,12 @@ public final class RecordLog implements AutoCloseable {
     full.close();
   }
 
-  private Volume add(long first) {
-    var volume = new Volume(folderOf(first));
-    volumes.put(first, volume);
-    return volume;
-  }
-
   private Path folderOf(long first) {
     return directory.resolve(String.format(Locale.ROOT, "%019d", first));
   }
 
-  /// Looks whether another program has removed, shortened or replaced files. Not to be called
-  /// during [#deleteUpTo].
+  /// Looks whether another program has removed, shortened or replaced files, and retries deletions.
+  /// Not to be called during [#deleteUpTo].
   ///
   /// @return the last loss in the volumes that are no longer written
   /// @throws BackendException with [IoFailure#DAMAGED] if records of the last volume are lost
@@ -331,8 +290,9 @@ public final class RecordLog implements AutoCloseable {
       if (syncs) {
         end.renew(last);
       }
+      discardUnused();
     } catch (IOException e) {
-      throw BackendException.of(directory, e);
+      LOGGER.debug("the files of {} are written or deleted at the next check", directory, e);
     }
     return Optional.ofNullable(lost);
   }
@@ -368,17 +328,12 @@ public final class RecordLog implements AutoCloseable {
       }
       Volume oldest = volumes.pollFirstEntry().getValue();
       oldest.remove();
-      try {
-        Path obsolete = directory.resolve(oldest.folder.getFileName() + DELETED);
-        Files.move(oldest.folder, obsolete);
-        // A power failure must not bring this volume back without a later one.
-        Directories.sync(directory);
-        delete(obsolete);
-      } catch (NoSuchFileException _) {
-        // Another program has removed the volume.
-      } catch (IOException e) {
-        throw BackendException.of(directory, e);
-      }
+      unused.add(oldest.folder);
+    }
+    try {
+      discardUnused();
+    } catch (IOException e) {
+      throw BackendException.of(directory, e);
     }
   }
 
@@ -386,11 +341,34 @@ public final class RecordLog implements AutoCloseable {
     return volumes.higherKey(volumes.firstKey());
   }
 
-  private static void delete(Path folder) throws IOException {
-    for (Path file : Directories.list(folder)) {
-      Files.delete(file);
+  private void discardUnused() throws IOException {
+    for (Path folder : unused) {
+      if (!closed) {
+        discard(folder);
+      }
     }
-    Files.delete(folder);
+  }
+
+  /// Deletes a directory if it is [#unused]. The writer may be about to give its name to a volume.
+  private void discard(Path folder) throws IOException {
+    OpenedDirectory.require(directory);
+    if (!unused.contains(folder)) {
+      return;
+    }
+    synchronized (discarding) {
+      if (unused.contains(folder) && !isDeleted(folder) && Directories.exists(folder)) {
+        Path obsolete = directory.resolve(folder.getFileName() + DELETED);
+        Directories.delete(obsolete);
+        Directories.rename(folder, obsolete);
+        unused.add(obsolete);
+        // A power failure must not bring this volume back without a later one.
+        Directories.sync(directory);
+        discard(obsolete);
+      } else if (unused.contains(folder)) {
+        Directories.delete(folder);
+      }
+      unused.remove(folder);
+    }
   }
 
   /// Closes the files. Reads that are running end after their next record, by an exception.
@@ -427,13 +405,9 @@ public final class RecordLog implements AutoCloseable {
     private @Nullable ClosedVolume idle;
     private boolean removed;
 
-    Volume(Path folder) {
+    Volume(long first, Path folder) {
+      this.first = first;
       this.folder = folder;
-      try {
-        this.first = Long.parseLong(folder.getFileName().toString());
-      } catch (NumberFormatException e) {
-        throw new BackendException(folder + " is not a part of a log", IoFailure.DAMAGED);
-      }
     }
 
     synchronized Backend open() {
@@ -446,13 +420,13 @@ public final class RecordLog implements AutoCloseable {
       return opened;
     }
 
-    /// See [ClosedVolume#isKnownToHave].
-    synchronized boolean isKnownToHave(long records) throws IOException {
-      try {
+    /// Holds the files of a full volume, and completes an opening of it that was interrupted.
+    synchronized void hold(long records) throws IOException {
+      if (ClosedVolume.isKnownToHave(folder, records)) {
         idle = new ClosedVolume(folder);
-        return idle.isKnownToHave(records);
-      } catch (CorruptFile unlessAnOpeningWasInterrupted) {
-        return false;
+      } else {
+        var _ = open();
+        close();
       }
     }
 

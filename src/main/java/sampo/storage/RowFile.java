@@ -5,17 +5,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LongSummaryStatistics;
-import java.util.function.BiConsumer;
-import java.util.zip.CRC32C;
-import org.iq80.leveldb.impl.Filename;
+import java.util.function.Consumer;
 import org.iq80.leveldb.impl.InternalKey;
 import org.iq80.leveldb.impl.InternalKeyComparator;
 import org.iq80.leveldb.impl.InternalUserComparator;
-import org.iq80.leveldb.impl.ValueType;
 import org.iq80.leveldb.table.BytewiseComparator;
-import org.iq80.leveldb.util.Slice;
-import org.iq80.leveldb.util.SliceInput;
-import org.iq80.leveldb.util.Slices;
 import org.jspecify.annotations.Nullable;
 
 /// A file of LevelDB with rows, as far as its checksums are right.
@@ -32,16 +26,12 @@ sealed interface RowFile {
   /// The highest sequence number; 0 without rows.
   long last();
 
-  /// The sum of the checksums of its changes with the sequence numbers `from` to `to`. A log and
-  /// its flush have the same sum. It reads the file again.
-  long checksum(long from, long to) throws IOException;
-
   default String name() {
     return path().getFileName().toString();
   }
 
   default long number() {
-    return Filename.parseFileName(path().toFile()).getFileNumber();
+    return DatabaseFiles.numberOf(path());
   }
 
   /// A table that is complete and intact.
@@ -59,52 +49,15 @@ sealed interface RowFile {
     boolean isContiguous() {
       return rows == last - first + 1;
     }
-
-    @Override
-    public long checksum(long from, long to) throws IOException {
-      var sum = new Checksum(from, to);
-      scanTable(path, sum::add);
-      return sum.value;
-    }
   }
 
   /// The records of a log up to the first one that is incomplete or corrupt.
   ///
   /// @param bytes the length of these records
   /// @param unreadableBytes the length of the rest, without the zeros at its end
-  record Log(Path path, long bytes, long unreadableBytes, long first, long last)
-      implements RowFile {
-
-    @Override
-    public long checksum(long from, long to) throws IOException {
-      var sum = new Checksum(from, to);
-      try (FileChannel file = FileChannel.open(path)) {
-        var _ = new LogFile(file).read(0, write -> scanWrite(write, sum::add));
-      }
-      return sum.value;
-    }
-  }
-
-  /// A sum, because a log has its changes by their numbers, and a table by their keys.
-  final class Checksum {
-    private final long from;
-    private final long to;
-    private long value;
-
-    private Checksum(long from, long to) {
-      this.from = from;
-      this.to = to;
-    }
-
-    private void add(InternalKey key, Slice row) {
-      if (from <= key.getSequenceNumber() && key.getSequenceNumber() <= to) {
-        var crc = new CRC32C();
-        crc.update(key.encode().toByteBuffer());
-        crc.update(row.toByteBuffer());
-        value += LogFile.masked(crc);
-      }
-    }
-  }
+  /// @param hasHole whether a corrupt record is followed by an intact one
+  record Log(Path path, long bytes, long unreadableBytes, boolean hasHole, long first, long last)
+      implements RowFile {}
 
   static boolean isTable(String name) {
     return name.endsWith(".sst");
@@ -123,21 +76,10 @@ sealed interface RowFile {
       var log = new LogFile(file);
       LogFile.Writes writes = log.writes();
       long unreadable = log.length() - writes.end();
+      boolean hasHole = log.hasRecordAfterCorruption(writes.end());
       return writes.hasRows()
-          ? new Log(path, writes.end(), unreadable, writes.first(), writes.last())
-          : new Log(path, writes.end(), unreadable, Long.MAX_VALUE, 0);
-    }
-  }
-
-  /// Reads a record of a log. The value of a deletion is empty, as in a table.
-  private static void scanWrite(byte[] record, BiConsumer<InternalKey, Slice> changes) {
-    SliceInput in = Slices.wrappedBuffer(record).input();
-    long number = in.readLong();
-    for (int left = in.readInt(); left > 0; left--) {
-      var type = ValueType.getValueTypeByPersistentId(in.readByte());
-      var key = new InternalKey(Slices.readLengthPrefixedBytes(in), number++, type);
-      boolean isPut = type == ValueType.VALUE;
-      changes.accept(key, isPut ? Slices.readLengthPrefixedBytes(in) : Slices.EMPTY_SLICE);
+          ? new Log(path, writes.end(), unreadable, hasHole, writes.first(), writes.last())
+          : new Log(path, writes.end(), unreadable, hasHole, Long.MAX_VALUE, 0);
     }
   }
 
@@ -146,7 +88,7 @@ sealed interface RowFile {
     var bounds = new InternalKey[2];
     scanTable(
         path,
-        (key, _) -> {
+        key -> {
           bounds[0] = numbers.getCount() == 0 ? key : bounds[0];
           bounds[1] = key;
           numbers.accept(key.getSequenceNumber());
@@ -164,14 +106,11 @@ sealed interface RowFile {
         copyOf(bounds[1]));
   }
 
-  private static void scanTable(Path path, BiConsumer<InternalKey, Slice> changes)
-      throws IOException {
+  private static void scanTable(Path path, Consumer<InternalKey> changes) throws IOException {
     var order = new InternalUserComparator(new InternalKeyComparator(new BytewiseComparator()));
     TableFile table = TableFile.open(path.toFile(), order);
     try {
-      table
-          .iterator()
-          .forEachRemaining(row -> changes.accept(new InternalKey(row.getKey()), row.getValue()));
+      table.iterator().forEachRemaining(row -> changes.accept(new InternalKey(row.getKey())));
     } finally {
       table.close();
     }

@@ -2,8 +2,6 @@ package sampo.storage;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -33,9 +31,7 @@ final class UnsyncedLogs {
   void sync(boolean isCurrentSynced) throws IOException {
     if (!isCurrentSynced || listed.isEmpty() || !syncListed()) {
       listed.clear();
-      try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.log")) {
-        logs.forEach(listed::add);
-      }
+      listed.addAll(DatabaseFiles.in(directory).logs().values());
       var _ = syncListed();
       Directories.sync(directory);
     }

@@ -2,8 +2,6 @@ package sampo.storage;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -28,19 +26,24 @@ import sampo.storage.RowFile.Table;
 
 /// The newest state of a database that some files of different moments have without a hole.
 ///
-/// 1. After each record of a manifest, its tables have exactly the rows of one moment. The last
+/// 1. Only the manifest that `CURRENT` names counts, as in [Preflight], with the files that it
+///    names and those of its opening ([DatabaseFiles]). Any other may be left from another
+///    database.
+/// 2. After each record of a manifest, its tables have exactly the rows of one moment. The last
 ///    record whose tables are all intact gives the beginning; without one it is the empty database.
-/// 2. A log continues these rows if it begins with the next sequence number ([RowFile]). So does a
+/// 3. A log continues these rows if it begins with the next sequence number ([RowFile]). So does a
 ///    contiguous table that the manifest does not name yet, if a log shows that it ends with a
-///    write. Such tables are left from another database if the log that the manifest names has
-///    other changes under the same numbers.
-/// 3. Each manifest leads to a state. That of `CURRENT` counts if none of its files is missing,
-///    because the others may be left from another database. Otherwise the newest one counts.
+///    write.
 final class WholeRows {
 
   private final Path directory;
   private final Map<Long, Table> tables = new TreeMap<>();
   private final Map<Long, Log> logs = new TreeMap<>();
+
+  /// The range of numbers of the files that the opening of the manifest has created.
+  private long firstOwn;
+
+  private long lastOwn = Long.MAX_VALUE;
 
   /// The manifest after its last record, and after the last one whose tables are all intact.
   private final Version newest = new Version();
@@ -99,34 +102,44 @@ final class WholeRows {
     if (manifest != null) {
       read(manifest);
     }
+    if (manifest != null && newest.log != 0) {
+      firstOwn = DatabaseFiles.opening(newest.log) << Integer.SIZE;
+      lastOwn = DatabaseFiles.in(directory).lastOfOpening(manifest, newest.log);
+    }
+    tables
+        .keySet()
+        .removeIf(
+            one -> !isOwn(one) && !base.levels.containsKey(one) && !newest.levels.containsKey(one));
+    logs.keySet().removeIf(one -> !isOwn(one));
     end = base.levels.keySet().stream().mapToLong(one -> table(one).last()).max().orElse(0);
     follow();
   }
 
-  /// @param files the logs and the intact tables in the directory, by their names
-  static WholeRows of(Path directory, Map<String, RowFile> files) throws IOException {
-    Path root = directory.resolve(Filename.currentFileName());
-    byte[] current = Directories.exists(root) ? Files.readAllBytes(root) : new byte[0];
-    WholeRows best = null;
-    try (DirectoryStream<Path> manifests = Files.newDirectoryStream(directory, "MANIFEST-*")) {
-      for (Path manifest : manifests) {
-        var rows = new WholeRows(directory, files, manifest);
-        String name = manifest.getFileName() + "\n";
-        if (name.equals(new String(current, StandardCharsets.UTF_8)) && rows.hasAllFiles()) {
-          return rows;
-        }
-        if (best == null
-            || rows.end > best.end
-            || (rows.end == best.end && rows.newest.log > best.newest.log)) {
-          best = rows;
-        }
-      }
-    }
-    return best == null ? new WholeRows(directory, files, null) : best;
+  private boolean isOwn(long number) {
+    return firstOwn <= number && number <= lastOwn;
   }
 
-  private boolean hasAllFiles() {
-    return newest.missing.isEmpty() && logs.containsKey(newest.log);
+  /// @param files the logs and the intact tables in the directory, by their names
+  /// @throws CorruptFile if nothing says which of the manifests counts
+  static WholeRows of(Path directory, Map<String, RowFile> files) throws IOException {
+    var listed = DatabaseFiles.in(directory);
+    List<Path> manifests = List.copyOf(listed.manifests().values());
+    try {
+      manifests = listed.ownManifests(directory);
+    } catch (CorruptFile fault) {
+      if (manifests.size() > (listed.hasCurrent() ? 0 : 1)) {
+        throw new CorruptFile(
+            DatabaseFiles.CURRENT,
+            "names none of %s, which may be of another store"
+                .formatted(manifests.stream().map(Path::getFileName).toList()));
+      }
+    }
+    WholeRows best = null;
+    for (Path manifest : manifests) {
+      var rows = new WholeRows(directory, files, manifest);
+      best = best == null || rows.end >= best.end ? rows : best;
+    }
+    return best == null ? new WholeRows(directory, files, null) : best;
   }
 
   private Table table(long number) {
@@ -156,31 +169,16 @@ final class WholeRows {
     }
   }
 
-  private void follow() throws IOException {
-    long begin = end;
+  private void follow() {
     Log named = logs.get(base.log);
-    followFlushes();
+    // The numbers of an earlier release do not show that a table is the flush of this log.
+    if (named == null || firstOwn > 0) {
+      followFlushes();
+    }
     followNamed(named);
     for (Log next = logAfter(end); next != null; next = logAfter(end)) {
       append(next);
     }
-    if (named != null && !following.contains(named) && contradicts(named, begin)) {
-      // Any file that the manifest does not name may be of the other database.
-      following.clear();
-      end = begin;
-      followNamed(named);
-    }
-  }
-
-  /// Whether a log and the [#following] files differ in a change after a sequence number.
-  private boolean contradicts(Log log, long after) throws IOException {
-    long from = Math.max(after + 1, log.first());
-    long to = Math.min(end, log.last());
-    long sum = 0;
-    for (RowFile file : following) {
-      sum += file.first() <= to ? file.checksum(from, to) : 0;
-    }
-    return sum != log.checksum(from, to);
   }
 
   private void followFlushes() {
@@ -239,7 +237,15 @@ final class WholeRows {
     return files.stream()
         .filter(file -> file.last() > end)
         .min(Comparator.comparingLong(RowFile::last))
-        .or(() -> Optional.<RowFile>ofNullable(named).filter(log -> !following.contains(log)));
+        .or(() -> Optional.<RowFile>ofNullable(named).filter(log -> !following.contains(log)))
+        .or(
+            () ->
+                Optional.ofNullable(lastFile())
+                    .filter(last -> last instanceof Log log && log.hasHole()));
+  }
+
+  private @Nullable RowFile lastFile() {
+    return following.isEmpty() ? logs.get(newest.log) : following.getLast();
   }
 
   private @Nullable String cause(boolean hasHole) throws IOException {
@@ -256,9 +262,11 @@ final class WholeRows {
     if (newest.log == 0) {
       return "the file MANIFEST-* is missing or incomplete";
     }
-    RowFile last = following.isEmpty() ? logs.get(newest.log) : following.getLast();
-    if (!(last instanceof Log log)) {
+    if (!(lastFile() instanceof Log log)) {
       return Filename.logFileName(newest.log) + " is missing";
+    }
+    if (log.hasHole()) {
+      return "the record at byte %d of %s is corrupt".formatted(log.bytes(), log.name());
     }
     if (log.unreadableBytes() > 0) {
       return "the last %d bytes of %s are incomplete or corrupt"

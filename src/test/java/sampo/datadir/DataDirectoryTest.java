@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.stream.Stream;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,11 @@ import sampo.config.flags.Flags;
 import sampo.fixture.ManualTime;
 import sampo.raft.MemberId;
 import sampo.raft.Membership;
+import sampo.storage.BackendException;
+import sampo.storage.Directories;
+import sampo.storage.IoFailure;
 import sampo.storage.NativeLevelDb;
+import sampo.storage.RecordLog;
 
 /// A data folder belongs to one member of one cluster, and is used as a whole or not at all.
 class DataDirectoryTest {
@@ -58,9 +63,15 @@ class DataDirectoryTest {
   /// One life of the member `a`: it opens the journal and the store, confirms the folder and stops.
   private void live() {
     try (var claimed = claim()) {
-      NativeLevelDb.open(member("journal")).close();
+      RecordLog.open(member("journal"), NativeLevelDb::openVolume, 1 << 20, true).close();
       NativeLevelDb.open(member("store")).close();
       claimed.confirm();
+    }
+  }
+
+  private void noteDamagedStore() {
+    try (var claimed = claim()) {
+      claimed.noteFailedStore(new BackendException("a row is corrupt", IoFailure.DAMAGED));
     }
   }
 
@@ -77,7 +88,7 @@ class DataDirectoryTest {
   }
 
   private void delete(String part) throws IOException {
-    new StampedDirectory(member(part)).delete();
+    Directories.delete(member(part));
   }
 
   @Test
@@ -90,7 +101,7 @@ class DataDirectoryTest {
   @Test
   void aMemberThatWasKilledAtAnyPointCanUseItsFolderAgain() throws IOException {
     claim().close();
-    NativeLevelDb.open(member("journal")).close();
+    RecordLog.open(member("journal"), NativeLevelDb::openVolume, 1 << 20, true).close();
     claim().close();
     live();
     var manifest = Files.readAllBytes(member("manifest"));
@@ -220,7 +231,7 @@ class DataDirectoryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"journal", "store", "notes.txt"})
+  @ValueSource(strings = {"journal", "store", "store.old"})
   void dataWithoutAManifestAreRefused(String name) throws IOException {
     Files.createDirectories(member(name));
     assertRefused()
@@ -263,7 +274,7 @@ class DataDirectoryTest {
   @Test
   void aDamagedJournalIsKeptBesideANewOne() throws IOException {
     live();
-    Files.delete(member("journal", "CURRENT"));
+    Files.delete(member("journal", "%019d".formatted(1), "CURRENT"));
     live();
     assertThat(member("journal.damaged", "stamp")).exists();
   }
@@ -299,16 +310,42 @@ class DataDirectoryTest {
   @Test
   void aDamagedStoreIsKeptBesideANewOne() throws IOException {
     live();
-    Files.delete(member("store", "CURRENT"));
+    noteDamagedStore();
     live();
     assertThat(member("store.damaged", "stamp")).exists();
+  }
+
+  /// The stamp of the journal names no number before its own, as after an interrupted startup.
+  @Test
+  void aRestoredStoreDoesNotTakeTheJournalThatItWasUnpackedOver() throws IOException {
+    live();
+    Files.move(member(), folder.resolve("former"));
+    try (var backup = BackupFile.open(Samples.etcd("3.4.db", folder), Digest.REQUIRED);
+        var restored = RestoredDirectory.begin(folder)) {
+      restored.fill(backup, backup.verify(), backup.digest(), 0, null);
+    }
+    Files.move(folder.resolve("former/journal"), member("journal"));
+    assertRefused().hasMessageContainingAll("journal", "is another member's, or a copy");
+  }
+
+  @Test
+  void entriesOfOtherProgramsAreNoData() throws IOException {
+    for (String name : List.of("@eaDir", "lost+found", ".snapshot")) {
+      Files.createDirectories(member(name));
+    }
+    assertThat(new IdleDirectory(folder).hasData()).isFalse();
+    live();
+    delete("store");
+    Files.createDirectories(member("store", "lost+found"));
+    live();
   }
 
   @Test
   void aSecondRepairKeepsTheFilesOfTheFirst() throws IOException {
     live();
     for (String mark : new String[] {"first", "second"}) {
-      Files.move(member("store", "CURRENT"), member("store", mark));
+      Files.createFile(member("store", mark));
+      noteDamagedStore();
       live();
     }
     assertThat(member("store.damaged.1", "first")).exists();
@@ -345,10 +382,14 @@ class DataDirectoryTest {
 
   /// A new store gets its stamp only after the journal has been read.
   @ParameterizedTest
-  @ValueSource(strings = {"", "CURRENT"})
-  void aMemberThatWasKilledWhileItReplacedItsStoreStartsAgain(String lost) throws IOException {
+  @ValueSource(booleans = {true, false})
+  void aMemberThatWasKilledWhileItReplacedItsStoreStartsAgain(boolean isMissing)
+      throws IOException {
     live();
-    new StampedDirectory(member("store", lost)).delete();
+    noteDamagedStore();
+    if (isMissing) {
+      delete("store");
+    }
     claim().close();
     claim().close();
     NativeLevelDb.open(member("store")).close();
@@ -386,7 +427,7 @@ class DataDirectoryTest {
   void noOtherUserCanReadTheFolder() throws IOException {
     live();
     Files.setPosixFilePermissions(
-        member("journal", "CURRENT"), PosixFilePermissions.fromString("rw-rw-rw-"));
+        member("store", "CURRENT"), PosixFilePermissions.fromString("rw-rw-rw-"));
     claim().close();
     try (Stream<Path> all = Files.walk(member())) {
       for (Path path : all.toList()) {

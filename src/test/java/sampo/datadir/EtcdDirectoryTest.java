@@ -22,6 +22,7 @@ import sampo.fixture.ManualTime;
 import sampo.startup.Disk;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
+import sampo.storage.Directories;
 import sampo.storage.NativeLevelDb;
 
 /// A member starts with the folder that `etcdutl snapshot restore` (3.7.1) has made for an etcd.
@@ -183,7 +184,7 @@ final class EtcdDirectoryTest {
       refuses("c", CLUSTER, remedy);
     }
     assertThat(cuts).isGreaterThan(3);
-    new StampedDirectory(folder.resolve("c/member/wal")).delete();
+    Directories.delete(folder.resolve("c/member/wal"));
     assertThatThrownBy(() -> claim("c", CLUSTER)).hasMessageContaining(remedy);
   }
 

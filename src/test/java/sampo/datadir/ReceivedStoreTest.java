@@ -23,6 +23,7 @@ import sampo.fixture.ManualTime;
 import sampo.state.mvcc.RandomStore;
 import sampo.state.mvcc.Store;
 import sampo.state.mvcc.StoreLimits;
+import sampo.storage.Directories;
 import sampo.storage.NativeLevelDb;
 
 /// A member whose store is replaced has either the old one or the new one after a crash, and never
@@ -132,7 +133,7 @@ final class ReceivedStoreTest {
   void aCrashWhileTheStoreIsPutInPlaceLeavesTheNewOne(String deleted) throws IOException {
     accept();
     for (String part : deleted.split(" ", -1)) {
-      new StampedDirectory(member(part)).delete();
+      Directories.delete(member(part));
     }
 
     assertStartsWith(NEW);

@@ -226,7 +226,8 @@ final class BackendFaultsTest {
     var inTheWay = new ArrayList<Path>();
     try (Backend backend = JavaLevelDb.open(directory)) {
       put(backend, "a", "1");
-      for (int number = 1; number < 100; number++) {
+      long first = DatabaseFiles.numberOf(DatabaseFiles.currentManifest(directory));
+      for (long number = first; number < first + 100; number++) {
         inTheWay.add(Files.createDirectory(directory.resolve("%06d.sst".formatted(number))));
       }
       assertFails(() -> backend.compact(bytes("a"), bytes("z")), false);

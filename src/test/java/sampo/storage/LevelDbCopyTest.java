@@ -1,6 +1,8 @@
 package sampo.storage;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -193,10 +195,26 @@ final class LevelDbCopyTest {
   }
 
   private Result check(Map<String, Copied> copy, String what) throws IOException {
+    Copied current = copy.get("CURRENT");
+    String named = current == null ? null : new String(current.bytes.array(), US_ASCII).strip();
+    long manifests = copy.keySet().stream().filter(name -> name.startsWith("MANIFEST")).count();
+    if (named == null ? manifests > 1 : manifests > 0 && !copy.containsKey(named)) {
+      assertThatThrownBy(() -> assemble(copy, what)).hasMessageContaining("CURRENT names none");
+      return new Result(0, new Loss("rejected", "CURRENT"));
+    }
     Result result = assemble(copy, what);
     for (int i = 0; i < moments.size(); i++) {
       int at = i;
       Moment moment = moments.get(at);
+      // The files of a later opening are those of a copy that an older one was unpacked over.
+      if (manifests > 0
+          && moment.files.keySet().stream()
+              .noneMatch(
+                  name ->
+                      name.startsWith("MANIFEST")
+                          && (named == null ? copy.containsKey(name) : name.equals(named)))) {
+        continue;
+      }
       var names = moment.files.keySet();
       if (names.stream().allMatch(name -> copy.containsKey(name) && copy.get(name).moment >= at)) {
         assertThat(result.writes).as("%s is whole", what).isGreaterThanOrEqualTo(moment.writes);
@@ -302,9 +320,34 @@ final class LevelDbCopyTest {
       run(later, isNative, new Random(seed));
       moments.getLast().files.forEach((name, bytes) -> copy.put(name, new Copied(bytes, -1)));
       Result result = assemble(copy, "two databases");
-      assertThat(result.writes).isEqualTo(2);
-      assertThat(result.hasHole()).as("the later rows of the other are reported").isTrue();
+      assertThat(result).isEqualTo(new Result(2, null));
     }
+  }
+
+  /// The copy has listed the log, which a flush has deleted before its turn.
+  @ParameterizedTest
+  @ValueSource(strings = {"wwww", "wrwrwww", "wfwww"})
+  void anEarlierDatabaseDoesNotStandInForAMissingLog(String earlier) throws IOException {
+    for (boolean isNative : List.of(true, false)) {
+      var copy = new HashMap<String, Copied>();
+      run(earlier, isNative, new Random(1));
+      moments.getLast().files.forEach((name, bytes) -> copy.put(name, new Copied(bytes, -1)));
+      run("wf", isNative, new Random(2));
+      moments.getLast().files.entrySet().stream()
+          .filter(file -> file.getKey().matches("CURRENT|MANIFEST.*"))
+          .forEach(file -> copy.put(file.getKey(), new Copied(file.getValue(), -1)));
+      assertThat(assemble(copy, "two databases").writes).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void intactWritesAfterACorruptOneAreAHole(boolean isNative) throws IOException {
+    run("wwww", isNative, new Random(1));
+    var copy = new HashMap<String, Copied>();
+    moments.getLast().files.forEach((name, bytes) -> copy.put(name, new Copied(bytes, -1)));
+    copy.forEach((name, file) -> file.bytes.array()[8] ^= (byte) (name.endsWith(".log") ? 1 : 0));
+    assertThat(assemble(copy, "a flipped bit").hasHole()).isTrue();
   }
 
   @ParameterizedTest

@@ -159,16 +159,13 @@ final class MissingFilesTest {
 
   /// The files are those of an opening whose manifest has not reached the disk.
   @Test
-  void theManifestBeforeAnUnfinishedOpeningCounts(@TempDir Path aside) throws IOException {
+  void theManifestBeforeAnUnfinishedOpeningCounts() throws IOException {
     write("a");
-    for (Path file : Directories.list(directory)) {
-      if (!file.endsWith("CURRENT")) {
-        Files.copy(file, aside.resolve(file.getFileName()));
-      }
-    }
-    write();
+    var options = DbOptions.of(DbOptions.OPEN_TABLES);
+    var _ = Preflight.run(directory, options, !isNative);
+    long number = DatabaseFiles.numberOf(DatabaseFiles.currentManifest(directory));
+    new Manifest().makeCurrent(directory, number + 1);
     cut(DatabaseFiles.currentManifest(directory), 0);
-    putBack(aside);
     assertThat(read()).containsExactly("a");
     assertThat(files("MANIFEST")).hasSize(1);
   }
@@ -237,12 +234,16 @@ final class MissingFilesTest {
   }
 
   @Test
-  void aLogOfRecordsWithAGapDoesNotOpen() throws IOException {
+  void aLogOfRecordsWithAGapBeginsAfterIt() throws IOException {
     append(8);
+    cut(files(".log").getFirst(), 1500);
+    assertThat(RecordLog.first(directory.resolve("journal"))).isEqualTo(3);
     moveVolumeAway(5);
-    assertDamaged(this::openLog, "lacks record 6");
-    cut(files(".log").get(1), 1500);
-    assertDamaged(this::openLog, "lacks record 2");
+    var numbers = new ArrayList<Long>();
+    try (var log = openLog()) {
+      log.read(1, record -> numbers.add(record.number()));
+    }
+    assertThat(numbers).containsExactly(7L, 8L);
   }
 
   /// An earlier release replaces a lost journal without a word in the file beside it.

@@ -87,7 +87,7 @@ final class RecordLogTest {
                 .toList());
       }
     }
-    assertThat(RecordLog.volumes(directory))
+    assertThat(List.copyOf(new Volumes(directory).all().values()))
         .extracting(volume -> Long.parseLong(volume.getFileName().toString()))
         .containsExactly(1L, second, 2 * second - 1);
   }
@@ -101,7 +101,7 @@ final class RecordLogTest {
       assertThat(read(log, 1, 100)).isEqualTo(numbers(1, 57));
       assertThat(read(log, 19, 3)).isEqualTo(numbers(19, 21));
     }
-    assertThat(RecordLog.volumes(directory)).hasSize(6);
+    assertThat(new Volumes(directory).all()).hasSize(6);
     try (var log = open(kind)) {
       assertThat(log.last()).isEqualTo(57);
       append(log, 60);
@@ -126,7 +126,7 @@ final class RecordLogTest {
     try (var log = open(kind)) {
       append(log, 57);
       log.deleteUpTo(35);
-      assertThat(RecordLog.volumes(directory)).hasSize(3);
+      assertThat(new Volumes(directory).all()).hasSize(3);
       assertThat(read(log, 1, 100)).isEqualTo(numbers(31, 57));
       log.deleteUpTo(1000);
       assertThat(read(log, 1, 100)).isEqualTo(numbers(51, 57));
@@ -136,14 +136,15 @@ final class RecordLogTest {
 
   @ParameterizedTest
   @EnumSource
-  void aStartFinishesADeletionThatWasInterrupted(Kind kind) throws IOException {
+  void aCheckFinishesADeletionThatWasInterrupted(Kind kind) throws IOException {
     try (var log = open(kind)) {
       append(log, 25);
     }
-    Path oldest = RecordLog.volumes(directory).getFirst();
+    Path oldest = List.copyOf(new Volumes(directory).all().values()).getFirst();
     Files.move(oldest, directory.resolve(oldest.getFileName() + ".deleted"));
     try (var log = open(kind)) {
       assertThat(read(log, 1, 100)).isEqualTo(numbers(11, 25));
+      assertThat(log.checkFiles()).isEmpty();
       assertThat(files(".deleted")).isEmpty();
     }
   }
@@ -159,6 +160,24 @@ final class RecordLogTest {
       assertThat(log.last()).isEqualTo(10);
       append(log, 12);
       assertThat(read(log, 1, 100)).isEqualTo(numbers(1, 12));
+    }
+  }
+
+  /// The name for the first volume cannot be used. The volume after it must not go first, because
+  /// release 0.6.0 would reject the gap.
+  @ParameterizedTest
+  @EnumSource
+  void aDeletionThatHasFailedIsRetried(Kind kind) throws IOException {
+    try (var log = open(kind)) {
+      append(log, 35);
+      Path obstacle = Files.createDirectory(directory.resolve("%019d.deleted".formatted(1)));
+      try (var _ = new OpenedDirectory(obstacle, false)) {
+        Files.move(obstacle, directory.resolve("aside"));
+        assertThatThrownBy(() -> log.deleteUpTo(20)).isInstanceOf(BackendException.class);
+        assertThat(new Volumes(directory).all()).hasSize(4);
+      }
+      assertThat(log.checkFiles()).isEmpty();
+      assertThat(new Volumes(directory).all()).containsOnlyKeys(21L, 31L);
     }
   }
 

@@ -12,6 +12,6 @@ final class VolumeNameTest {
   void aNameWithTheDigitsOfALocaleSortsByItsNumber() {
     var name = String.format(Locale.forLanguageTag("ar-EG"), "%019d", 1234567890);
     assertThat(name).doesNotContain("1");
-    assertThat(RecordLog.inAsciiDigits(name)).isEqualTo("0000000001234567890");
+    assertThat(DatabaseFiles.inAsciiDigits(name)).isEqualTo("0000000001234567890");
   }
 }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.CRC32C;
-import sampo.storage.Directories;
 
 /// Checks the write-ahead logs of LevelDB before LevelDB opens them. LevelDB silently drops a
 /// record with a wrong checksum, and the rest of its block.
@@ -34,18 +33,11 @@ public final class JournalFiles {
 
   private JournalFiles() {}
 
-  /// Checks the logs in `directory`, or creates the directory if it does not exist, and makes that
-  /// durable.
+  /// Checks the logs of a database.
   ///
+  /// @param logs oldest first
   /// @throws JournalDamaged if a log has damage that a power failure does not explain
-  public static void prepare(Path directory) throws IOException {
-    Directories.create(directory);
-    // The names are numbers with leading zeros, so the last one is the newest log.
-    List<Path> logs =
-        Directories.list(directory).stream()
-            .filter(file -> file.toString().endsWith(".log"))
-            .sorted()
-            .toList();
+  public static void check(List<Path> logs) throws IOException {
     for (Path log : logs) {
       check(log, log.equals(logs.getLast()));
     }

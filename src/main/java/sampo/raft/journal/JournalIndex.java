@@ -22,8 +22,8 @@ import sampo.raft.TermStarts;
 ///
 /// 1. An event is written that names the new [JournalEvent.Start], which [#compaction] chooses.
 /// 2. The events before the start are deleted.
-/// 3. A start of the member replays what it finds. [#requireWhole] then checks that no event after
-///    the start is missing.
+/// 3. A start of the member replays what it finds. [#pastLostEvents] then checks that no event
+///    after the start is missing, unless the store has its entries.
 public final class JournalIndex {
 
   /// A range of events that contains each entry of a range of the log exactly once.
@@ -222,8 +222,8 @@ public final class JournalIndex {
     }
   }
 
-  /// Continues after a gap. [#requireWhole] checks later whether the missing events were deleted on
-  /// purpose.
+  /// Continues after a gap. [#pastLostEvents] checks later whether the missing events were deleted
+  /// on purpose.
   private void skipTo(JournalEvent event) {
     if (!isUntouched || event.number() <= number) {
       throw missing(number + 1, event.number());
@@ -245,24 +245,30 @@ public final class JournalIndex {
         "event " + expected + " is missing, found " + found + " in its place");
   }
 
-  /// Checks that all events from the start of the journal on were found.
+  /// The start that passes the events which the disk has lost; null if it has all that are needed.
   ///
-  /// @throws JournalDamaged if one is missing
-  public void requireWhole() {
-    if (start.number() > neededFrom) {
-      throw missing(neededFrom, start.number());
+  /// @param first the first event on the disk, which a replay from a checkpoint does not read
+  /// @param applied the last index that the store has durably
+  /// @param membership the last entry up to that index that names the members; null if none does
+  /// @throws JournalDamaged if only these events had an entry, or the term and the vote
+  public JournalEvent.@Nullable Start pastLostEvents(
+      long first, long applied, @Nullable Entry membership) {
+    long found = Math.max(first, start.number());
+    if (found <= neededFrom) {
+      return null;
     }
-  }
-
-  /// Checks that the disk still has the first event of the journal. A replay from a checkpoint does
-  /// not read it.
-  ///
-  /// @param first the first event on the disk
-  /// @throws JournalDamaged if that is a later one
-  public void requireEventsFrom(long first) {
-    if (first > neededFrom) {
-      throw missing(neededFrom, first);
+    boolean countsAtBase = membership != null && membership.index() <= base().index();
+    JournalEvent.Start next =
+        first > start.number()
+            ? compaction(applied, Integer.MAX_VALUE, first - 1)
+            : new JournalEvent.Start(found, base(), countsAtBase ? membership : null);
+    if (next == null
+        || next.number() < found
+        || next.base().index() > applied
+        || hardState.equals(HardState.INITIAL)) {
+      throw missing(neededFrom, found);
     }
+    return next;
   }
 
   /// Notes the start that an event names. During a replay it may be one of an earlier compaction,

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.BiPredicate;
@@ -21,6 +20,7 @@ import sampo.memory.HeapNeed;
 import sampo.state.mvcc.index.IndexFormat;
 import sampo.state.mvcc.index.IndexNode;
 import sampo.storage.Directories;
+import sampo.storage.OpenedDirectory;
 
 /// A checkpoint of the index in a file, so that a start need not read all rows of the store.
 ///
@@ -97,7 +97,7 @@ public final class IndexCheckpoint {
     CommittedState state = view.state();
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     try {
-      long revisions = write(fresh, state);
+      long revisions = write(OpenedDirectory.require(fresh), state);
       Directories.rename(fresh, file);
       size = revisions;
     } catch (IOException e) {
@@ -110,9 +110,9 @@ public final class IndexCheckpoint {
     writtenMemory = view.indexBytes();
   }
 
-  private static void delete(Path fresh) {
+  private static void delete(Path unusable) {
     try {
-      Files.deleteIfExists(fresh);
+      Directories.delete(unusable);
     } catch (IOException e) {
       // The next checkpoint overwrites it.
     }
@@ -156,6 +156,8 @@ public final class IndexCheckpoint {
       long revision = in.readLong();
       long compactRevision = in.readLong();
       if (!fits.test(revision, compactRevision)) {
+        // A store that was put back may reach that revision by other writes.
+        delete(file);
         return null;
       }
       var need = new HeapNeed(in.readLong());

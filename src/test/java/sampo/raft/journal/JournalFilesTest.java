@@ -174,13 +174,6 @@ final class JournalFilesTest {
     }
   }
 
-  @Test
-  void createsAMissingDirectory() throws IOException {
-    Path fresh = directory.resolve("a/b/c");
-    JournalFiles.prepare(fresh);
-    assertThat(fresh).isDirectory();
-  }
-
   /// Leaves the first `length` bytes of the log, with `value` in a range of them.
   private void overwrite(int length, int from, int to, int value) throws IOException {
     byte[] damaged = Arrays.copyOf(whole, length);
@@ -199,11 +192,11 @@ final class JournalFilesTest {
   }
 
   private void assertAccepted() {
-    assertThatCode(() -> JournalFiles.prepare(log.getParent())).doesNotThrowAnyException();
+    assertThatCode(() -> JournalFiles.check(List.of(log))).doesNotThrowAnyException();
   }
 
   private void assertRefused(String what) {
-    assertThatThrownBy(() -> JournalFiles.prepare(log.getParent()))
+    assertThatThrownBy(() -> JournalFiles.check(List.of(log)))
         .as(what)
         .isInstanceOf(JournalDamaged.class)
         .hasMessageContaining("is not what was written");

@@ -149,8 +149,26 @@ final class JournalIndexTest {
     assertThat(restored.hardState()).isEqualTo(new HardState(2, new MemberId(3)));
     assertThat(restored.base()).isEqualTo(new EntryId(3, 1));
     assertThat(restored.membershipsUpTo(9)).map(Entry::index).containsExactly(2L, 4L, 5L);
-    restored.requireEventsFrom(4);
-    assertThatThrownBy(() -> restored.requireEventsFrom(5)).isInstanceOf(JournalDamaged.class);
+  }
+
+  @Test
+  void lostEventsArePassedOnlyIfTheStoreHasTheirEntries() {
+    var index = withMemberships();
+    index.append(index.next(index.compaction(3, 0)));
+    assertThat(index.pastLostEvents(4, 0, null)).isNull();
+    assertThatThrownBy(() -> index.pastLostEvents(5, 3, null)).isInstanceOf(JournalDamaged.class);
+    assertThat(index.pastLostEvents(5, 4, null).base().index()).isEqualTo(4);
+  }
+
+  /// Releases up to 0.6.0 write the term and the vote only when they change.
+  @Test
+  void lostEventsThatAloneHadTheVoteAreDamage() {
+    var index = new JournalIndex(1);
+    index.append(event(5, 4, 1, entry(5, 1, 9)));
+    assertThatThrownBy(() -> index.pastLostEvents(5, 5, null)).hasMessageContaining("event 1 is");
+    index.append(index.next(new HardState(1, new MemberId(3)), List.of()));
+    assertThat(index.pastLostEvents(5, 5, null).base()).isEqualTo(new EntryId(4, 1));
+    assertThatThrownBy(() -> index.pastLostEvents(5, 3, null)).hasMessageContaining("event 1 is");
   }
 
   @Test
@@ -277,7 +295,7 @@ final class JournalIndexTest {
     var restarted = new JournalIndex(INTERVAL);
     restarted.append(replacement);
     restarted.append(next);
-    restarted.requireWhole();
+    assertThat(restarted.pastLostEvents(1, -1, null)).isNull();
     for (JournalIndex index : List.of(history.index, restarted)) {
       assertThat(index.hardState()).isEqualTo(hardState);
       assertThat(index.base()).isEqualTo(base);
@@ -355,7 +373,7 @@ final class JournalIndexTest {
     /// The index after a restart that finds the events from position `first` on.
     JournalIndex replay(JournalIndex from, int first) {
       events.stream().skip(Math.max(first, from.number())).forEach(from::append);
-      from.requireWhole();
+      assertThat(from.pastLostEvents(1, -1, null)).isNull();
       return from;
     }
 
