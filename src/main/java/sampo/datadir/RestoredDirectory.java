@@ -62,7 +62,7 @@ public final class RestoredDirectory implements Closeable {
     var restored = new RestoredDirectory(dataDir);
     if (Directories.exists(restored.member, LinkOption.NOFOLLOW_LINKS)
         && !(Directories.isDirectory(restored.member, LinkOption.NOFOLLOW_LINKS)
-            && entries(restored.member).isEmpty())) {
+            && Directories.list(restored.member).isEmpty())) {
       throw new InvalidSettings(
           "%s holds a member already: move %s away, or give another --data-dir"
               .formatted(dataDir, restored.member));
@@ -89,16 +89,10 @@ public final class RestoredDirectory implements Closeable {
 
   /// Deletes all files but the lock.
   private void clear() throws IOException {
-    for (Path entry : entries(unfinished)) {
+    for (Path entry : Directories.list(unfinished)) {
       if (!entry.endsWith(DirectoryLock.FILE)) {
         Directories.delete(entry);
       }
-    }
-  }
-
-  private static List<Path> entries(Path directory) throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries.toList();
     }
   }
 
@@ -220,7 +214,7 @@ public final class RestoredDirectory implements Closeable {
       }
       // A parent stays if the restore of another member has begun to use it.
       for (Path directory : created) {
-        if (Directories.isDirectory(directory) && entries(directory).isEmpty()) {
+        if (Directories.isDirectory(directory) && Directories.list(directory).isEmpty()) {
           Files.delete(directory);
         }
       }

@@ -3,17 +3,15 @@ package sampo.datadir;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.storage.Backend;
 import sampo.storage.BackendException;
+import sampo.storage.Directories;
 import sampo.storage.JavaLevelDb;
 import sampo.storage.NativeLevelDb;
 import sampo.storage.NativeLibrary;
@@ -98,28 +96,13 @@ public final class StoreFiles {
   /// @param now the member's monotonic clock, in nanoseconds
   public synchronized long size(long now) {
     if (size < 0 || now - sizedAt >= FRESH_NANOS * Math.max(1, size / BYTES_PER_INTERVAL)) {
-      size = measure();
+      try {
+        size = Directories.size(directory);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
       sizedAt = now;
     }
     return size;
-  }
-
-  private long measure() {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.mapToLong(StoreFiles::sizeOf).sum();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /// The size of a file; 0 if LevelDB has deleted it meanwhile.
-  private static long sizeOf(Path file) {
-    try {
-      return Files.size(file);
-    } catch (NoSuchFileException gone) {
-      return 0;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

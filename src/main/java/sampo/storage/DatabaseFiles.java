@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.iq80.leveldb.impl.Filename;
 
 /// One listing of the directory of a LevelDB database: its files of each kind, by their numbers.
@@ -100,6 +101,10 @@ record DatabaseFiles(
     } catch (NoSuchFileException _) {
       throw CorruptFile.missing(current);
     }
+  }
+
+  Stream<Path> numbered() {
+    return Stream.of(manifests, logs, tables).flatMap(kind -> kind.values().stream());
   }
 
   /// Whether LevelDB would begin anew here, and delete files that may have rows.

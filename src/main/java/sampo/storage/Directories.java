@@ -68,6 +68,15 @@ public final class Directories {
     }
   }
 
+  /// The size of the files in a directory, in bytes, without those that are deleted meanwhile.
+  public static long size(Path directory) throws IOException {
+    long bytes = 0;
+    for (Path entry : list(directory)) {
+      bytes += attributes(entry).map(BasicFileAttributes::size).orElse(0L);
+    }
+    return bytes;
+  }
+
   /// Creates a directory and its missing parents, and makes their entries durable.
   public static void create(Path directory) throws IOException {
     if (isDirectory(directory)) {

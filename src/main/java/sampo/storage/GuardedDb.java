@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.Snapshot;
 import org.iq80.leveldb.WriteOptions;
@@ -311,10 +310,7 @@ final class GuardedDb extends DbImpl {
       try {
         var files = DatabaseFiles.in(OpenedDirectory.require(toPath()));
         files.tables().keySet().removeAll(live);
-        return Stream.of(files.manifests(), files.logs(), files.tables())
-            .flatMap(kind -> kind.values().stream())
-            .map(Path::toFile)
-            .toArray(File[]::new);
+        return files.numbered().map(Path::toFile).toArray(File[]::new);
       } catch (IOException _) {
         return null;
       }

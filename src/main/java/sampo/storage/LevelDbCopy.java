@@ -2,18 +2,16 @@ package sampo.storage;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a database from LevelDB's files in a directory, which may be of different moments, as a
@@ -27,10 +25,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only one thread at a time may call [#assemble].
 public final class LevelDbCopy {
-
-  /// LevelDB in Java writes the digits of its locale.
-  private static final Pattern OWN_FILE =
-      Pattern.compile("\\p{Nd}{1,18}\\.(sst|log)|MANIFEST-\\p{Nd}{1,18}|CURRENT");
 
   /// A round is repeated only if a flush or a compaction has ended during it.
   private static final int MAX_ROUNDS = 20;
@@ -53,12 +47,7 @@ public final class LevelDbCopy {
   ///
   /// @throws IOException if that is unknown, as without the permission to read it
   public static boolean hasFiles(Path directory) throws IOException {
-    try {
-      return Files.readAttributes(directory, BasicFileAttributes.class).isDirectory()
-          && !list(directory).isEmpty();
-    } catch (NoSuchFileException _) {
-      return false;
-    }
+    return Directories.isDirectory(directory) && !list(directory).isEmpty();
   }
 
   /// The manifests in a database that are of another database, or of another of its openings. A
@@ -74,9 +63,9 @@ public final class LevelDbCopy {
     }
   }
 
-  /// The size of the files that [#assemble] would copy now.
+  /// The approximate size of the files that [#assemble] would copy now.
   public long bytes() throws IOException {
-    return list(source).values().stream().mapToLong(Long::longValue).sum();
+    return Directories.size(source);
   }
 
   /// The size of the files that are copied and verified so far. Thread-safe.
@@ -92,13 +81,13 @@ public final class LevelDbCopy {
   /// @return null if no file shows that the source had later writes
   public @Nullable Loss assemble(Path copies, Path database) throws IOException {
     Files.createDirectory(copies);
-    Map<String, Long> before = Map.of();
-    Map<String, Long> listed = list(source);
+    Set<String> before = Set.of();
+    Set<String> listed = list(source);
     for (int round = 1; ; round++) {
       copy(listed, before, copies);
       before = listed;
       listed = list(source);
-      boolean isLast = listed.keySet().equals(before.keySet()) || round == MAX_ROUNDS;
+      boolean isLast = listed.equals(before) || round == MAX_ROUNDS;
       try {
         var rows = WholeRows.of(copies, verified);
         Loss loss = rows.loss();
@@ -115,14 +104,13 @@ public final class LevelDbCopy {
   }
 
   /// Copies the tables first: the other files are small, so that little changes between them.
-  private void copy(Map<String, Long> listed, Map<String, Long> before, Path copies)
-      throws IOException {
-    for (String name : listed.keySet()) {
-      if (RowFile.isTable(name) && !(before.containsKey(name) && verified.containsKey(name))) {
+  private void copy(Set<String> listed, Set<String> before, Path copies) throws IOException {
+    for (String name : listed) {
+      if (RowFile.isTable(name) && !(before.contains(name) && verified.containsKey(name))) {
         copy(name, copies);
       }
     }
-    for (String name : listed.keySet()) {
+    for (String name : listed) {
       if (!RowFile.isTable(name)) {
         copy(name, copies);
       }
@@ -148,21 +136,11 @@ public final class LevelDbCopy {
     }
   }
 
-  /// The size of each of LevelDB's files, by its name.
-  private static Map<String, Long> list(Path directory) throws IOException {
-    var sizes = new TreeMap<String, Long>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-      for (Path file : files) {
-        String name = file.getFileName().toString();
-        try {
-          if (OWN_FILE.matcher(name).matches()) {
-            sizes.put(name, Files.size(file));
-          }
-        } catch (NoSuchFileException _) {
-          // A compaction has ended since the listing.
-        }
-      }
-    }
-    return sizes;
+  /// The names of LevelDB's files.
+  private static Set<String> list(Path directory) throws IOException {
+    var files = DatabaseFiles.in(directory);
+    var names = new TreeSet<String>(files.hasCurrent() ? Set.of(DatabaseFiles.CURRENT) : Set.of());
+    files.numbered().forEach(file -> names.add(file.getFileName().toString()));
+    return names;
   }
 }

@@ -107,7 +107,7 @@ public final class RecordLog implements AutoCloseable {
     this.volumeBytes = volumeBytes;
     var found = new Volumes(directory);
     this.end = found.end();
-    long known = Math.min(found.requireLast(), end.known());
+    this.last = found.requireLast();
     var own = found.own();
     own.forEach((first, folder) -> volumes.put(first, new Volume(first, folder)));
     found.all().values().stream().filter(one -> !own.containsValue(one)).forEach(unused::add);
@@ -119,16 +119,12 @@ public final class RecordLog implements AutoCloseable {
       for (Volume volume : volumes.headMap(written.first).values()) {
         volume.hold(volumes.higherKey(volume.first) - volume.first);
       }
-      this.writtenBytes = sizeOf(written.folder);
+      this.writtenBytes = Directories.size(written.folder);
       // The process that has created this volume may have ended before it has synced the entry.
       Directories.create(written.folder);
       Directories.sync(directory);
-      end.begin(written.folder, known);
+      end.begin(written.folder, Math.min(last, end.known()));
       this.rows = written.open();
-      this.last = findLast();
-      if (last < known) {
-        throw new CorruptFile(written.folder, "lacks record " + known);
-      }
     } catch (IOException | RuntimeException unusable) {
       close();
       throw unusable;
@@ -147,35 +143,6 @@ public final class RecordLog implements AutoCloseable {
     }
   }
 
-  /// The last number in the last volume, by a binary search, because the numbers have no gap.
-  private long findLast() {
-    long found = written.first - 1;
-    long step = 1;
-    while (has(written, found + step)) {
-      found += step;
-      step *= 2;
-    }
-    for (; step > 0; step /= 2) {
-      found += has(written, found + step) ? step : 0;
-    }
-    return found;
-  }
-
-  private static boolean has(Volume volume, long number) {
-    var found = new long[1];
-    volume.visit(
-        number,
-        record -> {
-          found[0] = record.number();
-          return false;
-        });
-    if (found[0] > number) {
-      throw new BackendException(
-          "record " + number + " is missing in " + volume.folder, IoFailure.DAMAGED);
-    }
-    return found[0] == number;
-  }
-
   /// Opens the log in `directory`, or creates it.
   ///
   /// @param volumeBytes the size at which a new volume is begun
@@ -184,10 +151,6 @@ public final class RecordLog implements AutoCloseable {
   public static RecordLog open(Path directory, Opener opener, long volumeBytes, boolean syncs) {
     try {
       Directories.create(directory);
-      if (Directories.exists(directory.resolve(DatabaseFiles.CURRENT))) {
-        throw new BackendException(
-            directory + " has the layout of an earlier build of Sampo, which was not released");
-      }
       return new RecordLog(directory, opener, volumeBytes, syncs);
     } catch (IOException e) {
       throw BackendException.of(directory, e);
@@ -206,14 +169,6 @@ public final class RecordLog implements AutoCloseable {
     } catch (IOException e) {
       throw BackendException.of(directory, e);
     }
-  }
-
-  private static long sizeOf(Path folder) throws IOException {
-    long bytes = 0;
-    for (Path file : Directories.list(folder)) {
-      bytes += file.toFile().length();
-    }
-    return bytes;
   }
 
   /// The number of the last record; 0 if there was never one.

@@ -101,10 +101,11 @@ final class WholeRows {
     }
     if (manifest != null) {
       read(manifest);
-    }
-    if (manifest != null && newest.log != 0) {
       firstOwn = DatabaseFiles.opening(newest.log) << Integer.SIZE;
-      lastOwn = DatabaseFiles.in(directory).lastOfOpening(manifest, newest.log);
+      lastOwn =
+          newest.log == 0
+              ? lastOwn
+              : DatabaseFiles.in(directory).lastOfOpening(manifest, newest.log);
     }
     tables
         .keySet()
@@ -134,12 +135,7 @@ final class WholeRows {
                 .formatted(manifests.stream().map(Path::getFileName).toList()));
       }
     }
-    WholeRows best = null;
-    for (Path manifest : manifests) {
-      var rows = new WholeRows(directory, files, manifest);
-      best = best == null || rows.end >= best.end ? rows : best;
-    }
-    return best == null ? new WholeRows(directory, files, null) : best;
+    return new WholeRows(directory, files, manifests.isEmpty() ? null : manifests.getLast());
   }
 
   private Table table(long number) {
@@ -238,10 +234,7 @@ final class WholeRows {
         .filter(file -> file.last() > end)
         .min(Comparator.comparingLong(RowFile::last))
         .or(() -> Optional.<RowFile>ofNullable(named).filter(log -> !following.contains(log)))
-        .or(
-            () ->
-                Optional.ofNullable(lastFile())
-                    .filter(last -> last instanceof Log log && log.hasHole()));
+        .or(() -> Optional.ofNullable(lastFile() instanceof Log log && log.hasHole() ? log : null));
   }
 
   private @Nullable RowFile lastFile() {

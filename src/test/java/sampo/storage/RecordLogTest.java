@@ -181,21 +181,6 @@ final class RecordLogTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aMissingRecordIsDamage(Kind kind) {
-    try (var log = open(kind)) {
-      append(log, 8);
-    }
-    try (Backend volume = kind.opener.open(directory.resolve("%019d".formatted(1)), VOLUME_BYTES)) {
-      volume.write(sink -> sink.delete(new byte[] {0, 0, 0, 0, 0, 0, 0, 3, 'T', '1'}), true);
-    }
-    assertThatThrownBy(() -> open(kind)).hasMessageContaining("record 3 is missing");
-    assertThatThrownBy(() -> open(kind))
-        .as("no file stays locked")
-        .hasMessageContaining("record 3");
-  }
-
   /// LevelDB would delete the other files.
   @ParameterizedTest
   @EnumSource
