@@ -15,8 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// @param bcryptCost the number of hash rounds for a password, as a power of two (`--bcrypt-cost`)
 /// @param tokenTtl time after which an unused simple token expires (`--auth-token-ttl`)
 /// @param rootPasswordFile `--auth-root-password-file`
+/// @param ifDisabled the error with which the member stops if its cluster has no authentication;
+///   empty if it then serves everybody
 public record AuthSettings(
-    Token token, int bcryptCost, Duration tokenTtl, @Nullable Path rootPasswordFile) {
+    Token token,
+    int bcryptCost,
+    Duration tokenTtl,
+    @Nullable Path rootPasswordFile,
+    String ifDisabled) {
 
   private static final int MIN_COST = 4;
   private static final int MAX_COST = 31;
@@ -46,6 +52,10 @@ public record AuthSettings(
       throw new InvalidSettings(
           "--auth-root-password-file is empty: name a file, or remove the flag");
     }
+  }
+
+  AuthSettings required(String error) {
+    return new AuthSettings(token, bcryptCost, tokenTtl, rootPasswordFile, error);
   }
 
   /// The file with the password of root; empty if there is none. The variables behind `sampo.auth`

@@ -155,7 +155,11 @@ public record Settings(
       boolean isLeftOut =
           hasPeers && state == ClusterState.NEW && initialCluster.members().size() == 1;
       return with(
-          initialCluster, isLeftOut ? state.withoutBootstrap() : state, service, given.resolved());
+          initialCluster,
+          isLeftOut ? state.withoutBootstrap() : state,
+          service,
+          given.resolved(),
+          security);
     }
     var alone =
         new InitialCluster(
@@ -163,7 +167,7 @@ public record Settings(
             initialCluster.token(),
             initialCluster.origin(),
             initialCluster.identity());
-    return with(alone, state.withoutBootstrap(), service, given.resolved());
+    return with(alone, state.withoutBootstrap(), service, given.resolved(), security);
   }
 
   /// These settings with other peer URLs of this member.
@@ -179,6 +183,13 @@ public record Settings(
   public Settings restoring(String snapshot) {
     return with(
         initialCluster, ClusterState.AUTO, service.with(service.membership().restoring(snapshot)));
+  }
+
+  /// These settings with an [AuthSettings#ifDisabled].
+  public Settings requiringAuthentication(String error) {
+    var required =
+        new SecuritySettings(security.clients(), security.peers(), security.auth().required(error));
+    return with(initialCluster, initialClusterState, service, given, required);
   }
 
   /// These settings with `--force-new-cluster`.
@@ -225,11 +236,15 @@ public record Settings(
   }
 
   private Settings with(InitialCluster cluster, ClusterState state, ServiceSettings service) {
-    return with(cluster, state, service, given);
+    return with(cluster, state, service, given, security);
   }
 
   private Settings with(
-      InitialCluster cluster, ClusterState state, ServiceSettings service, GivenFlags given) {
+      InitialCluster cluster,
+      ClusterState state,
+      ServiceSettings service,
+      GivenFlags given,
+      SecuritySettings security) {
     return new Settings(
         name,
         dataDir,

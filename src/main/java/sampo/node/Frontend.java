@@ -26,6 +26,7 @@ import sampo.backup.file.EtcdBackup;
 import sampo.components.CloseStack;
 import sampo.components.MemberAuth;
 import sampo.components.MemberComponents;
+import sampo.config.InvalidSettings;
 import sampo.config.ThreadCount;
 import sampo.datadir.StoredAges;
 import sampo.etcd.etcdserverpb.AlarmRequest;
@@ -42,6 +43,7 @@ import sampo.node.observe.InsightMetrics;
 import sampo.node.observe.MemberInsight;
 import sampo.node.observe.MemberMetrics;
 import sampo.node.tasks.DiskCompaction;
+import sampo.node.tasks.RequiredAuth;
 import sampo.node.tasks.RootPasswordCheck;
 import sampo.node.tasks.RootUser;
 import sampo.node.tasks.SelfPublication;
@@ -208,8 +210,16 @@ public final class Frontend {
             parts.config().file(),
             services.auth(),
             member.permissions());
+    String ifDisabled = parts.settings().security().auth().ifDisabled();
     if (root != null) {
       timeouts.with("enabling authentication", root::tick);
+    } else if (!ifDisabled.isEmpty()) {
+      var check =
+          new RequiredAuth(
+              services.auth(),
+              member.permissions(),
+              () -> core.end(new InvalidSettings(ifDisabled)));
+      timeouts.with("checking authentication", check::tick);
     }
     String file = parts.settings().security().auth().effectivePasswordFile(parts.config().file());
     if (!file.isEmpty()) {

@@ -15,7 +15,8 @@ import sampo.config.Settings.ClusterState;
 
 /// The variables that ask for a cluster with authentication or with restored data, most of them
 /// those of Bitnami's image. They bind only a member that may bootstrap a cluster: any other one
-/// gets its keys and users from the cluster that exists.
+/// gets its keys and users from the cluster that exists, and learns only from that whether
+/// authentication is on.
 ///
 /// @param config the configuration of the member, as from `ApplicationConf.load`
 public record ClusterRequests(Environment environment, Config config) {
@@ -63,7 +64,11 @@ public record ClusterRequests(Environment environment, Config config) {
     if (!hasPassword(settings)) {
       unreadPasswords().filter(_ -> mayBootstrap).forEach(unmet::add);
       if (environment.isInImage() && !requiresCertificates(settings)) {
-        missingPassword().ifPresent(mayBootstrap ? unmet::add : notes::add);
+        var missing = missingPassword();
+        missing.ifPresent(mayBootstrap ? unmet::add : notes::add);
+        if (missing.isPresent() && environment.isSet(ALLOW_NONE)) {
+          settings = settings.requiringAuthentication(missing.get());
+        }
       }
     }
     unmet.addAll(given.unmet());

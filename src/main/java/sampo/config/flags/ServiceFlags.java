@@ -265,6 +265,7 @@ final class ServiceFlags {
         AuthSettings.parseToken(authToken),
         bcryptCost,
         Duration.ofSeconds(authTokenTtl),
-        rootPasswordFile);
+        rootPasswordFile,
+        "");
   }
 }

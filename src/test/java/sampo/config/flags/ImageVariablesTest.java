@@ -97,6 +97,15 @@ final class ImageVariablesTest {
     assertThat(restarted.settings().service().membership().restore().isOn()).isFalse();
   }
 
+  @Test
+  void aMemberWithDataNeedsAuthenticationOnlyIfThatIsDemanded() throws IOException {
+    addData();
+    assertThat(inImage("ALLOW_NONE_AUTHENTICATION=no").settings().security().auth().ifDisabled())
+        .contains("set ETCD_ROOT_PASSWORD");
+    assertThat(inImage("ALLOW_NONE_AUTHENTICATION=yes").settings().security().auth().ifDisabled())
+        .isEmpty();
+  }
+
   private void addData() throws IOException {
     Files.createFile(Files.createDirectory(directory.resolve("member")).resolve("manifest"));
   }
