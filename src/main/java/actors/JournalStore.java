@@ -116,6 +116,8 @@ public final class JournalStore
       return (bySnapshot || log.number() == 0) && !log.includes(last);
     }
 
+    /// A copy of a running member can have the journal of an earlier moment than the store. That is
+    /// no loss for a single member, which has promised nothing to others.
     private boolean isOfSingleMember() {
       return membership != null && Membership.of(membership).members().size() == 1;
     }
@@ -147,10 +149,6 @@ public final class JournalStore
   private final Listener listener;
   private final JournalDeadline deadline;
 
-  /// Whether a log that ends before the store is no loss. A copy of a running member can have the
-  /// journal of an earlier moment, and a single member has promised nothing to others.
-  private boolean mayBeOlderCopy;
-
   private JournalStore(
       ActorContext<Message> context,
       JournalSettings settings,
@@ -174,10 +172,8 @@ public final class JournalStore
     return Behaviors.setup(
         context -> {
           Directories.create(settings.directory());
-          var volumes = new Volumes(settings.directory());
-          JournalFiles.check(volumes.newestLogs());
+          JournalFiles.check(new Volumes(settings.directory()).newestLogs());
           var store = new JournalStore(context, settings, applied, raft, listener);
-          store.mayBeOlderCopy = applied.isOfSingleMember() && volumes.wasOpen();
           context.watch(store.reader);
           if (settings.writeTimeout().isPositive()) {
             context.watch(context.spawn(store.deadline.watch().unsafeCast(), "deadline"));
@@ -350,7 +346,16 @@ public final class JournalStore
           written + " events were written, the last one there is " + index.number());
     }
     boolean isBehind = applied.last().index() > index.last().index();
-    if (applied.replaces(index) || (isBehind && mayBeOlderCopy)) {
+    if (applied.replaces(index)) {
+      context.getSelf().tell(new ReplaceLog());
+      return;
+    }
+    if (isBehind && applied.isOfSingleMember()) {
+      LOGGER.warn(
+          "the journal ends at entry {}, and the store at {}, as in a copy of a running member. The"
+              + " member continues from the store; any later write is missing",
+          index.last(),
+          applied.last());
       context.getSelf().tell(new ReplaceLog());
       return;
     }

@@ -122,8 +122,12 @@ export function KeyPage({ base64, session, onChange, onUndo }) {
   const writable = session.editable && (session.writable?.some((range) => covers(range, base64)) ?? true);
   const editable = writable && !value.kubernetes;
   // The editor compares and merges with all of the current value.
-  const restore = async (old) =>
-    setEditing({ ...(value.cut ? await api("value", { key: base64, whole: true }) : value), from: old.value });
+  const restore = async (old) => {
+    const all = value.cut ? await api("value", { key: base64, whole: true }).catch(() => undefined) : value;
+    // After a failure the view asks for the same, and shows the error.
+    if (all) setEditing({ ...all, from: old.value });
+    else setWhole(true);
+  };
   return div(
     h2({ class: "key" }, keyOf(base64)),
     value.exists ? [view(Facts, { value }), view(Value, { value, onWhole: () => setWhole(true) })]

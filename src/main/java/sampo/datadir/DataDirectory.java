@@ -110,7 +110,7 @@ public final class DataDirectory implements AutoCloseable {
       }
       PrivateFiles.restrictAll(folder);
       claimed.manifest.write(folder);
-      claimed.opened.add(new OpenedDirectory(folder, false));
+      claimed.opened.add(new OpenedDirectory(folder));
       return claimed;
     } catch (IOException e) {
       close(lock);
@@ -233,6 +233,11 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /// See [OpenedDirectory#takeSavedLog].
+  public boolean takeSavedLog() {
+    return opened.getFirst().takeSavedLog();
+  }
+
   /// Whether the next start replaces the store if it is damaged.
   public boolean repairsStore() {
     return repair().repairsStore();
@@ -279,8 +284,8 @@ public final class DataDirectory implements AutoCloseable {
       new StampedDirectory(storeIndex(folder)).stamp(store, manifest.store());
       new StampedDirectory(journal(folder)).stamp(log, manifest.log());
       new StampedDirectory(journalIndex(folder)).stamp(log, manifest.log());
-      opened.add(new OpenedDirectory(store(folder), true));
-      opened.add(new OpenedDirectory(journal(folder), true));
+      opened.add(new OpenedDirectory(store(folder)));
+      opened.add(new OpenedDirectory(journal(folder)));
       var confirmed = manifest.with(log, store);
       confirmed.write(folder);
       manifest = confirmed;

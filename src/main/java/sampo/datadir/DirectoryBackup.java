@@ -2,20 +2,25 @@ package sampo.datadir;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.common.collect.Iterators;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import sampo.backup.file.BackupFile;
 import sampo.backup.file.BackupFile.Digest;
@@ -163,7 +168,7 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
       }
       for (Path other : LevelDbCopy.otherManifests(source)) {
         notes.add(
-            "warning: %s and its files are of another store or startup than CURRENT, and are not restored"
+            "warning: the files of %s are left from another store or startup, and are ignored"
                 .formatted(other));
       }
       String damage = new StampedDirectory(source).damageFound(0);
@@ -241,40 +246,20 @@ public record DirectoryBackup(BackupFile file, Instant time, List<String> notes)
 
     private BackupFile save(Store store) throws IOException {
       try (var backup = new EtcdBackup(store, clusterId())) {
-        var chunks = new Chunks(backup);
-        progress.accept("saving the store", chunks.bytes::get);
-        return BackupFile.open(
-            chunks, source.toString(), Digest.REQUIRED, work.resolveSibling("."));
+        var bytes = new AtomicLong();
+        progress.accept("saving the store", bytes::get);
+        Iterator<byte[]> chunks =
+            Stream.generate(backup::next).takeWhile(Objects::nonNull).iterator();
+        Iterator<InputStream> streams =
+            Iterators.transform(
+                chunks,
+                chunk -> {
+                  bytes.addAndGet(chunk.length);
+                  return new ByteArrayInputStream(chunk);
+                });
+        var all = new SequenceInputStream(Iterators.asEnumeration(streams));
+        return BackupFile.open(all, source.toString(), Digest.REQUIRED, work.resolveSibling("."));
       }
-    }
-  }
-
-  /// The chunks of a backup, as a stream.
-  private static final class Chunks extends InputStream {
-    final AtomicLong bytes = new AtomicLong();
-    private final EtcdBackup backup;
-    private ByteArrayInputStream chunk = new ByteArrayInputStream(new byte[0]);
-
-    Chunks(EtcdBackup backup) {
-      this.backup = backup;
-    }
-
-    private ByteArrayInputStream unread() {
-      for (byte[] next; chunk.available() == 0 && (next = backup.next()) != null; ) {
-        chunk = new ByteArrayInputStream(next);
-        bytes.addAndGet(next.length);
-      }
-      return chunk;
-    }
-
-    @Override
-    public int read() {
-      return unread().read();
-    }
-
-    @Override
-    public int read(byte[] into, int offset, int length) {
-      return unread().read(into, offset, length);
     }
   }
 }

@@ -40,7 +40,7 @@ record DirectoryManifest(
   /// The names that show data, also of etcd or as a renamed copy. Other entries are no obstacle.
   private static final Pattern DATA =
       Pattern.compile(
-          "(?!journal-end$)(journal|store|snap|wal|members|joined|initial-cluster|continue-from|second-cluster).*");
+          "(?!journal-end$)(journal|store|snap|wal|members|joined|initial-cl|continue-|second-).*");
 
   /// The layout of the folder, to be raised with every change that an older program cannot read.
   private static final String FIRST_LINE = "sampo data folder, layout 1";
@@ -102,6 +102,11 @@ record DirectoryManifest(
           "%s is damaged (%s): bring back its file %s from a copy, or move the folder away; %s"
               .formatted(folder, damaged.getMessage(), FILE, DataDirectory.lost(folder)));
     }
+  }
+
+  static boolean isDisposable(Path entry) {
+    String names = "lock|manifest|peer-secrets|journal-end|lost\\+found|last-[a-z-]+";
+    return entry.getFileName().toString().matches(names) || EtcdDirectory.isEmptyPart(entry);
   }
 
   static boolean holdsNoData(Path entry) {

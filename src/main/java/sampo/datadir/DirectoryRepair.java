@@ -1,6 +1,5 @@
 package sampo.datadir;
 
-import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -88,12 +87,7 @@ final class DirectoryRepair {
               + " if it is lost, "
               + DataDirectory.lost(folder));
     }
-    String storeFault = fault(store, store.isNew() ? 0 : manifest.store());
-    storeFault = storeFault == null ? lostFile(store) : storeFault;
-    if (storeFault != null && !mayReplaceStore(storeFault)) {
-      throw new InvalidSettings(
-          "the store %s %s. %s".formatted(store.folder(), storeFault, advice()));
-    }
+    String storeFault = replaceableFault(store);
     boolean isMixed = !LevelDbCopy.otherManifests(store.folder()).isEmpty();
     if (storeFault != null) {
       replaceStore(store, storeFault);
@@ -105,13 +99,20 @@ final class DirectoryRepair {
     return checked;
   }
 
-  private static @Nullable String lostFile(StampedDirectory store) throws IOException {
+  /// @throws InvalidSettings if the store has a fault for which it may not be replaced
+  private @Nullable String replaceableFault(StampedDirectory store) throws IOException {
+    String fault = fault(store, store.isNew() ? 0 : manifest.store());
     try {
-      LevelDbCheck.requireFiles(store.folder());
-      return null;
+      if (fault == null) {
+        LevelDbCheck.requireFiles(store.folder());
+      }
     } catch (IOException failed) {
-      return asDamage(failed);
+      fault = asDamage(failed);
     }
+    if (fault != null && !mayReplaceStore(fault)) {
+      throw new InvalidSettings("the store %s %s. %s".formatted(store.folder(), fault, advice()));
+    }
+    return fault;
   }
 
   /// @throws IOException the failure, unless it proves damage
@@ -144,19 +145,17 @@ final class DirectoryRepair {
     };
   }
 
-  private static Config file() {
-    return ApplicationConf.load();
-  }
-
   /// Whether a damaged journal is replaced without an operator.
   boolean repairsJournal() {
-    return hasPeers && file().getBoolean("sampo.raft.rejoin-after-loss");
+    return hasPeers && ApplicationConf.load().getBoolean("sampo.raft.rejoin-after-loss");
   }
 
   /// Whether a damaged store is replaced without an operator. Without other members the log may not
   /// contain everything.
   boolean repairsStore() {
-    return hasPeers && !manifest.isAsRestored() && file().getBoolean("sampo.store.self-repair");
+    return hasPeers
+        && !manifest.isAsRestored()
+        && ApplicationConf.load().getBoolean("sampo.store.self-repair");
   }
 
   /// An operator moves a store away to get a new one, so a missing one needs no permission.
@@ -190,7 +189,8 @@ final class DirectoryRepair {
 
   private void setAside(StampedDirectory part, Path index) throws IOException {
     Path aside = folder.resolve(part.folder().getFileName() + ".damaged");
-    if (part.setAside(aside)) {
+    if (!part.isEmpty()) {
+      part.setAside(aside);
       LOGGER.warn("the old files are kept as {}", aside);
     }
     Directories.delete(index);

@@ -66,7 +66,7 @@ final class EtcdDirectory {
         restore(settings);
       }
       Path kept = folder.resolveSibling("member.etcd");
-      var _ = new StampedDirectory(unfinished).setAside(kept);
+      new StampedDirectory(unfinished).setAside(kept);
       LOGGER.info("the files of etcd are in {} now, and can be deleted", kept);
     }
   }
@@ -124,11 +124,11 @@ final class EtcdDirectory {
     return String.join(" and ", parts.stream().map(Path::toString).toList());
   }
 
-  /// Deletes a `member` without data, which a script has created since the interrupted conversion.
+  /// Removes a `member` without data, which a script has created since the interrupted conversion.
   private void deleteUnused() throws IOException {
     if (Directories.exists(folder)) {
       DirectoryManifest.requireUnused(folder);
-      Directories.delete(folder);
+      new IdleDirectory(folder.resolveSibling(".")).clear();
     }
   }
 

@@ -105,10 +105,7 @@ public final class IdleDirectory {
   }
 
   private List<Path> entries() throws IOException {
-    if (!Directories.isDirectory(member)) {
-      return List.of();
-    }
-    return Directories.list(member);
+    return Directories.isDirectory(member) ? Directories.list(member) : List.of();
   }
 
   /// Renames the directory to `member.before-SUFFIX`, or to that with a number.
@@ -139,13 +136,18 @@ public final class IdleDirectory {
 
   /// Puts the restored data in place. The directory must have no data ([#hasData]).
   public void acceptStaged() throws IOException {
-    if (entries().stream().allMatch(DirectoryManifest::holdsNoData)) {
+    clear();
+    Directories.renameDurably(DataDirectory.of(dataDir.resolve(STAGED)), member);
+    var _ = clearStaged();
+  }
+
+  /// Removes a directory without data. It is moved aside if it has anything of another program.
+  void clear() throws IOException {
+    if (entries().stream().allMatch(DirectoryManifest::isDisposable)) {
       Directories.delete(member);
     } else {
       var _ = moveAside("restore");
     }
-    Directories.renameDurably(DataDirectory.of(dataDir.resolve(STAGED)), member);
-    var _ = clearStaged();
   }
 
   /// Notes durably that the cluster has had a leader with this value of `--continue-from`.

@@ -36,7 +36,7 @@ record StampedDirectory(Path folder) {
 
   /// The names that show data in a part. A file system or another program may add others.
   private static final Pattern OWN_NAME =
-      Pattern.compile("stamp|new|id|CURRENT|MANIFEST-.*|\\p{Nd}.*|checkpoint|snapshot-.*");
+      Pattern.compile("stamp|new|damaged|id|CURRENT|MANIFEST-.*|\\p{Nd}.*|checkpoint|snapshot-.*");
 
   /// The relation of a part to a manifest.
   enum State {
@@ -75,11 +75,9 @@ record StampedDirectory(Path folder) {
   /// Whether the part has the number that follows that of the manifest, as after an interrupted
   /// startup.
   boolean isAhead(long expected) throws IOException {
-    String text =
-        state(expected) == State.OWN && !CheckedText.isUnwritten(folder.resolve(FILE))
-            ? CheckedText.read(folder.resolve(FILE))
-            : null;
-    return text != null && !text.startsWith(DirectoryManifest.hex(expected));
+    return state(expected) == State.OWN
+        && !CheckedText.isUnwritten(folder.resolve(FILE))
+        && !Files.readString(folder.resolve(FILE)).startsWith(DirectoryManifest.hex(expected));
   }
 
   /// Whether LevelDB would begin anew here. The journal has volumes, and the store is one database.
@@ -87,7 +85,7 @@ record StampedDirectory(Path folder) {
     return !Directories.exists(folder.resolve("CURRENT")) && new Volumes(folder).all().isEmpty();
   }
 
-  private boolean isEmpty() throws IOException {
+  boolean isEmpty() throws IOException {
     return Directories.list(folder).stream()
         .noneMatch(entry -> OWN_NAME.matcher(entry.getFileName().toString()).matches());
   }
@@ -145,12 +143,7 @@ record StampedDirectory(Path folder) {
 
   /// Keeps the files of this part as `aside`, and those that were kept there before as `aside.1`,
   /// `aside.2` and so on. Any of them may have the only copy of a write.
-  ///
-  /// @return false if the part has no files
-  boolean setAside(Path aside) throws IOException {
-    if (isEmpty()) {
-      return false;
-    }
+  void setAside(Path aside) throws IOException {
     for (int number = 1; Directories.exists(aside); number++) {
       Path earlier = aside.resolveSibling(aside.getFileName() + "." + number);
       if (!Directories.exists(earlier)) {
@@ -158,6 +151,5 @@ record StampedDirectory(Path folder) {
       }
     }
     Files.move(folder, aside);
-    return true;
   }
 }

@@ -14,7 +14,6 @@ import sampo.datadir.DataDirectory;
 import sampo.monitoring.insight.FileDiagnosis;
 import sampo.storage.BackendException;
 import sampo.storage.RecordLog;
-import sampo.storage.SavedLogs;
 import sampo.util.threads.Worker;
 
 /// Looks periodically whether another program has removed, shortened or replaced files of a running
@@ -73,7 +72,7 @@ public final class FileChecks implements AutoCloseable {
   }
 
   private void noteSavedLogs() {
-    if (SavedLogs.takeBelow(parts.config().memberDir())) {
+    if (folder.takeSavedLog()) {
       var last = deletion;
       deletion = new Deletion(parts.time().nanoTime(), last != null && last.isOfOlderEvents);
     }

@@ -141,11 +141,9 @@ record DatabaseFiles(
   long newOpening(long next) {
     long opening = opening(next);
     long count = next & 0xffff_ffffL;
-    for (var kind : List.of(manifests, logs, tables)) {
-      for (long number : kind.keySet()) {
-        opening = Math.max(opening, opening(number));
-        count = Math.max(count, (number & 0xffff_ffffL) + 1);
-      }
+    for (long number : numbered().mapToLong(DatabaseFiles::numberOf).toArray()) {
+      opening = Math.max(opening, opening(number));
+      count = Math.max(count, (number & 0xffff_ffffL) + 1);
     }
     long step = 1L + new SecureRandom().nextInt(opening == 0 ? 1 << 26 : 1 << 8);
     return (opening + step <= MAX_OPENING ? opening + step : opening) << Integer.SIZE | count;

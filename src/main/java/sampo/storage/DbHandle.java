@@ -47,7 +47,7 @@ record DbHandle(DB db, ManifestGuard guard, MetadataFiles metadata, NeededFiles 
   }
 
   /// Takes a database that has just been opened, and was not written to.
-  static DbHandle of(DB db, ManifestGuard guard, Path directory, long growthBytes)
+  private static DbHandle of(DB db, ManifestGuard guard, Path directory, long growthBytes)
       throws IOException {
     var listed = DatabaseFiles.in(directory);
     Path current = DatabaseFiles.currentManifest(directory);
@@ -94,7 +94,7 @@ record DbHandle(DB db, ManifestGuard guard, MetadataFiles metadata, NeededFiles 
   }
 
   static void warnOfSavedLog(Path log) {
-    SavedLogs.add(log);
+    OpenedDirectory.noteSavedLog(log);
     LOGGER.warn(
         "another program has deleted or changed {}. It is a data file, and was saved again in"
             + " time. Exclude the data directory from every cleanup: a stopped member would lose"

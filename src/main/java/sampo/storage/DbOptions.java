@@ -45,4 +45,21 @@ final class DbOptions {
   static Options ofVolume(long volumeBytes) {
     return of(MIN_OPEN_TABLES).writeBufferSize(Math.toIntExact(2 * volumeBytes));
   }
+
+  /// Sets an option that a library takes only from a system property, once. The property is set
+  /// just for that moment, because the JVM may be an application's.
+  ///
+  /// @param initialization makes the library read the property
+  static void giveByProperty(String property, String value, Runnable initialization) {
+    String before = System.setProperty(property, value);
+    try {
+      initialization.run();
+    } finally {
+      if (before == null) {
+        System.clearProperty(property);
+      } else {
+        System.setProperty(property, before);
+      }
+    }
+  }
 }

@@ -38,8 +38,8 @@ public enum IoFailure {
       "resource temporarily unavailable", "already held by process", "unable to acquire lock"),
   NOT_A_FOLDER("%s is not a directory: give another --data-dir", "not a directory"),
   REPLACED(
-      "%s was moved or replaced while the member ran. The member writes nothing there: start it"
-          + " again once the right directory is in place"),
+      "%s was moved, replaced or deleted while the member ran. The member writes nothing there:"
+          + " start it again once the right directory is in place"),
   DAMAGED("%s is damaged"),
   OTHER("%s cannot be used");
 

@@ -17,7 +17,7 @@ public final class JavaLevelDb {
 
   static {
     // Writes through memory maps fail with an `Error` on a full disk.
-    LibraryOption.give("leveldb.mmap", "false", Iq80DBFactory::new);
+    DbOptions.giveByProperty("leveldb.mmap", "false", Iq80DBFactory::new);
     if (Iq80DBFactory.USE_MMAP) {
       LoggerFactory.getLogger("sampo.node")
           .warn(

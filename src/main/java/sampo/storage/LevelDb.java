@@ -70,7 +70,7 @@ final class LevelDb implements Backend {
   }
 
   private final Path directory;
-  private final DbHandle.@Nullable Opener opener;
+  private final DbHandle.Opener opener;
   private final Compactor compactor;
   private final UnsyncedLogs logs;
   private final WriteStalls stalls = new WriteStalls();
@@ -106,13 +106,7 @@ final class LevelDb implements Backend {
   /// one log, that is about the length of the log.
   private long writtenBytes;
 
-  /// A database that is never reopened.
-  LevelDb(Path directory, DB db, Compactor compactor) throws IOException {
-    this(directory, DbHandle.of(db, new ManifestGuard(directory), directory, 0), compactor, null);
-  }
-
-  private LevelDb(
-      Path directory, DbHandle handle, Compactor compactor, DbHandle.@Nullable Opener opener) {
+  private LevelDb(Path directory, DbHandle handle, Compactor compactor, DbHandle.Opener opener) {
     this.directory = directory;
     this.handle = handle;
     this.opener = opener;
@@ -147,13 +141,13 @@ final class LevelDb implements Backend {
     synchronized (writing) {
       checkedBytes = writtenBytes;
       boolean isFree = cursors.isEmpty() && runningCompactions.get() == 0;
-      if (opener == null || writeFailure != null || !isFree || !handle.metadata().needReopening()) {
+      if (writeFailure != null || !isFree || !handle.metadata().needReopening()) {
         return;
       }
       stalls.begin();
       try {
         deleteObsoleteFiles();
-        reopen(opener);
+        reopen();
       } catch (BackendException e) {
         writeFailure = e;
         throw e;
@@ -163,7 +157,7 @@ final class LevelDb implements Backend {
     }
   }
 
-  private void reopen(DbHandle.Opener with) {
+  private void reopen() {
     long stamp = 0;
     draining.lock();
     try {
@@ -175,7 +169,7 @@ final class LevelDb implements Backend {
         closed = true;
         handle.close();
         handle.checkManifest();
-        handle = with.open();
+        handle = opener.open();
         closed = false;
       }
     } catch (InterruptedException stopping) {

@@ -27,6 +27,7 @@ final class LogEnd {
   private static final byte[] NO_KEY = {};
 
   private static final String MARK = ".opening";
+  private static final String PREVIOUS = "previous";
 
   private final Path directory;
   private final Path path;
@@ -80,8 +81,30 @@ final class LogEnd {
     return id == 0 || marks.isEmpty() || marks.contains(markOf(volume, id));
   }
 
-  /// Marks a new volume. The caller makes that durable before the first record.
-  void mark(Path volume) throws IOException {
+  /// Marks a new volume, and names the mark of the one before it in a file that every copy
+  /// overwrites. The caller makes the mark durable before the first record.
+  void link(Path full, Path next) throws IOException {
+    mark(next);
+    Files.write(
+        next.resolve(PREVIOUS),
+        RowChecksum.seal(
+            NO_KEY,
+            ByteBuffer.allocate(2 * Long.BYTES).putLong(numberOf(full)).putLong(id).array()));
+  }
+
+  /// Whether nothing shows that a volume is another one than that which was full before `next`.
+  static boolean mayPrecede(Path volume, Path next) throws IOException {
+    ByteBuffer named = read(next.resolve(PREVIOUS));
+    return named.remaining() != 2 * Long.BYTES
+        || (named.getLong() == numberOf(volume)
+            && Directories.exists(markOf(volume, named.getLong())));
+  }
+
+  private static long numberOf(Path volume) {
+    return Long.parseLong(volume.getFileName().toString());
+  }
+
+  private void mark(Path volume) throws IOException {
     Files.write(markOf(volume, id), NO_KEY);
   }
 
@@ -91,6 +114,7 @@ final class LogEnd {
   synchronized void begin(Path newest, long last) throws IOException {
     // Without marks a volume counts for each id, and with the new mark alone it would not.
     mark(newest);
+    List<Path> earlier = marks(newest);
     id = new SecureRandom().nextLong() | 1;
     mark(newest);
     Directories.sync(newest);
@@ -102,10 +126,8 @@ final class LogEnd {
     Directories.sync(directory);
     file = new RandomAccessFile(path.toFile(), "rw");
     write(last);
-    for (Path mark : marks(newest)) {
-      if (!mark.equals(markOf(newest, id))) {
-        Files.delete(mark);
-      }
+    for (Path mark : earlier) {
+      Files.delete(mark);
     }
   }
 

@@ -48,8 +48,7 @@ final class ManifestGuard implements AutoCloseable {
   private long checkedBytes;
   private volatile @Nullable IOException failure;
 
-  /// A guard that no library asks.
-  ManifestGuard(Path directory) throws IOException {
+  private ManifestGuard(Path directory) throws IOException {
     this.directory = directory.toRealPath().toString();
     this.given = directory;
   }

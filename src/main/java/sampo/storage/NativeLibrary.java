@@ -62,7 +62,7 @@ public final class NativeLibrary {
     try {
       unpack(library, file);
       loadFile(file);
-      LibraryOption.give(FOLDER, folder.toAbsolutePath().toString(), NativeDB.LIBRARY::load);
+      DbOptions.giveByProperty(FOLDER, folder.toAbsolutePath().toString(), NativeDB.LIBRARY::load);
       return true;
     } catch (IOException | UnsatisfiedLinkError why) {
       LOGGER.warn(

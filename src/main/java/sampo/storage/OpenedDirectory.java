@@ -8,6 +8,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// A directory that a member of this process uses. The member and LevelDB name its files by paths,
@@ -18,7 +19,7 @@ public final class OpenedDirectory implements AutoCloseable {
   private static final Map<Path, OpenedDirectory> ALL = new ConcurrentHashMap<>();
 
   private final Path path;
-  private final boolean mayVanish;
+  private final AtomicBoolean hasSavedLog = new AtomicBoolean();
 
   /// Identifies the directory, as long as a file in it is open. Null on Windows, which does not
   /// rename such a directory.
@@ -33,10 +34,8 @@ public final class OpenedDirectory implements AutoCloseable {
     }
   }
 
-  /// @param mayVanish whether the member deals with a missing directory as with lost files
-  public OpenedDirectory(Path directory, boolean mayVanish) throws IOException {
+  public OpenedDirectory(Path directory) throws IOException {
     this.path = directory.toAbsolutePath().normalize();
-    this.mayVanish = mayVanish;
     this.key = keyOf(path);
     ALL.put(path, this);
   }
@@ -48,7 +47,7 @@ public final class OpenedDirectory implements AutoCloseable {
   /// Checks each opened directory that has a file, or is that file.
   ///
   /// @return the file
-  /// @throws IOException with [IoFailure#REPLACED] if one of them was moved or replaced
+  /// @throws IOException with [IoFailure#REPLACED] if one of them is no longer in its place
   public static Path require(Path file) throws IOException {
     for (Path each = file.toAbsolutePath().normalize(); each != null; each = each.getParent()) {
       OpenedDirectory opened = ALL.get(each);
@@ -59,11 +58,22 @@ public final class OpenedDirectory implements AutoCloseable {
     return file;
   }
 
+  /// Notes that another program has deleted or changed a log of LevelDB, which was saved again.
+  static void noteSavedLog(Path log) {
+    Path file = log.toAbsolutePath().normalize();
+    ALL.values().forEach(one -> one.hasSavedLog.compareAndSet(false, file.startsWith(one.path)));
+  }
+
+  /// Whether a log in this directory was saved since the last call.
+  public boolean takeSavedLog() {
+    return hasSavedLog.getAndSet(false);
+  }
+
   private boolean isInPlace() throws IOException {
     try {
       return Objects.equals(key, keyOf(path));
     } catch (NoSuchFileException _) {
-      return mayVanish;
+      return false;
     }
   }
 

@@ -207,7 +207,7 @@ public final class RecordLog implements AutoCloseable {
     try {
       discard(next.folder);
       Directories.create(next.folder);
-      end.mark(next.folder);
+      end.link(full.folder, next.folder);
     } catch (IOException e) {
       throw BackendException.of(directory, e);
     }
@@ -277,10 +277,7 @@ public final class RecordLog implements AutoCloseable {
   /// Deletes the volumes whose records all have numbers up to `number`. The last volume always
   /// stays. To be called by one thread at a time.
   public void deleteUpTo(long number) {
-    for (Long next = second(); next != null && next - 1 <= number; next = second()) {
-      if (closed) {
-        return;
-      }
+    for (Long next = second(); !closed && next != null && next - 1 <= number; next = second()) {
       Volume oldest = volumes.pollFirstEntry().getValue();
       oldest.remove();
       unused.add(oldest.folder);

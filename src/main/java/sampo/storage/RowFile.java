@@ -5,7 +5,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LongSummaryStatistics;
-import java.util.function.Consumer;
 import org.iq80.leveldb.impl.InternalKey;
 import org.iq80.leveldb.impl.InternalKeyComparator;
 import org.iq80.leveldb.impl.InternalUserComparator;
@@ -86,13 +85,17 @@ sealed interface RowFile {
   private static @Nullable Table readTable(Path path) throws IOException {
     var numbers = new LongSummaryStatistics();
     var bounds = new InternalKey[2];
-    scanTable(
-        path,
-        key -> {
-          bounds[0] = numbers.getCount() == 0 ? key : bounds[0];
-          bounds[1] = key;
-          numbers.accept(key.getSequenceNumber());
-        });
+    var order = new InternalUserComparator(new InternalKeyComparator(new BytewiseComparator()));
+    TableFile table = TableFile.open(path.toFile(), order);
+    try {
+      for (var rows = table.iterator(); rows.hasNext(); ) {
+        bounds[1] = new InternalKey(rows.next().getKey());
+        bounds[0] = numbers.getCount() == 0 ? bounds[1] : bounds[0];
+        numbers.accept(bounds[1].getSequenceNumber());
+      }
+    } finally {
+      table.close();
+    }
     if (numbers.getCount() == 0) {
       return null;
     }
@@ -104,16 +107,6 @@ sealed interface RowFile {
         numbers.getCount(),
         copyOf(bounds[0]),
         copyOf(bounds[1]));
-  }
-
-  private static void scanTable(Path path, Consumer<InternalKey> changes) throws IOException {
-    var order = new InternalUserComparator(new InternalKeyComparator(new BytewiseComparator()));
-    TableFile table = TableFile.open(path.toFile(), order);
-    try {
-      table.iterator().forEachRemaining(row -> changes.accept(new InternalKey(row.getKey())));
-    } finally {
-      table.close();
-    }
   }
 
   /// A key may refer to the whole block from which it was read.

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -17,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// 1. Only a volume that the last opening has written can be the newest ([LogEnd#mayBeNewest]).
 /// 2. The newest one is the last of these, unless the log ends earlier without any loss: exactly at
 ///    its [LogEnd], or in a volume that was copied while it was open.
-/// 3. Before each volume comes the one that ends with the preceding record. Without such a volume
-///    the log begins there. Only the user of the log knows whether it needs earlier records.
+/// 3. Before each volume comes the one that it names, if that ends with the preceding record.
+///    Without such a volume the log begins there. Only the user of the log knows whether it needs
+///    earlier records.
 public final class Volumes {
 
   private final NavigableMap<Long, Path> all = new TreeMap<>();
@@ -48,7 +48,7 @@ public final class Volumes {
     return end;
   }
 
-  /// Those of the log.
+  /// The volumes that make up the log.
   public NavigableMap<Long, Path> own() throws IOException {
     var own = new TreeMap<Long, Path>();
     for (Long first = newest(); first != null; first = before(first)) {
@@ -82,8 +82,9 @@ public final class Volumes {
   private @Nullable Long before(long next) throws IOException {
     for (var volume : all.headMap(next, false).descendingMap().entrySet()) {
       long first = volume.getKey();
-      if (ClosedVolume.isKnownToHave(volume.getValue(), next - first)
-          || lastOrNone(first) == next - 1) {
+      if (LogEnd.mayPrecede(volume.getValue(), directoryOf(next))
+          && (ClosedVolume.isKnownToHave(volume.getValue(), next - first)
+              || lastOrNone(first) == next - 1)) {
         return first;
       }
     }
@@ -121,19 +122,13 @@ public final class Volumes {
 
   private List<Path> logs(long first) throws IOException {
     Preflight state = Preflight.inspect(directoryOf(first));
-    return state == null ? List.of() : new ArrayList<>(state.logs());
+    return state == null ? List.of() : List.copyOf(state.logs());
   }
 
   /// LevelDB's own logs in the newest volume, oldest first.
   public List<Path> newestLogs() throws IOException {
     Long first = newest();
     return first == null ? List.of() : logs(first);
-  }
-
-  /// Whether the newest volume was copied while it was open, or its process was killed.
-  public boolean wasOpen() throws IOException {
-    Long first = newest();
-    return first != null && wasCopiedWhileOpen(first);
   }
 
   /// The number of the last record; 0 if there is none.

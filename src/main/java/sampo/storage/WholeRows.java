@@ -124,18 +124,24 @@ final class WholeRows {
   /// @throws CorruptFile if nothing says which of the manifests counts
   static WholeRows of(Path directory, Map<String, RowFile> files) throws IOException {
     var listed = DatabaseFiles.in(directory);
-    List<Path> manifests = List.copyOf(listed.manifests().values());
+    List<Path> all = List.copyOf(listed.manifests().values());
+    Path manifest;
     try {
-      manifests = listed.ownManifests(directory);
-    } catch (CorruptFile fault) {
-      if (manifests.size() > (listed.hasCurrent() ? 0 : 1)) {
-        throw new CorruptFile(
-            DatabaseFiles.CURRENT,
-            "names none of %s, which may be of another store"
-                .formatted(manifests.stream().map(Path::getFileName).toList()));
-      }
+      manifest = DatabaseFiles.currentManifest(directory);
+    } catch (CorruptFile _) {
+      manifest = all.size() == 1 ? all.getFirst() : null;
     }
-    return new WholeRows(directory, files, manifests.isEmpty() ? null : manifests.getLast());
+    Path named = manifest;
+    var rows =
+        new WholeRows(
+            directory, files, all.stream().anyMatch(one -> one.equals(named)) ? named : null);
+    var others = all.stream().filter(one -> !one.equals(named)).map(Path::getFileName).toList();
+    if (rows.newest.log == 0 && !others.isEmpty()) {
+      throw new CorruptFile(
+          DatabaseFiles.CURRENT,
+          "names no whole manifest, and %s may be of another store".formatted(others));
+    }
+    return rows;
   }
 
   private Table table(long number) {

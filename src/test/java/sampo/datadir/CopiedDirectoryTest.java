@@ -134,7 +134,7 @@ final class CopiedDirectoryTest {
     var before = copyOf(swapped);
     var _ = node().kv().put(PutRequest.newBuilder().setKey(ALL).build());
     assertThatThrownBy(() -> node().whenStopped().toCompletableFuture().join())
-        .hasMessageContaining("was moved or replaced while the member ran");
+        .hasMessageContaining("was moved, replaced or deleted while the member ran");
     assertThat(copyOf(swapped)).containsExactlyEntriesOf(before);
   }
 

@@ -341,6 +341,13 @@ class DataDirectoryTest {
   }
 
   @Test
+  void aRestoreDeletesNoFileOfAnotherProgram() throws IOException {
+    Files.createFile(Files.createDirectories(member()).resolve("backup.db"));
+    new IdleDirectory(folder).clear();
+    assertThat(folder.resolve("member.before-restore/backup.db")).exists();
+  }
+
+  @Test
   void aSecondRepairKeepsTheFilesOfTheFirst() throws IOException {
     live();
     for (String mark : new String[] {"first", "second"}) {

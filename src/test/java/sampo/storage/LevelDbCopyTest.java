@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -196,23 +197,26 @@ final class LevelDbCopyTest {
 
   private Result check(Map<String, Copied> copy, String what) throws IOException {
     Copied current = copy.get("CURRENT");
-    String named = current == null ? null : new String(current.bytes.array(), US_ASCII).strip();
-    long manifests = copy.keySet().stream().filter(name -> name.startsWith("MANIFEST")).count();
-    if (named == null ? manifests > 1 : manifests > 0 && !copy.containsKey(named)) {
-      assertThatThrownBy(() -> assemble(copy, what)).hasMessageContaining("CURRENT names none");
+    String text = current == null ? "" : new String(current.bytes.array(), US_ASCII);
+    var manifests = copy.keySet().stream().filter(name -> name.startsWith("MANIFEST")).toList();
+    String named =
+        text.matches("MANIFEST-\\d+\n")
+            ? text.strip()
+            : manifests.size() == 1 ? manifests.getFirst() : "";
+    Result result;
+    try {
+      result = assemble(copy, what);
+    } catch (BackendException rejected) {
+      assertThat(rejected).hasMessageContaining("CURRENT names no whole manifest");
+      assertThat(copy.containsKey(named) && copy.get(named).moment >= 0).as(what).isFalse();
+      assertThat(manifests).as(what).anyMatch(name -> !name.equals(named));
       return new Result(0, new Loss("rejected", "CURRENT"));
     }
-    Result result = assemble(copy, what);
     for (int i = 0; i < moments.size(); i++) {
       int at = i;
       Moment moment = moments.get(at);
       // The files of a later opening are those of a copy that an older one was unpacked over.
-      if (manifests > 0
-          && moment.files.keySet().stream()
-              .noneMatch(
-                  name ->
-                      name.startsWith("MANIFEST")
-                          && (named == null ? copy.containsKey(name) : name.equals(named)))) {
+      if (!manifests.isEmpty() && !moment.files.containsKey(named)) {
         continue;
       }
       var names = moment.files.keySet();
@@ -321,6 +325,28 @@ final class LevelDbCopyTest {
       moments.getLast().files.forEach((name, bytes) -> copy.put(name, new Copied(bytes, -1)));
       Result result = assemble(copy, "two databases");
       assertThat(result).isEqualTo(new Result(2, null));
+    }
+  }
+
+  @Test
+  void onlyAnotherManifestMakesAnEmptyOneAnObstacle() throws IOException {
+    var former = new HashMap<String, Copied>();
+    run("www", true, new Random(1));
+    moments.getLast().files.forEach((name, bytes) -> former.put(name, new Copied(bytes, -1)));
+    run("ww", true, new Random(2));
+    for (String emptied : List.of("CURRENT", "MANIFEST")) {
+      var copy = new HashMap<String, Copied>();
+      moments
+          .getLast()
+          .files
+          .forEach(
+              (name, bytes) ->
+                  copy.put(
+                      name,
+                      new Copied(name.startsWith(emptied) ? ByteBuffer.allocate(0) : bytes, -1)));
+      assertThat(assemble(copy, emptied).writes).isEqualTo(2);
+      former.forEach(copy::putIfAbsent);
+      assertThatThrownBy(() -> assemble(copy, emptied)).hasMessageContaining("of another store");
     }
   }
 

@@ -172,6 +172,29 @@ final class MixedFilesTest {
     }
   }
 
+  /// Both logs have a volume that ends with record 4.
+  @Test
+  void aVolumeOfAnotherLogDoesNotCountAlthoughItFits() throws IOException {
+    try (var log = openLog()) {
+      Stream.of("b", "b", "b")
+          .forEach(
+              type ->
+                  log.append(
+                      List.of(new RecordLog.NumberedRecord(log.last() + 1, type, new byte[500]))));
+      Stream.of("b", "b").forEach(type -> append(log, type));
+    }
+    var last = copyOf(member);
+    Directories.delete(member);
+    try (var log = openLog()) {
+      Stream.of("a", "a", "a", "a", "a").forEach(type -> append(log, type));
+    }
+    unpack(last);
+    assertThat(new Volumes(member.resolve("journal")).all()).containsOnlyKeys(1L, 3L, 5L);
+    try (var log = openLog()) {
+      assertThat(types(log, 1)).containsExactly("b", "b", "b", "b", "b");
+    }
+  }
+
   @Test
   void entriesOfOtherProgramsAreIgnored() throws IOException {
     var first = run(new Copy(Map.of(), List.of(), 1), "first", new Random(3));
@@ -198,7 +221,7 @@ final class MixedFilesTest {
   @Test
   void nothingIsWrittenIntoADirectoryThatHasReplacedTheOpenedOne() throws IOException {
     var cold = run(new Copy(Map.of(), List.of(), 1), "first", new Random(3));
-    try (var _ = new OpenedDirectory(member, false);
+    try (var _ = new OpenedDirectory(member);
         var store = openStore();
         var log = openLog()) {
       put(store, "later");

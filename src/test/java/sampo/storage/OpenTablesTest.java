@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.iq80.leveldb.Options;
 import org.iq80.leveldb.impl.DbImpl;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ final class OpenTablesTest {
   @BeforeEach
   void writeTables() throws IOException {
     var db = new DbImpl(DbOptions.of(LIMIT), directory.toFile());
-    try (var backend = new LevelDb(directory, db, JavaLevelDb::compact)) {
+    try (var backend = LevelDb.open((_, _) -> db, directory, new Options(), JavaLevelDb::compact)) {
       for (int row = 0; row < 2 * TABLES; row++) {
         int next = row;
         backend.write(sink -> sink.put(key(next), value(next)), false);

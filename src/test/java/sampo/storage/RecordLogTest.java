@@ -171,7 +171,7 @@ final class RecordLogTest {
     try (var log = open(kind)) {
       append(log, 35);
       Path obstacle = Files.createDirectory(directory.resolve("%019d.deleted".formatted(1)));
-      try (var _ = new OpenedDirectory(obstacle, false)) {
+      try (var _ = new OpenedDirectory(obstacle)) {
         Files.move(obstacle, directory.resolve("aside"));
         assertThatThrownBy(() -> log.deleteUpTo(20)).isInstanceOf(BackendException.class);
         assertThat(new Volumes(directory).all()).hasSize(4);

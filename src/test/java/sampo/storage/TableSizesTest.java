@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.iq80.leveldb.Options;
 import org.iq80.leveldb.impl.DbImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +21,7 @@ final class TableSizesTest {
   @Test
   void theNativeLibraryReadsWhatEarlierReleasesHaveCompactedInJava() throws IOException {
     var db = new DbImpl(DbOptions.of(DbOptions.OPEN_TABLES), directory.toFile());
-    checkAndWrite(new LevelDb(directory, db, JavaLevelDb::compact));
+    checkAndWrite(LevelDb.open((_, _) -> db, directory, new Options(), JavaLevelDb::compact));
 
     checkAndWrite(NativeLevelDb.open(directory));
   }

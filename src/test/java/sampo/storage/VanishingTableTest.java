@@ -61,7 +61,7 @@ final class VanishingTableTest {
   /// Reads while a compaction replaces the table that the reader has chosen.
   private <T> T duringACompaction(Function<Backend, T> reader) throws Exception {
     var db = open();
-    try (var backend = new LevelDb(directory, db, JavaLevelDb::compact)) {
+    try (var backend = LevelDb.open((_, _) -> db, directory, new Options(), JavaLevelDb::compact)) {
       put(backend, "a", "k", "z");
       JavaLevelDb.compact(db, bytes("a"), bytes("z"));
 
@@ -78,10 +78,11 @@ final class VanishingTableTest {
   @Test
   void aMissingTableIsAnError() throws Exception {
     var db = open();
-    put(new LevelDb(directory, db, JavaLevelDb::compact), "a", "k", "z");
+    put(LevelDb.open((_, _) -> db, directory, new Options(), JavaLevelDb::compact), "a", "k", "z");
     JavaLevelDb.compact(db, bytes("a"), bytes("z"));
     db.close();
-    try (var backend = new LevelDb(directory, open(), JavaLevelDb::compact)) {
+    try (var backend =
+        LevelDb.open((_, _) -> open(), directory, new Options(), JavaLevelDb::compact)) {
       for (File table : directory.toFile().listFiles((_, name) -> name.endsWith(".sst"))) {
         assertThat(table.delete()).isTrue();
       }

@@ -100,7 +100,7 @@ public sealed interface Location {
 
   /// Why a text is probably not the path that was meant; empty if it is a plain one.
   private static String doubt(String text, boolean isWindows) {
-    var verbatim = Verbatim.doubt(text);
+    var verbatim = Verbatim.doubt(text).filter(_ -> Verbatim.doubtOfNew(Path.of(text)).isPresent());
     if (verbatim.isPresent()) {
       return verbatim.get();
     }

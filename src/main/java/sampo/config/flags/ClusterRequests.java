@@ -51,10 +51,14 @@ public record ClusterRequests(Environment environment, Config config) {
             && !Flags.mayHaveData(settings.dataDir());
     var unmet = new ArrayList<String>();
     var notes = new ArrayList<>(given.notes());
-    boolean isDeclared = !settings.service().membership().restore().snapshot().isEmpty();
-    if (environment.isInImage() && !mayBootstrap && asks(FROM_SNAPSHOT)) {
-      notes.add(FROM_SNAPSHOT + " has no effect, because this member has data, or joins a cluster");
-    } else if (environment.isInImage() && mayBootstrap && !isDeclared) {
+    // A variable that is left from the first startup must not outrank later backups.
+    boolean mayRestore = mayBootstrap && !settings.service().membership().restore().isOn();
+    if (environment.isInImage() && !mayRestore && asks(FROM_SNAPSHOT)) {
+      notes.add(
+          FROM_SNAPSHOT
+              + " has no effect, because this member has data, joins a cluster, or has another"
+              + " restore");
+    } else if (environment.isInImage() && mayRestore) {
       var obstacle = obstacleToRestore(settings);
       obstacle.ifPresent(unmet::add);
       if (obstacle.isEmpty() && asks(FROM_SNAPSHOT)) {
@@ -63,6 +67,10 @@ public record ClusterRequests(Environment environment, Config config) {
     }
     if (!hasPassword(settings)) {
       unreadPasswords().filter(_ -> mayBootstrap).forEach(unmet::add);
+      Stream.of("SAMPO_ROOT_PASSWORD", "SAMPO_ROOT_PASSWORD_FILE")
+          .filter(name -> environment.variables().containsKey(name) && !environment.isSet(name))
+          .map(name -> name + " is empty, which enables no authentication: set it, or remove it")
+          .forEach(mayBootstrap ? unmet::add : notes::add);
       if (environment.isInImage() && !requiresCertificates(settings)) {
         var missing = missingPassword();
         missing.ifPresent(mayBootstrap ? unmet::add : notes::add);
@@ -101,8 +109,7 @@ public record ClusterRequests(Environment environment, Config config) {
                   + " restores nothing: name a backup in ETCD_INITIAL_SNAPSHOT, or set"
                   + " ETCD_BACKUP_DIR and ETCD_AUTO_RESTORE=true, each with"
                   + " ETCD_INITIAL_CLUSTER_STATE=auto")
-          .filter(
-              _ -> asks(DISASTER_RECOVERY) && !settings.service().membership().restore().isOn());
+          .filter(_ -> asks(DISASTER_RECOVERY));
     }
     if (!Files.isRegularFile(snapshot())) {
       return Optional.of(

@@ -26,11 +26,13 @@ public record Configuration(
     Settings settings, Map<String, Object> flags, List<String> notes, List<String> unmet) {
 
   /// Rejects a member without data that would lack the protection or the data which its settings
-  /// ask for. One with data only warns, because earlier releases have served with these settings.
+  /// ask for. One that has data or joins only warns, because its cluster has served with these
+  /// settings, and may need it for a quorum.
   ///
   /// @throws InvalidSettings with all that is [#unmet]
   public void requireMet() {
-    if (!unmet.isEmpty() && !Flags.mayHaveData(settings.dataDir())) {
+    boolean joins = settings.initialClusterState() == Settings.ClusterState.EXISTING;
+    if (!unmet.isEmpty() && !joins && !Flags.mayHaveData(settings.dataDir())) {
       throw new InvalidSettings(
           String.join(". ", unmet)
               + ". A new member does not start until that is corrected or removed");

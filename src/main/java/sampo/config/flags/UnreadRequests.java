@@ -27,6 +27,7 @@ final class UnreadRequests {
           "peer-cert-allowed-hostname",
           "peer-secret-file",
           "auth-root-password-file",
+          "host-whitelist",
           "backup-dir",
           "backup-recipient",
           "auto-restore",
@@ -78,6 +79,6 @@ final class UnreadRequests {
   private static boolean asks(Object value) {
     return value instanceof Collection<?> items
         ? items.stream().anyMatch(UnreadRequests::asks)
-        : UnsupportedFlags.asks(value.toString().strip());
+        : !value.toString().equals("*") && UnsupportedFlags.asks(value.toString().strip());
   }
 }

@@ -46,6 +46,8 @@ final class ImageVariablesTest {
           ALLOW_NONE_AUTHENTICATION=never                     | set ETCD_ROOT_PASSWORD, or
           ALLOW_NONE_AUTHENTICATION_FILE=/run/allow           | set ETCD_ROOT_PASSWORD, or
           ETCD_ROOT_PASSWORD=                                 | there is no password
+          SAMPO_ROOT_PASSWORD=                                | is empty
+          ETCD_CFG_HOST_WHITELIST=store.example               | as ETCD_HOST_WHITELIST
           ETCD_ROOT_PASWORD=secret                            | does not enable authentication
           SAMPO_IMAGE= ETCD_ROOT_PASSWORD=secret              | set SAMPO_ROOT_PASSWORD
           ETCD_START_FROM_SNAPSHOT=yes                        | /init-snapshot is no file
@@ -104,6 +106,23 @@ final class ImageVariablesTest {
         .contains("set ETCD_ROOT_PASSWORD");
     assertThat(inImage("ALLOW_NONE_AUTHENTICATION=yes").settings().security().auth().ifDisabled())
         .isEmpty();
+  }
+
+  @Test
+  void aVariableFromTheFirstStartupDoesNotOutrankLaterBackups() throws IOException {
+    var given =
+        inImage(
+            "BACKUP ETCD_AUTO_RESTORE=true ETCD_INITIAL_CLUSTER_STATE=auto ETCD_BACKUP_DIR="
+                + directory);
+    assertThat(given.settings().service().membership().restore().snapshot()).isEmpty();
+    assertThat(given.notes()).anyMatch(note -> note.contains("has another restore"));
+  }
+
+  @Test
+  void aMemberThatJoinsHasTheSettingsOfItsCluster() throws IOException {
+    var given = inImage("ETCD_PEER_AUTO_TLS=true ETCD_INITIAL_CLUSTER_STATE=existing");
+    assertThat(given.unmet()).isNotEmpty();
+    given.requireMet();
   }
 
   private void addData() throws IOException {

@@ -134,8 +134,8 @@ final class JournalFilesTest {
   @Test
   void refusesATornRecordInALogThatIsNotTheNewest() throws IOException {
     Files.write(log, Arrays.copyOf(whole, lastRecord + 100));
-    Files.createFile(log.resolveSibling("999999.log"));
-    assertRefused("older log");
+    var logs = List.of(log, Files.createFile(log.resolveSibling("999999.log")));
+    assertThatThrownBy(() -> JournalFiles.check(logs)).hasMessageContaining("is not what was");
   }
 
   @Test
