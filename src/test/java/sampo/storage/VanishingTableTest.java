@@ -78,9 +78,10 @@ final class VanishingTableTest {
   @Test
   void aMissingTableIsAnError() throws Exception {
     var db = open();
-    put(LevelDb.open((_, _) -> db, directory, new Options(), JavaLevelDb::compact), "a", "k", "z");
-    JavaLevelDb.compact(db, bytes("a"), bytes("z"));
-    db.close();
+    try (var backend = LevelDb.open((_, _) -> db, directory, new Options(), JavaLevelDb::compact)) {
+      put(backend, "a", "k", "z");
+      JavaLevelDb.compact(db, bytes("a"), bytes("z"));
+    }
     try (var backend =
         LevelDb.open((_, _) -> open(), directory, new Options(), JavaLevelDb::compact)) {
       for (File table : directory.toFile().listFiles((_, name) -> name.endsWith(".sst"))) {

@@ -113,7 +113,8 @@ final class ImageVariablesTest {
     var given =
         inImage(
             "BACKUP ETCD_AUTO_RESTORE=true ETCD_INITIAL_CLUSTER_STATE=auto ETCD_BACKUP_DIR="
-                + directory);
+                + directory
+                + "-backups");
     assertThat(given.settings().service().membership().restore().snapshot()).isEmpty();
     assertThat(given.notes()).anyMatch(note -> note.contains("has another restore"));
   }
