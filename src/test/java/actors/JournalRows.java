@@ -63,36 +63,39 @@ record JournalRows(Path directory, DBFactory factory) {
     return events;
   }
 
-  /// Removes an event. Its volume is written again, so that LevelDB counts as many changes as
-  /// before.
+  /// Removes an event.
   void delete(long number) throws IOException {
     var events = events();
     assertThat(events).containsKey(number);
-    var volume = volumes().floorEntry(number);
-    long next = Objects.requireNonNullElse(volumes().higherKey(number), Long.MAX_VALUE);
-    factory.destroy(volume.getValue().toFile(), new Options());
-    try (DB db = open(volume.getValue())) {
-      for (Row event : events.subMap(volume.getKey(), next).values()) {
-        if (event.number() == number) {
+    rewrite(volumes().floorKey(number), events, number);
+  }
+
+  /// Brings deleted events back. Those of deleted volumes come into a new one.
+  void restore(Collection<Row> restored) throws IOException {
+    var events = events();
+    restored.forEach(event -> events.put(event.number(), event));
+    Files.createDirectories(directory.resolve("journal/%019d".formatted(events.firstKey())));
+    for (var volume : volumes().entrySet()) {
+      // As in a journal of release 0.6.0, no volume names the one before it.
+      Files.deleteIfExists(volume.getValue().resolve("previous"));
+      rewrite(volume.getKey(), events, 0);
+    }
+  }
+
+  /// Writes a volume anew with one change for each event, because the journal counts these.
+  ///
+  /// @param missing the event that gets a deletion in its place; 0 for none
+  private void rewrite(long first, SortedMap<Long, Row> events, long missing) throws IOException {
+    Path volume = volumes().get(first);
+    long next = Objects.requireNonNullElse(volumes().higherKey(first), Long.MAX_VALUE);
+    factory.destroy(volume.toFile(), new Options());
+    try (DB db = open(volume)) {
+      for (Row event : events.subMap(first, next).values()) {
+        if (event.number() == missing) {
           db.delete(event.key());
         } else {
           db.put(event.key(), event.value());
         }
-      }
-    }
-  }
-
-  /// Brings deleted events back. Those of deleted volumes come into a new one.
-  void restore(Collection<Row> events) throws IOException {
-    for (Row event : events) {
-      var volumes = volumes();
-      var volume = volumes.floorEntry(event.number());
-      Path folder =
-          volume != null
-              ? volume.getValue()
-              : directory.resolve("journal").resolve("%019d".formatted(event.number()));
-      try (DB db = open(folder)) {
-        db.put(event.key(), event.value());
       }
     }
   }
