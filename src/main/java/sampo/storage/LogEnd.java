@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///   exact unless the machine has crashed, and is never too high.
 /// - It counts only for the log with the same random id, which changes at each opening. A log that
 ///   replaces a lost one has another id, or none if an earlier release has made it.
-/// - Each volume that an opening writes has an empty file with that id as its name. Earlier
-///   releases write no such file, and keep the id.
+/// - Each volume that an opening writes has a *mark*, an empty file with that id as its name.
+///   Earlier releases write no marks, and keep the id.
 /// - Without the files nothing is known, and nothing is lost.
 final class LogEnd {
 
@@ -77,8 +77,14 @@ final class LogEnd {
 
   /// Whether nothing shows that a volume is from another opening than the last one.
   boolean mayBeNewest(Path volume) throws IOException {
+    return id == 0 || mayBeOf(volume, id);
+  }
+
+  /// A volume has no marks if an earlier release has written it, or a copy has left out empty
+  /// files.
+  private static boolean mayBeOf(Path volume, long opening) throws IOException {
     List<Path> marks = marks(volume);
-    return id == 0 || marks.isEmpty() || marks.contains(markOf(volume, id));
+    return marks.isEmpty() || marks.contains(markOf(volume, opening));
   }
 
   /// Marks a new volume, and names the mark of the one before it in a file that every copy
@@ -96,8 +102,7 @@ final class LogEnd {
   static boolean mayPrecede(Path volume, Path next) throws IOException {
     ByteBuffer named = read(next.resolve(PREVIOUS));
     return named.remaining() != 2 * Long.BYTES
-        || (named.getLong() == numberOf(volume)
-            && Directories.exists(markOf(volume, named.getLong())));
+        || (named.getLong() == numberOf(volume) && mayBeOf(volume, named.getLong()));
   }
 
   private static long numberOf(Path volume) {

@@ -196,6 +196,20 @@ final class MixedFilesTest {
   }
 
   @Test
+  void aCopyWithoutTheEmptyFilesHasAllVolumes() throws IOException {
+    try (var log = openLog()) {
+      Stream.of("a", "b", "c", "d", "e").forEach(type -> append(log, type));
+    }
+    var copy = copyOf(member);
+    copy.values().removeIf(content -> content.length == 0);
+    Directories.delete(member);
+    unpack(copy);
+    try (var log = openLog()) {
+      assertThat(types(log, 1)).containsExactly("a", "b", "c", "d", "e");
+    }
+  }
+
+  @Test
   void entriesOfOtherProgramsAreIgnored() throws IOException {
     var first = run(new Copy(Map.of(), List.of(), 1), "first", new Random(3));
     try (Stream<Path> all = Files.walk(member)) {
