@@ -135,10 +135,11 @@ public final class StartupRules {
     boolean isLate =
         record.unstarted().contains(flags.address())
             || running.values().stream().anyMatch(this::awaitsThis);
-    // The newest record has another id if the cluster has been recovered since.
-    boolean isNew =
-        evidence.records().noneMatch(each -> each.clusterId() == flags.cluster().clusterId());
-    return missed.isEmpty() || isLate || isNew
+    // A cluster that was recovered, restored or moved from etcd has another id than its flags give.
+    boolean isRecorded =
+        record.addresses().equals(flags.addresses())
+            || evidence.records().anyMatch(each -> each.clusterId() == flags.cluster().clusterId());
+    return missed.isEmpty() || isLate || !isRecorded
         ? afterLongSilence(bootstrap(Basis.ASSUMED))
         : silent(missed);
   }

@@ -201,6 +201,15 @@ final class StartupRulesTest {
   }
 
   @Test
+  void theStateNewMissesTheMembersOfItsFlagsAlsoIfTheirClusterHasAnotherId() {
+    state = "new";
+    empty("ab", backups(5));
+    waits("a", Cause.SILENT, "[c:1]");
+    empty("ab", backups(5, "another token", 5, false));
+    assertThat(of("a")).isInstanceOf(Decision.Bootstrap.class);
+  }
+
+  @Test
   void aSurvivorDoesNotPassALaterTimelineWithItsClusterId() {
     start("c", log(5), Backups.NONE, CONTINUE);
     empty("ab", with(backups(4), new DataState(7, 11, 11, 2, 2, 2, 10, 50)));
